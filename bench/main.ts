@@ -21,6 +21,7 @@ import { benchChecker } from './modes/checker.js';
 import { benchCommands } from './modes/commands.js';
 import { benchCompare } from './modes/compare.js';
 import { benchCourse } from './modes/course.js';
+import { benchCrowd } from './modes/crowd.js';
 import { benchDrops } from './modes/drops.js';
 import { benchFailover } from './modes/failover.js';
 import { benchFresh } from './modes/fresh.js';
@@ -36,9 +37,11 @@ import { benchMemory } from './modes/memory.js';
 import { benchModel } from './modes/model.js';
 import { benchNetwork } from './modes/network.js';
 import { benchOwnNodes } from './modes/own-nodes.js';
+import { benchAssertions, benchDepartures } from './modes/own-process.js';
 import { benchPeers } from './modes/peers.js';
 import { benchPubSub } from './modes/pubsub.js';
 import { benchRelay } from './modes/relay.js';
+import { benchRestarts } from './modes/restarts.js';
 import { benchScreen } from './modes/screen.js';
 import { benchScripts } from './modes/scripts.js';
 import {
@@ -109,6 +112,10 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   start: benchStart,
   screen: benchScreen,
   'test-store': benchTestStore,
+  crowd: benchCrowd,
+  restarts: benchRestarts,
+  assertions: benchAssertions,
+  departures: benchDepartures,
   compare: benchCompare,
   'speed-up': benchSpeedUp,
   'warm-series': benchWarmSeries,
@@ -186,7 +193,6 @@ function reportTargets(): void {
   if (targets.rows.length === 0 || !modes.includes('targets')) return;
   process.stdout.write(flags.json ? `${JSON.stringify(targets.rows)}\n` : `\n${targets.table()}\n`);
   say(`kept in ${keepResult('targets', targets.rows)}`);
-  if (!targets.allFloorsReached) process.exitCode = 1;
 }
 
 const plain = values.readme ? ['table', 'fresh', 'stores', 'peers', 'try', 'memory'] : ['targets', 'storage'];
@@ -228,4 +234,7 @@ if (unknown !== undefined) {
   if (load > 0.5) say(`note: the load average is ${load.toFixed(2)}; only ratios within this run count`);
   for (const name of modes) await MODES[name]?.(flags);
   reportTargets();
+  const { missed } = flags.targets;
+  for (const measure of missed) say(`missed: ${measure}`);
+  if (missed.length > 0) process.exitCode = 1;
 }

@@ -12,7 +12,7 @@ interface Target {
   readonly shown: string;
   /** Whether a higher or a lower figure is better. */
   readonly better: 'higher' | 'lower';
-  /** Null if the figure has no target and is only shown for comparison. */
+  /** A figure with neither floor nor goal is only shown for comparison. */
   readonly floor: number | null;
   /** Null if there is no goal beyond the floor. */
   readonly goal: number | null;
@@ -21,6 +21,7 @@ interface Target {
 /** The targets with their results. The modes add a row for each target that they measure. */
 export class Targets {
   readonly #rows: Target[] = [];
+  readonly #failedChecks: string[] = [];
 
   add(target: Target): void {
     this.#rows.push(target);
@@ -30,8 +31,18 @@ export class Targets {
     return this.#rows;
   }
 
-  get allFloorsReached(): boolean {
-    return this.#rows.every(({ value, better, floor }) => floor === null || reaches(value, better, floor));
+  /** Records a target whose figures the mode prints itself. */
+  check(measure: string, isReached: boolean): void {
+    if (!isReached) this.#failedChecks.push(measure);
+  }
+
+  /** The measures that fail the benchmark. A figure must reach its floor, or its goal if it has no floor. */
+  get missed(): readonly string[] {
+    const rows = this.#rows.filter(({ value, better, floor, goal }) => {
+      const bound = floor ?? goal;
+      return bound !== null && !reaches(value, better, bound);
+    });
+    return [...rows.map(({ measure }) => measure), ...this.#failedChecks];
   }
 
   /** Returns the table without the targets, which do not concern users. */

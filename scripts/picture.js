@@ -1,5 +1,5 @@
 /**
- * Creates an animated SVG from a session that `raftkv-tui --cast FILE` has recorded: `npm run picture -- FILE [OUT] [FROM] [TO]`, with
+ * Creates an animated SVG from a session that `raftkv-tui --cast FILE` has recorded: `node scripts/picture.js FILE [OUT] [FROM] [TO]`, with
  * times in seconds.
  *
  * The SVG contains no script, so the animation also runs where the file is embedded as an image, for example in a README. Each row of the
@@ -247,7 +247,7 @@ function svgOf(events, size) {
 
 const [cast, out = 'docs/picture.svg', from = '0', to = 'Infinity'] = process.argv.slice(2);
 if (cast === undefined) {
-  process.stderr.write('usage: npm run picture -- CAST [OUT] [FROM] [TO]\n');
+  process.stderr.write('usage: node scripts/picture.js CAST [OUT] [FROM] [TO]\n');
   process.exit(2);
 }
 const [head, ...events] = readFileSync(cast, 'utf8')

@@ -32,7 +32,9 @@ const anchorsOf = (page: string): readonly string[] =>
 test('every link leads to a file, and to a heading if it names one', () => {
   const decisions = readdirSync(join(ROOT, 'decisions')).map(name => `decisions/${name}`);
   const others = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...decisions];
-  const links = [...MANUAL, ...others, 'bench/README.md', 'bench/figures.md'].flatMap(linksOf);
+  const links = [...MANUAL, ...others, 'tests/README.md', 'bench/README.md', 'bench/figures.md'].flatMap(
+    linksOf,
+  );
   const broken = links.filter(
     ({ target, anchor }) =>
       !existsSync(join(ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor)),

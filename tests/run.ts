@@ -3,12 +3,11 @@
  *
  * - `npm test` runs the quick tier of `tests/tiers.txt`, and `npm test -- --tiers quick,portable` the named tiers.
  * - `npm test -- FILTER …` runs the files of all tiers whose path contains a filter.
- * - `npm run test:slow` runs the portable and the slow tier.
- * - `npm run test:all [-- FILTER … | --part NAME]` runs all tiers in the long form (`helpers/long-form.ts`), and the files named `*.long.test.js`.
+ * - `npm test -- --all [FILTER … | --part NAME]` runs all tiers in the long form (`helpers/long-form.ts`), and the files named `*.long.test.js`.
  * - With `--no-skips` or `TEST_NO_SKIPS=1`, a skipped test fails the run (`runner/skips.ts`).
  *
  * Files that mostly wait run next to others (`runner/fill-processors.ts`), and most files share processes (`runner/test-queue.ts`). A file
- * that forgets `.run()` fails. A file that prints nothing for `TEST_FILE_TIMEOUT_MS` (default 300000; 900000 with `test:all`) is killed,
+ * that forgets `.run()` fails. A file that prints nothing for `TEST_FILE_TIMEOUT_MS` (default 300000; 900000 with `--all`) is killed,
  * and so is one that leaks a handle, such as a running worker.
  *
  * Every failure fails the run. As a diagnosis, the runner then runs each failed file alone and says whether it failed again.

@@ -57,9 +57,9 @@ test('a test uses --port auto only with a config that has reserved ports', () =>
   );
 });
 
-test('CONTRIBUTING shows its test in virtual time as it runs', () => {
+test('tests/README.md shows its test in virtual time as it runs', () => {
   assert.match(
-    readProjectText(shippedFile('CONTRIBUTING.md')),
+    readProjectText(shippedFile('tests/README.md')),
     readProjectText(shippedFile('tests/cluster/expiry-after-failover.test.ts')),
   );
 });

@@ -1,4 +1,4 @@
-# Runs the parts of the long tests side by side, every night. They install Debian's packages and need root, so they run in a container.
+# Runs the long tests and the searches side by side, every night. They install Debian's packages and need root, so they run in a container.
 name: long tests
 
 on:
@@ -29,16 +29,7 @@ jobs:
             bare,
             wine,
             speed,
-            mutants-1,
-            mutants-2,
-            mutants-3,
-            seeds,
-            hosts,
-            changes-1,
-            changes-2,
-            changes-3,
-            endurance-1,
-            endurance-2,
+            search,
           ]
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -56,4 +47,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      # Each sweep resumes where it stopped in the last night that passed.
+      - if: matrix.part == 'search'
+        uses: actions/cache@v4
+        with:
+          path: .search
+          key: search-${{ github.run_id }}
+          restore-keys: search-
       - run: .ci/long ${{ matrix.part }}

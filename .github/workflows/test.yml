@@ -1,4 +1,4 @@
-# Runs the static checks, and the README's test command and the portable tier on each supported system. `.ci/run` has the full suite, which needs Debian.
+# Runs `.ci/run` on Debian, and the README's test command and the portable tier on each supported system.
 name: test
 
 on:
@@ -14,17 +14,24 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  check:
+  full:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 120
+    container:
+      image: node:20-bookworm
+      # The tests create network namespaces and mount small file systems.
+      options: --privileged --init
     steps:
+      # The tests of upgrades build earlier commits.
       - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
         with:
-          node-version: "24"
-          cache: npm
-      - run: npm ci
-      - run: npm run check
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run
 
   test:
     strategy:

@@ -40,6 +40,7 @@ export async function benchBuild(flags: BenchFlags): Promise<void> {
   let othersCores = 0;
   const add = async (step: string, seconds: number, goal: number): Promise<void> => {
     steps.push({ step, seconds, goal });
+    flags.targets.check(step, seconds <= goal);
     say(`${step}: ${seconds.toFixed(1)} s`);
     if (flags.readme) othersCores = Math.max(othersCores, await coresInUse());
   };

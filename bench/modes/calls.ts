@@ -49,6 +49,7 @@ export async function benchCalls(flags: BenchFlags): Promise<void> {
   const counted = await callsOfWrites(flags.port, writes);
   const functions = counted.map(one => ({ ...one, calls: one.calls / writes }));
   const calls = Math.round(functions.reduce((sum, one) => sum + one.calls, 0));
+  flags.targets.check('calls of one SET', calls <= GOAL_CALLS);
   const lines = [
     ...functions.slice(0, SHOWN_FUNCTIONS).map(one => `${one.calls.toFixed(1).padStart(7)}  ${one.name}`),
     `one SET makes ${calls} calls to ${functions.length} functions, ≤ ${GOAL_CALLS} ${calls <= GOAL_CALLS ? '✓' : '✗'}`,

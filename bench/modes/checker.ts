@@ -124,6 +124,7 @@ async function benchShapes(flags: BenchFlags): Promise<void> {
       const isMet = seconds.median < shape.goalSeconds && residentMb < GOAL_MB;
       const row = { ...shape, seconds, wholeSeconds: spreadOf(measured.map(one => one.seconds)), residentMb };
       rows.push(row);
+      flags.targets.check(rowText(row), isMet);
       if (!flags.json) process.stdout.write(`${rowText(row)} ${isMet ? '✓' : '✗'}\n`);
     }
     if (flags.json) process.stdout.write(`${JSON.stringify(rows)}\n`);

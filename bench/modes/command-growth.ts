@@ -103,7 +103,7 @@ async function timesOf(port: number, names: readonly string[], size: number): Pr
 const growthOf = ([small = null, large = null]: Row['ours']): number | null =>
   small === null || large === null ? null : large / small;
 
-function report(rows: readonly Row[], sizes: readonly number[], { json }: BenchFlags): void {
+function report(rows: readonly Row[], sizes: readonly number[], { json, targets }: BenchFlags): void {
   const failed = rows.filter(({ ours }) => growthOf(ours) === null).map(({ command }) => command);
   const faster = rows.filter(
     ({ ours, redis }) => (growthOf(ours) ?? 0) > ALLOWED * Math.max(growthOf(redis) ?? 1, 1),
@@ -128,6 +128,10 @@ function report(rows: readonly Row[], sizes: readonly number[], { json }: BenchF
     ...(failed.length === 0 ? [] : [`Not measured, because of an error reply: ${failed.join(', ')}`]),
   ];
   process.stdout.write(`${json ? JSON.stringify(rows) : lines.join('\n')}\n`);
-  if (failed.length > 0 || faster.some(({ redis }) => growthOf(redis) !== null)) process.exitCode = 1;
+  targets.check('every command is measured', failed.length === 0);
+  targets.check(
+    'no command grows faster than in Redis',
+    faster.every(({ redis }) => growthOf(redis) === null),
+  );
   say(`kept in ${keepResult('command-growth', rows)}`);
 }

@@ -79,7 +79,7 @@ function report(rows: readonly Row[], flags: BenchFlags): void {
   const lines = rows.map(row => {
     const ratio = ratioOf(row);
     const isEnough = ratio.median >= least;
-    if (!isEnough) process.exitCode = 1;
+    flags.targets.check(`throughput of ${row.command}`, isEnough);
     const errors = [...row.ours, ...row.redis].reduce((sum, load) => sum + load.errors, 0);
     return (
       `| ${row.command.toUpperCase()} | ${speedOf(row.ours)} | ${speedOf(row.redis)} | ${showSpread(ratio, 2)} | ` +

@@ -37,8 +37,7 @@ export async function benchCourse(flags: BenchFlags): Promise<void> {
   const folder = resolve(name);
   // The first run fills Go's cache.
   if (!passes(folder, ['--parts', 'A'])) {
-    say('not measured: the lab must pass part A');
-    process.exitCode = 1;
+    flags.targets.check('the lab passes part A', false);
     return;
   }
   const rounds = flags.roundsGiven ? flags.rounds : ROUNDS;
@@ -53,5 +52,5 @@ export async function benchCourse(flags: BenchFlags): Promise<void> {
   const remark = hasPassed ? '' : ', with the search for the cause of a failure';
   const text = `${isInTime ? '✓' : '✗'} ${rounds} rounds took ${Math.round(seconds)} s${remark} (target: ${maxSeconds} s)`;
   process.stdout.write(`${flags.json ? JSON.stringify(result) : text}\n`);
-  if (!isInTime) process.exitCode = 1;
+  flags.targets.check('time of the rounds', isInTime);
 }

@@ -165,7 +165,6 @@ export async function benchDrops(flags: BenchFlags): Promise<void> {
   const targets = new Targets();
   for (const measured of all) addTargets(measured, targets);
   for (const target of targets.rows) flags.targets.add(target);
-  if (!targets.allFloorsReached) process.exitCode = 1;
   const table = tableOf(all);
   process.stdout.write(flags.json ? `${JSON.stringify(all)}\n` : `${table}\n\n${targets.table()}\n`);
   if (flags.readme) writeIntoReadme('drops', `${describeMachine()}\n\n${table}`);

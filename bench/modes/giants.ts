@@ -65,7 +65,14 @@ export async function benchGiants(flags: BenchFlags): Promise<void> {
     flags.json ? `${JSON.stringify(rows)}\n` : `${[...head, ...rows.map(line)].join('\n')}\n`,
   );
   say(`kept in ${keepResult('giants', rows)}`);
-  if (rows.some(({ waits, elections }) => waits.p99Ms > P99_MAX_MS || elections > 0)) process.exitCode = 1;
+  flags.targets.check(
+    'latency of other clients',
+    rows.every(({ waits }) => waits.p99Ms <= P99_MAX_MS),
+  );
+  flags.targets.check(
+    'no elections',
+    rows.every(({ elections }) => elections === 0),
+  );
 }
 
 async function measure(giant: Giant, ports: readonly number[], durationMs: number): Promise<Row> {

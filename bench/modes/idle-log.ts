@@ -71,5 +71,5 @@ export async function benchIdleLog(flags: BenchFlags): Promise<void> {
   const line = `peak of the second half: ${growth.toFixed(2)} × that of the first, ≤ ${GROWTH_ALLOWED} ${isBounded ? '✓' : '✗'}`;
   process.stdout.write(`${flags.json ? JSON.stringify({ peaksMiB, growth }) : line}\n`);
   say(`kept in ${keepResult('idle-log', { peaksMiB, growth }, [])}`);
-  if (!isBounded) process.exitCode = 1;
+  flags.targets.check('growth of the data directory', isBounded);
 }

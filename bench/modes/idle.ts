@@ -72,7 +72,6 @@ export async function benchIdle(flags: BenchFlags): Promise<void> {
     { title: 'Idle, resident', unit: 'MiB', bars: bars(row => row.residentMiB) },
   ];
   say(`kept in ${keepResult('idle', { rows, eachMiB }, plots)}`);
-  if (ten.cpuPercent > CPU_FLOOR_PERCENT || eachMiB > MEMORY_FLOOR_MIB) process.exitCode = 1;
 }
 
 async function measure(nodes: number, durable: boolean, flags: BenchFlags): Promise<IdleRow> {

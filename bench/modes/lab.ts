@@ -73,5 +73,6 @@ function report(
   process.stdout.write(flags.json ? `${JSON.stringify(result)}\n` : `${lines.join('\n')}\n`);
   say(`kept in ${keepResult('lab', result)}`);
   const isSlow = medians.some(({ nodes, rate }) => rate < (MIN_RATES.get(nodes) ?? 0));
-  if (first > MAX_TO_PICTURE_MS || isSlow) process.exitCode = 1;
+  flags.targets.check('time to the first frame', first <= MAX_TO_PICTURE_MS);
+  flags.targets.check('frames per second', !isSlow);
 }

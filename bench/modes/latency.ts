@@ -119,16 +119,17 @@ async function measurePair(pair: Pair<Served>, capacity: number): Promise<readon
   return rows;
 }
 
-function compared(rows: readonly Row[], figure: keyof Latency): string {
+function compared(rows: readonly Row[], figure: keyof Latency, { targets }: BenchFlags): string {
   const ratio = spreadOf(rows.map(({ own, earlier }) => own[figure] / earlier[figure]));
   const earlierMs = spreadOf(rows.map(({ earlier }) => earlier[figure])).median;
+  targets.check(`${rows[0]?.load}: ${figure}`, ratio.median <= GROWTH_ALLOWED);
   return `${showSpread(ratio, 2)} × ${earlierMs.toFixed(2)} ms ${ratio.median <= GROWTH_ALLOWED ? '✓' : '✗'}`;
 }
 
-function report(capacity: number, rows: readonly Row[]): string {
+function report(capacity: number, rows: readonly Row[], flags: BenchFlags): string {
   const lines = [...new Set(rows.map(row => row.load))].map(load => {
     const starts = rows.filter(row => row.load === load);
-    return `${load}: median ${compared(starts, 'p50Ms')}, p99 ${compared(starts, 'p99Ms')}`;
+    return `${load}: median ${compared(starts, 'p50Ms', flags)}, p99 ${compared(starts, 'p99Ms', flags)}`;
   });
   return [`capacity of the earlier build: ${thousands(capacity)}/s`, ...lines].join('\n');
 }
@@ -145,7 +146,8 @@ export function benchLatency(flags: BenchFlags): Promise<void> {
       );
       rows.push(...measured);
     }
-    process.stdout.write(`${flags.json ? JSON.stringify({ capacity, rows }) : report(capacity, rows)}\n`);
+    const text = report(capacity, rows, flags);
+    process.stdout.write(`${flags.json ? JSON.stringify({ capacity, rows }) : text}\n`);
     say(`kept in ${keepResult('latency', { capacity, rows })}`);
   });
 }

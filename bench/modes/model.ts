@@ -93,7 +93,6 @@ export async function benchModel(flags: BenchFlags): Promise<void> {
   const skipsFailovers = flags.quick || flags.names.length > 0;
   const targets = targetsOf([...pairs, ...(skipsFailovers ? [] : await runBoth(FAILOVERS.split(' ')))]);
   for (const target of targets.rows) flags.targets.add(target);
-  if (!targets.allFloorsReached) process.exitCode = 1;
   const table = tableOf(pairs);
   process.stdout.write(flags.json ? `${JSON.stringify(pairs)}\n` : `${table}\n\n${targets.table()}\n`);
   if (flags.readme) writeIntoReadme('model', `${describeMachine()}\n\n${table}`);

@@ -173,7 +173,7 @@ export async function benchNetwork(flags: BenchFlags): Promise<void> {
     const name = `${nameOf(row)}: median latency, ratio to etcd`;
     targets.add({ measure: name, value: Number(shown), shown, better: 'lower', floor: 1, goal: null });
   }
-  if (!targets.allFloorsReached) process.exitCode = 1;
+  for (const target of targets.rows) flags.targets.add(target);
   const table = tableOf(rows);
   process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${table}\n\n${targets.table()}\n`);
   if (flags.readme) writeIntoReadme('network', `${describeMachine()}\n\n${table}`);

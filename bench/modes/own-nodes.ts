@@ -30,7 +30,7 @@ export async function benchOwnNodes(flags: BenchFlags): Promise<void> {
     say(`kept in ${keepResult('own-nodes', result)}`);
     if (flags.json) process.stdout.write(`${JSON.stringify(result)}\n`);
     else process.stdout.write(`${textOf(result)}\n`);
-    if (messagesPerSecond < MESSAGES_PER_SECOND) process.exitCode = 1;
+    flags.targets.check('messages per second', messagesPerSecond >= MESSAGES_PER_SECOND);
   } finally {
     await cluster.stop();
   }

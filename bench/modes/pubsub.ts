@@ -185,6 +185,7 @@ export async function benchPubSub(flags: BenchFlags): Promise<void> {
     '|---|---|---|---|---|---|',
     ...rows.map(lineOf),
   ].join('\n');
+  flags.targets.check('throughput of PUBLISH', share >= GOAL);
   const verdict =
     `\`PUBLISH\` reaches ${share.toFixed(2)} of \`SET\` (goal: ${GOAL} ${share >= GOAL ? '✓' : '✗'}), and ` +
     `${(own.delivered / own.sets).toFixed(2)} with the subscriber.`;

@@ -201,5 +201,5 @@ export async function benchScreen(flags: BenchFlags): Promise<void> {
   ];
   process.stdout.write(flags.json ? `${JSON.stringify(results)}\n` : `${lines.join('\n')}\n`);
   say(`kept in ${keepResult('screen', { results, heapMiB })}`);
-  if (rows.some(([, , , isMet]) => !isMet)) process.exitCode = 1;
+  for (const [measure, , , isMet] of rows) flags.targets.check(measure, isMet);
 }

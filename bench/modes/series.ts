@@ -132,7 +132,6 @@ function judgedLine(
     const measure = `SET, ${name}, against ${firstName}`;
     const shown = showSpread(ratio, 2);
     flags.targets.add({ measure, value: ratio.median, shown, better: 'higher', floor, goal: goal ?? null });
-    if (ratio.median < floor) process.exitCode = 1;
   }
   return (
     `| ${name} | ${thousands(middle(load => load.perSecond))} | ${middle(load => load.p50Ms).toFixed(1)} | ` +

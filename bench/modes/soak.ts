@@ -90,7 +90,8 @@ function report({ samples, problems }: SoakResult, flags: BenchFlags): void {
     { title: 'Soak, on disk', unit: 'MiB', bars: bars('diskMiB') },
   ];
   say(`kept in ${keepResult('soak', { samples, judged, problems }, plots)}`);
-  if (problems.length > 0 || judged.some(({ drift }) => drift?.hasRisen === true)) process.exitCode = 1;
+  flags.targets.check('no problems', problems.length === 0);
+  flags.targets.check('no drift', !judged.some(({ drift }) => drift?.hasRisen === true));
 }
 
 function blocksOf(samples: readonly Sample[]): { name: string; block: readonly Sample[] }[] {

@@ -87,5 +87,6 @@ export async function benchStart(flags: BenchFlags): Promise<void> {
   const result = { frameMs, leaderMs, started };
   process.stdout.write(flags.json ? `${JSON.stringify(result)}\n` : `${lines.join('\n')}\n`);
   say(`kept in ${keepResult('start', result)}`);
-  if (frameMs >= MAX_TO_FRAME_MS || leaderMs >= MAX_TO_LEADER_MS) process.exitCode = 1;
+  flags.targets.check('time to the first frame', frameMs < MAX_TO_FRAME_MS);
+  flags.targets.check('time to the first leader', leaderMs < MAX_TO_LEADER_MS);
 }

@@ -41,7 +41,7 @@ export async function benchStorage(flags: BenchFlags): Promise<void> {
     const text = `${describeMachine()}\n\n${tableOf(rows)}`;
     process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${text}\n`);
     say(`kept in ${keepResult('storage', rows)}`);
-    if (rows.some(row => !isKept(row))) process.exitCode = 1;
+    for (const row of rows) flags.targets.check(row.what, isKept(row));
   } finally {
     scratch.remove();
   }

@@ -29,9 +29,7 @@ export async function benchTable(flags: BenchFlags): Promise<void> {
   process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${tableOf(rows)}\n`);
   say(`kept in ${keepResult('table', rows, [plotOf(rows)])}`);
   const failed = rows.find(row => row.errors > 0);
-  if (failed === undefined) return;
-  say(`errors were answered: ${failed.firstError}`);
-  process.exitCode = 1;
+  flags.targets.check(`no error replies (${failed?.firstError})`, failed === undefined);
 }
 
 function plotOf(rows: readonly Row[]): Plot {

@@ -11,6 +11,7 @@ import { Redis } from 'ioredis';
 import { startRedis } from 'raftkv-tui/test';
 import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags } from '../flags.js';
+import { jobsPerSecond } from '../loads/serial-jobs.js';
 import { versionOf } from '../peers/peer.js';
 import { startRedis as startPeer, startReplicatedRedis } from '../peers/redis-server.js';
 import { keepResult, say } from '../results.js';
@@ -18,7 +19,6 @@ import { DEFAULT_LOAD, measureLoad } from '../run-load.js';
 import { serve } from '../serve.js';
 import { spreadOf } from '../statistics/spread.js';
 import { Targets } from '../targets.js';
-import { jobsPerSecond } from './jobs.js';
 
 const REDIS = 'Redis';
 const CALLS = 500;

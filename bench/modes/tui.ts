@@ -235,5 +235,5 @@ function report(shown: Shown, rounds: readonly Round[], flags: BenchFlags): void
   ];
   const plot = { title: `Terminal UI, ${shown.name}`, unit: 'operations/s', bars };
   say(`kept in ${keepResult(`tui-${shown.nodes}`, result, [plot])}`);
-  if (ratio < MIN_RATIO || core > MAX_CORE) process.exitCode = 1;
+  flags.targets.check('processor time of the terminal UI', core <= MAX_CORE);
 }

@@ -80,7 +80,6 @@ export async function benchWarmSeries(flags: BenchFlags): Promise<void> {
   const targets = new Targets();
   targets.add(target);
   flags.targets.add(target);
-  if (!targets.allFloorsReached) process.exitCode = 1;
   const result = { ofCell, ofLongRun };
   process.stdout.write(
     flags.json ? `${JSON.stringify(result)}\n` : `${describeMachine()}\n\n${targets.table()}\n`,

@@ -1,6 +1,6 @@
 /**
- * `npm run test:mutation [-- --seed N] [--count N] [--area NAME] [--only ID,…] [--seconds N]`: measures whether the tests notice a wrong line
- * in the code that guards data. CONTRIBUTING.md describes the method.
+ * `node scripts/mutation/main.js [--seed N] [--count N] [--area NAME] [--only ID,…] [--seconds N]`: measures whether the tests notice a wrong line
+ * in the code that guards data. tests/README.md describes the method.
  *
  * Each result of a test is kept, so an interrupted run continues where it stopped.
  *

@@ -10,17 +10,16 @@ import { TARGETS } from './parsers.js';
 export interface FuzzTask {
   readonly target: string;
   readonly seed: number;
-  readonly first: number;
   readonly rounds: number;
   /** The current round. */
   readonly progress: SharedArrayBuffer;
 }
 
-const { target, seed, first, rounds, progress } = workerData as FuzzTask;
+const { target, seed, rounds, progress } = workerData as FuzzTask;
 const round = new Int32Array(progress);
 const { samples, refusals, take } = TARGETS[target] as (typeof TARGETS)[string];
 
-for (let at = first; at < first + rounds; at += 1) {
+for (let at = 0; at < rounds; at += 1) {
   Atomics.store(round, 0, at);
   const random = randomFrom(Math.imul(seed, 1_000_003) + at);
   const bytes = mutated(samples, random);

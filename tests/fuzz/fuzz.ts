@@ -9,8 +9,6 @@ import type { FuzzTask } from './fuzz-worker.js';
 export interface FuzzRun {
   readonly target: string;
   readonly seed: number;
-  /** First round; default 0. */
-  readonly first?: number;
   readonly rounds: number;
 }
 
@@ -19,11 +17,11 @@ const HANGS_AFTER_MS = 10_000;
 const LOOK_EVERY_MS = 250;
 const HEAP_MB = 192;
 
-/** Returns the error with a command that reproduces it, or null if there was none. */
-export async function fuzz({ target, seed, first = 0, rounds }: FuzzRun): Promise<string | null> {
+/** Returns the error, or null if there was none. */
+export async function fuzz({ target, seed, rounds }: FuzzRun): Promise<string | null> {
   const progress = new SharedArrayBuffer(4);
   const round = new Int32Array(progress);
-  const workerData: FuzzTask = { target, seed, first, rounds, progress };
+  const workerData: FuzzTask = { target, seed, rounds, progress };
   const worker = new Worker(new URL('./fuzz-worker.js', import.meta.url), {
     workerData,
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
@@ -44,6 +42,5 @@ export async function fuzz({ target, seed, first = 0, rounds }: FuzzRun): Promis
     });
   });
   await worker.terminate();
-  const again = `node dist/tests/fuzz/main.js ${target} ${seed} ${Atomics.load(round, 0)}`;
-  return failure === null ? null : `${target}: ${failure}\nagain with: ${again}`;
+  return failure === null ? null : `${target}, round ${Atomics.load(round, 0)}: ${failure}`;
 }

@@ -1,4 +1,4 @@
-/** Tests every parser of the project with the same invalid input in each run. `npm run test:fuzz` runs without end. */
+/** Tests every parser of the project with the same invalid input in each run. `npm run search -- parsers` tries other input. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isLong } from '../helpers/long-form.js';

@@ -1,5 +1,5 @@
 /**
- * Slow tests have a short form for `npm test` and `npm run test:slow`, and a long form for `npm run test:all`. Random tests start with the same seeds in both forms.
+ * Slow tests have a short form for `npm test` and `.ci/run`, and a long form for `npm test -- --all`. Random tests start with the same seeds in both forms.
  * Tests that try many similar cases on real clusters try some of them in the short form, and all in the long form.
  *
  * @module

@@ -32,6 +32,10 @@ test('a job runs the installation and the quick tier on Windows, without a POSIX
   assert.equal(commandsOf(job.steps).slice(-2), ['npm test', PORTABLE]);
 });
 
+test('a job runs the full suite', () => {
+  assert.is(parse(readFileSync(`${FOLDER}/test.yml`, 'utf8')).jobs.full.steps.at(-1).run, '.ci/run');
+});
+
 test('a schedule runs each part of the long tests, and the parts cover all test files', () => {
   const { on, jobs } = parse(readFileSync(`${FOLDER}/long.yml`, 'utf8'));
   assert.is(on.schedule.length, 1);
@@ -39,6 +43,7 @@ test('a schedule runs each part of the long tests, and the parts cover all test 
   const parts = long('--list').stdout.trim().split('\n');
   assert.equal(jobs.long.strategy.matrix.part, parts);
   assert.equal(parts.slice(0, PARTS.length), PARTS);
+  assert.ok(parts.includes('search'));
 });
 
 test('the long run refuses a mistyped part before it installs anything', () => {

@@ -25,7 +25,7 @@ const ENDING = '.test.js';
 /** A file of the quick tier should use 1 s of processor time at most. Times vary, so the runner reports only twice as much. */
 const MAX_PROCESSOR_MS = 2_000;
 
-/** The folders of each part of `npm run test:all`. The part `rest` has all other files. */
+/** The folders of each part of `npm test -- --all`. The part `rest` has all other files. */
 const FOLDERS_OF_PART: Readonly<Record<string, readonly string[]>> = {
   store: ['store', 'round-trips'],
   cluster: ['cluster', 'ops'],
@@ -44,7 +44,7 @@ export const isTier = (word: string): word is Tier => TIERS.some(tier => tier ==
 /** Smoke tests start the products as the README does. They stay in the quick tier, whatever they cost. */
 export const isSmokeTest = (file: string): boolean => file.startsWith('smoke/');
 
-/** These files have no short form, so only `npm run test:all` and a filter run them. */
+/** These files have no short form, so only `npm test -- --all` and a filter run them. */
 export const isLongOnly = (file: string): boolean => file.endsWith(`.long${ENDING}`);
 
 /** The paths have slashes on every system, as in the list. */

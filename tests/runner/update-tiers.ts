@@ -1,5 +1,5 @@
 /**
- * `npm run test:tiers`: writes the durations of the last runs into `tests/tiers.txt`, and prints what each tier costs.
+ * `node dist/tests/runner/update-tiers.js`: writes the durations of the last runs into `tests/tiers.txt`, and prints what each tier costs.
  *
  * @module
  */

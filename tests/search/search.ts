@@ -36,4 +36,4 @@ export const sweepOf = <Case>(
   cases: readonly Case[],
   nameOf: (one: Case) => string,
   run: (one: Case, seed: number) => unknown,
-): Search => ({ cases: cases.map(nameOf), run: (seed, at) => run(cases[at] as Case, seed) });
+): Required<Search> => ({ cases: cases.map(nameOf), run: (seed, at) => run(cases[at] as Case, seed) });

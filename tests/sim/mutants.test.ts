@@ -1,5 +1,5 @@
 /**
- * Tests that seeds notice a mutant, and that it leaves no trace. `npm run mutants` tries all mutants.
+ * Tests that seeds notice a mutant, and that it leaves no trace. `npm run search -- mutants` tries all mutants.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * Runs the real program under load in a terminal and measures its memory. The short form is a test, and the long form is a separate script
- * (`tests/long/tui-soak.ts`).
+ * (`soak.long.test.ts`).
  *
  * A module that is loaded before the program reports its memory on a signal: the heap after a garbage collection, and the handles.
  *

@@ -19,12 +19,13 @@ import type { SessionEvent } from '../../tui/state/session-event.js';
 import type { State } from '../../tui/state/state.js';
 import { update } from '../../tui/update.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
+import { testSeed } from '../helpers/test-seed.js';
 import { stateWith } from './fixtures.js';
 import { assertFits, screenLines } from './screen-lines.js';
 
 const test = suite('random session');
-const SEED = Number(process.env.TEST_SEED) || 7;
-const STEPS = Number(process.env.RAFTKV_TEST_STEPS) || 60;
+const SEED = testSeed(7);
+const STEPS = 60;
 const KEYS = [...'xrpiIKHuVCjk12357zy?', 'tab', 'enter', 'escape'];
 const PASTES = [
   'set a 1\nset b 2\n',

@@ -1,7 +1,7 @@
 /**
  * The specification, part 2: the rules. A node may take any step at any time, unless a rule forbids it.
  *
- * `npm run test:spec` shows that these rules prevent all harm within its bounds, and `../judge/` holds the store to them. Loosen a
+ * `npm run search -- specification` shows that these rules prevent all harm within its bounds, and `../judge/` holds the store to them. Loosen a
  * rule only if that search stays safe.
  *
  * @module

@@ -2,8 +2,6 @@
  * Tests the error contract of a real cluster during kills, freezes, cuts, lost messages, lost replies and snapshots. Acknowledged commands
  * are executed exactly once, commands that failed with certainty never, and commands with an unknown outcome at most once.
  *
- * `CONTRACT_SECONDS` (default 3) makes each run longer, and `CONTRACT_SEED` repeats its random choices.
- *
  * @module
  */
 import { suite } from 'uvu';
@@ -16,10 +14,11 @@ import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { eventually } from '../../helpers/serve.js';
 import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 import { openSession } from '../../helpers/session-client.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { withTorment } from './torment.js';
 
-const SECONDS = Number(process.env.CONTRACT_SECONDS ?? 3);
-const SEED = Number(process.env.CONTRACT_SEED ?? Date.now() % 1_000_000);
+const SECONDS = 3;
+const SEED = testSeed();
 const test = suite(`error contract, seed ${SEED}`);
 
 /** Number of keys that share the tokens, so that no value reaches its size limit. */

@@ -1,6 +1,6 @@
 /**
  * Compares random commands of several simultaneous connections with a real Redis. The test is skipped if Redis is not installed.
- * `node dist/tests/long/side-by-side.js` tries more seeds.
+ * `npm run search -- side-by-side` tries more seeds.
  *
  * @module
  */

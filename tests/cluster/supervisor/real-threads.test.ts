@@ -17,9 +17,10 @@ import { PATIENTLY } from '../../helpers/hang-limit.js';
 import { inLongForm, isLong } from '../../helpers/long-form.js';
 import { eventually } from '../../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { getSurely, putSurely, withCluster, withDirectory } from '../cluster-helpers.js';
 
-const SEED = Number(process.env.TEST_SEED) || 1;
+const SEED = testSeed();
 const NODES = [0, 1, 2];
 const CONFIG = { ...STABLE_ELECTIONS, idleCores: 'sleep', snapshotEntries: 40, rpcTimeoutMs: 1_000 } as const;
 

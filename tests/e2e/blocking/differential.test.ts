@@ -1,6 +1,5 @@
 /**
- * Compares blocked clients at three nodes with those of one Redis 8. `RAFTKV_TEST_PROGRAMS=10000` runs more programs, and `TEST_SEED` chooses
- * the first one.
+ * Compares blocked clients at three nodes with those of one Redis 8.
  *
  * @module
  */
@@ -8,13 +7,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../../src/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
-import { isLong } from '../../helpers/long-form.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
 import { firstDifference, Side } from './differential.js';
 
-const PROGRAMS = Number(process.env.RAFTKV_TEST_PROGRAMS ?? (isLong ? 1000 : 60));
-const FIRST_SEED = Number(process.env.TEST_SEED) || 1;
-const REPORTED_EVERY = 500;
+const PROGRAMS = 60;
+const FIRST_SEED = testSeed();
 const SHOWN_DIFFERENCES = 10;
 
 const withRedis = isRedisInstalled(8) ? test : test.skip;
@@ -39,8 +37,6 @@ withRedis(`${PROGRAMS} random programs get the same replies as from Redis`, asyn
         differing.push(seed);
         process.stdout.write(`${difference}\n\n`);
       }
-      if (seed % REPORTED_EVERY === 0)
-        process.stdout.write(`seed ${seed}: ${differing.length} differences so far\n`);
     }
     assert.equal(differing, []);
   } finally {

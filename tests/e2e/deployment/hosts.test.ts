@@ -20,13 +20,13 @@ import { statusText } from '../../../src/cluster/chaos/status-text.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { haveEqualStates } from '../../equal-states.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { isLong } from '../../helpers/long-form.js';
 import { eventually, RAFTKV, type Server, startServer, workspace } from '../../helpers/serve.js';
 import { enter, hostsHere, isInside, type TestHost } from '../../helpers/servers/host-network.js';
 
 const PORT = await freePorts(10);
 const NODES_PER_HOST = 2;
-/** `RAFTKV_TEST_SECONDS` makes the test longer. */
-const LOAD_SECONDS = Number(process.env.RAFTKV_TEST_SECONDS ?? 7);
+const LOAD_SECONDS = isLong ? 60 : 7;
 const FIRST_KEYS = 3;
 const ENVIRONMENT = { RAFTKV_PASSWORD: 'the-Password', RAFTKV_LINK_SECRET: 'the-Secret-of-the-hosts' };
 

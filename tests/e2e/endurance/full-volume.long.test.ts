@@ -1,6 +1,6 @@
 /**
  * Holds a really full volume at a former leader for ten minutes, on real threads, under reads and beside clients that misbehave. Checks
- * progress, memory and the recovery. `RAFTKV_TEST_SECONDS` sets another duration.
+ * progress, memory and the recovery.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { mountSmallVolume } from '../../helpers/small-volume.js';
 import { type ThreadMemory, Threads } from './thread-memory.js';
 import { CHANGING_PREFIX, CHANNEL, LARGE_KEY, TroublesomeClients } from './troublesome-clients.js';
 
-const FAULT_MS = 1000 * Number(process.env.RAFTKV_TEST_SECONDS ?? 600);
+const FAULT_MS = 600_000;
 /** The threads compile their code and fill their caches in this time. */
 const WARM_UP_MS = 15_000;
 const MIB = 1024 * 1024;

@@ -1,4 +1,4 @@
-/** Conversations and races accuse no correct store: 20,000 conversations for each in the long form. In every tenth round, the store and the clients stall again and again. */
+/** Conversations and races accuse no correct store. With every fourth seed, the store and the clients stall again and again. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,14 +19,15 @@ import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
 import { isLong } from '../../helpers/long-form.js';
 import { LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } from '../../helpers/serve.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
 
-const ROUNDS = isLong ? 20 : 1;
+const SEED = testSeed(0);
 const PER_ROUND = isLong ? 1_000 : 60;
 const AT_ONCE = isLong ? 60 : 20;
 const RACE_WIDTH = 4;
 const CONVERSATIONS = SCENES.filter(({ name }) => name === 'conversation');
-/** All rounds share the ports, because a reservation lasts until the process ends. */
+/** All stores share the ports, because a reservation lasts until the process ends. */
 const PORT = await freePorts(3);
 
 interface Store {
@@ -148,13 +149,11 @@ const STORES = [
 for (const { name, isInstalled } of STORES)
   if (!isInstalled) process.stdout.write(`skipped: needs ${name}, which is not installed\n`);
 
-for (let round = 0; round < ROUNDS; round++) {
-  for (const [place, { name, isInstalled, start }] of STORES.entries()) {
-    const firstSeed = (round * STORES.length + place) * PER_ROUND;
-    (isInstalled ? test : test.skip)(`${PER_ROUND} seeds from ${firstSeed} do not accuse ${name}`, async () =>
-      assertInnocent(await start(), firstSeed, round % 10 === 0),
-    );
-  }
+for (const [place, { name, isInstalled, start }] of STORES.entries()) {
+  const firstSeed = SEED + place * PER_ROUND;
+  (isInstalled ? test : test.skip)(`${PER_ROUND} seeds from ${firstSeed} do not accuse ${name}`, async () =>
+    assertInnocent(await start(), firstSeed, SEED % 4 === 0),
+  );
 }
 
 test.run();

@@ -5,21 +5,19 @@
  * 2. Without `--overwrite`, a command replaces or deletes only its own data. A finished file never changes.
  * 3. No identity repeats after a restore.
  *
- * `TEST_SEED=N` or `TEST_SEED=random` sets the first seed, and `RAFTKV_TEST_SEEDS` their number. A seed fixes the data and the faults, but not
- * the timing of the servers.
+ * A seed fixes the data and the faults, but not the timing of the servers.
  *
  * @module
  */
-import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import { messageOf } from '../../../src/base/text/errors.js';
-import { isLong } from '../../helpers/long-form.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
 import { hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { skipFile } from '../../helpers/skip-file.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { isRedisInstalled } from '../../store/kv/redis-process.js';
 import { Terminal } from './command.js';
 import { Dice } from './data.js';
@@ -55,8 +53,7 @@ const ROUTES: readonly Route[] = [
   migration('redis', 'valkey'),
 ];
 
-const { TEST_SEED = '0', RAFTKV_TEST_SEEDS = isLong ? '300' : '16' } = process.env;
-const FIRST_SEED = TEST_SEED === 'random' ? randomInt(2 ** 30) : Number(TEST_SEED);
+const FIRST_SEED = testSeed(0);
 /** The servers of the test helpers live for ten minutes. */
 const STORES_LIFE_MS = 240_000;
 
@@ -79,7 +76,7 @@ test.after(async () => {
   process.stdout.write(`\n${lines.sort().join('\n')}\n`);
 });
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + Number(RAFTKV_TEST_SEEDS); seed++) {
+for (let seed = FIRST_SEED; seed < FIRST_SEED + ROUTES.length; seed++) {
   const [name, run] = ROUTES[seed % ROUTES.length] as Route;
   test(`TEST_SEED=${seed}: ${name}`, async () => {
     const stores = await currentStores();

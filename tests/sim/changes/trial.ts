@@ -4,6 +4,7 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
+import { messageOf } from '../../../src/base/text/errors.js';
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import { membersOf, nodeOf } from '../../../src/store/node/peer-id.js';
 import type { Change } from './changes.js';
@@ -235,3 +236,17 @@ export async function trialsOf(change: Change, hasLoad: boolean): Promise<readon
     variant,
   }));
 }
+
+export async function failuresOf(trials: readonly Trial[]): Promise<readonly string[]> {
+  const failures: string[] = [];
+  for (const trial of trials) {
+    const { variant, fault, step } = trial;
+    await runTrial(trial).catch((error: unknown) => {
+      failures.push(`run ${variant + 1}, ${JSON.stringify(fault)} at step ${step}: ${messageOf(error)}`);
+    });
+  }
+  return failures;
+}
+
+export const nameOf = ({ name, voters }: Change, hasLoad: boolean): string =>
+  `${name}, size ${voters}, ${hasLoad ? 'under load' : 'idle'}`;

@@ -80,6 +80,7 @@ export class Clients {
   /** For each watched service, the time since which it has not worked. */
   readonly #failingSince = new Map<string, number>();
   readonly #timers: NodeJS.Timeout[] = [];
+  readonly #staying: ReturnType<Machine['socketTo']>[] = [];
   #longestOutage = { service: '', ms: 0 };
   #acknowledged = 0;
   #names = 0;
@@ -114,6 +115,11 @@ export class Clients {
         this.firstError ??= `${habit.name}: ${outcome.error.message}`;
   }
 
+  /** Adds one client that performs a habit of visitors, but stays. */
+  stay(habit: Habit, node: number): void {
+    this.#staying.push(this.#connectAndSend(habit.lines('lasting'), node));
+  }
+
   /** Checks again and again that the node executes a read or a write. */
   watch(command: string, node: number, everyMs: number): void {
     this.#every(everyMs, () => this.#probe(command, node));
@@ -140,6 +146,7 @@ export class Clients {
   stop(): void {
     for (const timer of this.#timers) clearInterval(timer);
     for (const caller of this.#callers.values()) caller.close();
+    for (const socket of this.#staying) socket.destroy();
   }
 
   #every(everyMs: number, work: () => Promise<unknown>): void {
@@ -153,9 +160,14 @@ export class Clients {
     return caller;
   }
 
-  async #visit(lines: readonly string[], node: number, number: number): Promise<void> {
+  #connectAndSend(lines: readonly string[], node: number) {
     const socket = this.#machine.socketTo(node);
     socket.on('data', () => {}).once('connect', () => socket.write(`${lines.join('\r\n')}\r\n`));
+    return socket;
+  }
+
+  async #visit(lines: readonly string[], node: number, number: number): Promise<void> {
+    const socket = this.#connectAndSend(lines, node);
     await this.#machine.time.sleep(VISIT_MS[number % VISIT_MS.length] ?? 0);
     socket.destroy();
   }

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Scene } from './scene.js';
+import type { QueueSizes, Scene } from './scene.js';
 
 type End = () => Promise<void>;
 
-export interface Fault {
+export interface Fault extends QueueSizes {
   readonly name: string;
   /** Returns the function that ends the fault. */
   readonly begin: (scene: Scene, victim: number) => Promise<End>;
@@ -67,9 +67,6 @@ const flapping = (lines: string, remedy: string, traits: Traits = {}): Fault => 
 /** The victim may receive one snapshot after the short time, and keeps that second state until its sync ends. */
 const HOLDS_SNAPSHOT = { queueBytes: 320 * 1024 };
 
-/** Each call at the victim times out, and its slow log needs about two minutes to reach its 128 entries. */
-const FILLS_SLOW_LOG = { queueBytes: 64 * 1024 };
-
 const hangingFsync: Fault = {
   name: 'the fsync hangs',
   ...HOLDS_SNAPSHOT,
@@ -84,14 +81,14 @@ const DISKS = [
   scripted('disk NODE full', 'disk NODE ok', { servesReads: true }),
   flapping('disk NODE full', 'disk NODE ok', { servesReads: true }),
   scripted('disk NODE full; restart NODE', 'disk NODE ok', { servesReads: true }),
+  scripted('put counter 0; wait 100ms; disk NODE full; try snapshot NODE; disk NODE ok', 'disk NODE ok'),
   hangingFsync,
   scripted('disk NODE slow 200', 'disk NODE ok'),
   scripted('disk NODE slow 3000', 'disk NODE ok', HOLDS_SNAPSHOT),
   scripted('disk NODE eio', 'disk NODE ok; try revive NODE'),
 ];
 
-/** A link holds 8,192 messages, and the victim has up to four links in one direction. */
-const CLOGGED = { queueBytes: 4 * 8192 * 800 };
+const CLOGGED = { linkLimits: { messages: 8 } };
 const BLOCKS = { blocksAtLeader: true } as const;
 /** A new leader that commits nothing keeps up to 65,536 requests for a read index. A trial adds about 1,000. */
 const COMMITS_NOTHING = { ...BLOCKS, queueBytes: 1000 * 150 };
@@ -106,11 +103,16 @@ const LINKS = [
   scripted('clog * NODE', 'heal', CLOGGED),
   scripted('loss NODE * 0.4; loss * NODE 0.4', 'heal'),
   scripted('delay NODE * 2s; delay * NODE 2s', 'heal'),
+  // Many times the limit passes through each queue.
+  scripted('delay NODE * 5ms; delay * NODE 5ms', 'heal', {
+    servesReads: true,
+    linkLimits: { bytes: 32 * 1024 },
+  }),
   scripted('duplicate NODE * 0.5; reorder * NODE 0.5', 'heal'),
   scripted('filter NODE * AppendEntries; filter * NODE AppendEntries', 'heal', COMMITS_NOTHING),
   scripted('filter NODE * AppendEntriesReply; filter * NODE AppendEntriesReply', 'heal', COMMITS_NOTHING),
-  scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal', FILLS_SLOW_LOG),
-  scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal', FILLS_SLOW_LOG),
+  scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal'),
+  scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal'),
 ];
 
 const CLOCKS = [
@@ -123,8 +125,7 @@ const CLOCKS = [
 const PROCESSES = [
   scripted('kill NODE', 'revive NODE'),
   flapping('kill NODE', 'revive NODE'),
-  // The mailbox of a node holds 4,096 frames.
-  scripted('pause NODE', 'resume NODE', { readsNoSocket: true, queueBytes: 4096 * 800 }),
+  scripted('pause NODE', 'resume NODE', { readsNoSocket: true, mailboxLimits: { frames: 32 } }),
 ];
 
 export const FAULTS: readonly Fault[] = [...DISKS, ...LINKS, ...CLOCKS, ...PROCESSES];

@@ -5,6 +5,8 @@
  */
 import * as assert from 'node:assert/strict';
 import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
+import { DEFAULT_QUEUE_LIMITS, type QueueLimits } from '../../../src/cluster/router/link-queue.js';
+import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.js';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
 import type { Machine } from '../../../src/sim/machine/machine.js';
@@ -40,6 +42,18 @@ export interface Scene {
   until(condition: () => boolean, failure: string, options?: { everyMs?: number }): Promise<void>;
 }
 
+/** Smaller limits for the queue of each link and for the mailbox of each node, so that a short fault reaches them. */
+export interface QueueSizes {
+  readonly linkLimits?: Partial<QueueLimits>;
+  readonly mailboxLimits?: { readonly frames: number };
+}
+
+/** Lasts until the scene ends. These limits are not `shrinkable`, because a full queue loses messages and so changes the run of a seed. */
+export function limitQueues({ linkLimits, mailboxLimits }: QueueSizes): void {
+  Object.assign(DEFAULT_QUEUE_LIMITS, linkLimits);
+  Object.assign(MAILBOX_LIMITS, mailboxLimits);
+}
+
 export async function inScene<Result>(
   {
     nodes,
@@ -54,6 +68,7 @@ export async function inScene<Result>(
     sharesRounds: true,
     driverSettings: { limits: LIMITS },
   };
+  const [linkLimits, mailboxLimits] = [{ ...DEFAULT_QUEUE_LIMITS }, { ...MAILBOX_LIMITS }];
   setSmallThresholds(true);
   try {
     return await withSimulatedCluster({ plan, checksEntries: false }, async ({ machine, handle }) => {
@@ -77,5 +92,6 @@ export async function inScene<Result>(
     });
   } finally {
     setSmallThresholds(false);
+    limitQueues({ linkLimits, mailboxLimits });
   }
 }

@@ -1,6 +1,5 @@
 /**
- * Holds each lasting fault for a long time, and checks progress, memory and recovery. By default, this file tries a sample.
- * `RAFTKV_SWEEP=K/N` tries every Nth trial of the whole sweep, from the Kth on, and `RAFTKV_SWEEP_ONLY` selects trials by a regular expression.
+ * Tries a sample of the endurance sweep, and plants bugs that the sweep must find. `npm run search -- endurance` tries all trials.
  *
  * @module
  */
@@ -12,17 +11,9 @@ import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.js'
 import { runTrial } from './trial.js';
 import { nameOf, TRIALS } from './trials.js';
 
-const { RAFTKV_SWEEP, RAFTKV_SWEEP_ONLY = '', TEST_SEED = '1' } = process.env;
-const SAMPLE = '3/41';
-const [first = 0, every = 0] = (RAFTKV_SWEEP ?? SAMPLE).split('/').map(Number);
-assert.ok(first >= 1 && first <= every, `RAFTKV_SWEEP: expected K/N, found ${RAFTKV_SWEEP}`);
-const seed = TEST_SEED === 'random' ? Math.floor(Math.random() * 2 ** 31) : Number(TEST_SEED);
-if (TEST_SEED === 'random') process.stdout.write(`TEST_SEED=${seed}\n`);
-
-const chosen = TRIALS.filter(trial => new RegExp(RAFTKV_SWEEP_ONLY).test(nameOf(trial)));
-for (const trial of chosen.filter((_, at) => at % every === first - 1))
+for (const trial of TRIALS.filter((_, at) => at % 47 === 2))
   test(nameOf(trial), async () => {
-    await runTrial({ ...trial, seed });
+    await runTrial({ ...trial, seed: 1 });
   });
 
 /** Demands that a trial passes, and that it fails with the bug. */
@@ -38,26 +29,24 @@ async function assertFinds(name: string, failure: RegExp, plant: (patches: Patch
   }
 }
 
-if (RAFTKV_SWEEP === undefined) {
-  test('the sweep finds the leak if a node keeps all work that waits for its full disk', () =>
-    assertFinds('disk NODE full, at a follower, idle', /^memory/, patches => {
-      const kept = new WeakMap<AppendPipeline, unknown[]>();
-      patches.method(
-        AppendPipeline,
-        'push',
-        push =>
-          function (this: AppendPipeline, work) {
-            if (!kept.has(this)) kept.set(this, []);
-            if (this.isFull) kept.get(this)?.push(work);
-            push.call(this, work);
-          },
-      );
-    }));
+test('the sweep finds the leak if a node keeps all work that waits for its full disk', () =>
+  assertFinds('disk NODE full, at a follower, idle', /^memory/, patches => {
+    const kept = new WeakMap<AppendPipeline, unknown[]>();
+    patches.method(
+      AppendPipeline,
+      'push',
+      push =>
+        function (this: AppendPipeline, work) {
+          if (!kept.has(this)) kept.set(this, []);
+          if (this.isFull) kept.get(this)?.push(work);
+          push.call(this, work);
+        },
+    );
+  }));
 
-  test('the sweep finds the stall if a leader insists on one successor', () =>
-    assertFinds('disk NODE full, at a leader that removes a voter, idle', /^progress/, patches =>
-      patches.method(Successors, 'leastTried', () => voters => voters),
-    ));
-}
+test('the sweep finds the stall if a leader insists on one successor', () =>
+  assertFinds('disk NODE full, at a leader that removes a voter, idle', /^progress/, patches =>
+    patches.method(Successors, 'leastTried', () => voters => voters),
+  ));
 
 test.run();

@@ -18,7 +18,7 @@ import {
   measureMemory,
   withoutCompiler,
 } from './memory.js';
-import { inScene, RESUME_MS, type Scene } from './scene.js';
+import { inScene, limitQueues, RESUME_MS, type Scene } from './scene.js';
 import type { Victim } from './victims.js';
 
 const SHORT_MS = 6_600;
@@ -30,6 +30,8 @@ const NOISE_OF_FILES_BYTES = 1024 * 1024;
 /** Events and bytes of a recovery that do not depend on the length of the fault, such as those of an election or a snapshot. */
 const FIXED_WORK = { events: 20_000, bytes: 200_000 };
 const WATCH_MS = 1_100;
+/** Three nodes under writes schedule about 4,000 events in that time. */
+const MAX_EVENTS_A_WATCH = 30_000;
 /** Number of comparisons of the replicas that a node remembers. */
 const KEPT_AUDITS = 32;
 /** Enough keys to reach each part of the index of keys, which a node allocates on first use. */
@@ -89,12 +91,24 @@ async function warmUp({ run, machine }: Scene, load: Load): Promise<void> {
   await run('wait 500ms');
 }
 
+/** Where each call is slow, the usual slow log would need two minutes to fill. */
+async function shortenSlowLogs(machine: Machine): Promise<void> {
+  for (const { index } of machine.group.nodes) {
+    const client = await machine.connect(index, RESUME_MS);
+    await client?.execute(['CONFIG', 'SET', 'slowlog-max-len', '4']);
+    client?.close();
+  }
+}
+
 async function startLoad(clients: Clients, { fault, victim, load }: Trial): Promise<void> {
   if (load.habits.length === 0) return;
   const nodes = [...victim.healthy.slice(-1), ...(fault.readsNoSocket ? [] : [victim.node])];
   for (const habit of load.habits)
     for (let done = 0; done < (habit.fillsAfter ?? 0); done += 250 * nodes.length)
       await Promise.all(nodes.map(node => clients.perform(habit, node, 250)));
+  // A node may clear a whole table when its last client leaves, which would hide a leak.
+  for (const habit of fault === NO_FAULT ? load.habits : [])
+    if (habit.leaves) for (const node of nodes) clients.stay(habit, node);
   for (const node of nodes) clients.repeat(load.habits, node, load);
 }
 
@@ -112,6 +126,16 @@ async function recover({ machine, until }: Scene, endFault: () => Promise<void>)
   return { events: time.queue.scheduled - scheduled, bytes };
 }
 
+/** A leak can multiply the work of the nodes. The trial would then compute for hours before it measures the memory. */
+async function waitWithinBudget({ time }: Machine, totalMs: number): Promise<void> {
+  for (let leftMs = totalMs; leftMs > 0; leftMs -= WATCH_MS) {
+    const before = time.queue.scheduled;
+    await time.sleep(Math.min(leftMs, WATCH_MS));
+    const events = time.queue.scheduled - before;
+    assert.ok(events <= MAX_EVENTS_A_WATCH, `work: ${events} events within ${WATCH_MS} ms`);
+  }
+}
+
 /** Holds the fault for the sum of the periods. Checks the progress all the time, and measures after each period. */
 function hold(trial: Trial, periodsMs: readonly number[], measure: () => Memory) {
   const { fault, victim, load, seed } = trial;
@@ -126,7 +150,9 @@ function hold(trial: Trial, periodsMs: readonly number[], measure: () => Memory)
       );
     };
     await warmUp(scene, load);
+    await shortenSlowLogs(machine);
     await victim.prepare?.(scene);
+    limitQueues(fault);
     const endFault = await fault.begin(scene, victim.node);
     await victim.meanwhile?.(scene);
     if (fault.blocksAtLeader) await run('wait 1s');
@@ -140,7 +166,7 @@ function hold(trial: Trial, periodsMs: readonly number[], measure: () => Memory)
     const { time } = machine;
     const startMs = time.now();
     for (const periodMs of periodsMs) {
-      await time.sleep(periodMs - WATCH_MS / 2);
+      await waitWithinBudget(machine, periodMs - WATCH_MS / 2);
       await Promise.all(services.map(([command, node]) => clients.insist(command, node, RESUME_MS)));
       assertProgress();
       // Calls in flight take memory too. So the habits end first, and the measurement comes just before the next round of the watchers.
@@ -165,9 +191,9 @@ function hold(trial: Trial, periodsMs: readonly number[], measure: () => Memory)
  * A compiler that is still at work can keep an earlier cluster alive. If V8 frees that cluster between the two measurements, it would hide a
  * leak. The memory then seems to shrink, and the run is repeated. The seed decides everything, so each repetition is the same run.
  */
-async function holdLong(trial: Trial, measure: () => Memory) {
+async function holdLong(trial: Trial, firstMs: number, measure: () => Memory) {
   for (let repetitions = 0; ; repetitions++) {
-    const periodsMs = [SHORT_MS, (TIMES_LONGER - 1) * SHORT_MS];
+    const periodsMs = [firstMs, (TIMES_LONGER - 1) * SHORT_MS];
     const { usages, ...rest } = await withoutCompiler(() => hold(trial, periodsMs, measure));
     const [early = assert.fail(), late = assert.fail()] = usages;
     const growth = growthBetween(early.memory, late.memory);
@@ -176,16 +202,19 @@ async function holdLong(trial: Trial, measure: () => Memory) {
   }
 }
 
-/** @throws AssertionError whose message begins with `progress`, `memory`, `files` or `recovery` */
+/** @throws AssertionError whose message begins with `progress`, `work`, `memory`, `files` or `recovery` */
 export async function runTrial(trial: Trial) {
   const short = await hold(trial, [SHORT_MS], () => new Map());
-  const long = await holdLong(trial, estimateMemory);
-  const allowedBytes = NOISE_BYTES + (trial.fault.queueBytes ?? 0) + (trial.victim.lateBytes ?? 0);
+  const long = await holdLong(trial, SHORT_MS, estimateMemory);
+  const allowedBytes = NOISE_BYTES + (trial.fault.queueBytes ?? 0);
+  // A leak continues in a second long period. Buffers that are allocated once, and queues that fill slowly, do not.
   const { bytes, text } =
-    long.growth.bytes > allowedBytes ? (await holdLong(trial, measureMemory)).growth : long.growth;
+    long.growth.bytes > allowedBytes
+      ? (await holdLong(trial, TIMES_LONGER * SHORT_MS, measureMemory)).growth
+      : long.growth;
   assert.ok(
     bytes <= allowedBytes,
-    `memory: the long fault leaves ${bytes} bytes more than the short one: ${text}`,
+    `memory: the long fault leaves ${bytes} bytes more in each minute: ${text}`,
   );
   assert.ok(
     long.fileBytes <= NOISE_OF_FILES_BYTES,

@@ -23,12 +23,23 @@ const loadOf = (habit: Habit): Load => ({
   connections: 1,
 });
 
+/** Where calls fail, so many of them show a leak of one record for each call. */
+const CROWD: Load = {
+  name: 'under many calls',
+  habits: WRITES.slice(0, 2),
+  everyMs: 55,
+  times: 1,
+  connections: 48,
+};
+const FAILING_CALLS = FAULTS.filter(({ name }) => name === 'disk NODE full');
+
 export const TRIALS: readonly Omit<Trial, 'seed'>[] = [
   ...[...READS, ...WRITES, ...VISITS, ...NEW_NAMES].map(habit => ({
     fault: NO_FAULT,
     victim: LEADER,
     load: loadOf(habit),
   })),
+  ...FAILING_CALLS.map(fault => ({ fault, victim: LEADER, load: CROWD })),
   ...LOADS.flatMap(load => [
     ...[NO_FAULT, FULL_STORE].map(fault => ({ fault, victim: LEADER, load })),
     ...VICTIMS.flatMap(victim => FAULTS.map(fault => ({ fault, victim, load }))),

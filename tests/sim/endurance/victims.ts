@@ -16,8 +16,6 @@ export interface Victim {
   readonly prepare?: (scene: Scene) => Promise<void>;
   /** What happens at the moment at which the fault begins. */
   readonly meanwhile?: (scene: Scene) => Promise<void>;
-  /** Memory that the nodes allocate only once, but possibly after the short fault. */
-  readonly lateBytes?: number;
 }
 
 const leaderOf = ({ machine }: Scene) => machine.group.leader()?.driver;
@@ -51,8 +49,6 @@ export const VICTIMS: readonly Victim[] = [
   },
   {
     name: 'the receiver of a snapshot',
-    // The restored state allocates its index of keys again, and the ballast enlarges the block that each snapshot writer keeps.
-    lateBytes: 64 * 1024,
     founders: 3,
     node: 1,
     healthy: [0, 2],

@@ -1,4 +1,4 @@
-/** Tests within the smallest bounds that the rules of the specification suffice, and that each is needed. `npm run test:spec` goes further. */
+/** Tests within the smallest bounds that the rules of the specification suffice, and that each is needed. `npm run search -- specification` goes further. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RULE_NAMES } from '../../../src/sim/spec/rules.js';

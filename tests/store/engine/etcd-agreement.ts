@@ -10,6 +10,7 @@ import * as assert from 'uvu/assert';
 import { NOT_SUPPORTED, refusalOfCommand } from '../../../src/store/engine/etcd/supported-commands.js';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { AGREED_COMMANDS } from '../kv/agreed-commands.js';
 import { AGREED_SCRIPTS } from '../kv/agreed-scripts.js';
 import { comparable } from '../kv/comparable.js';
@@ -22,7 +23,7 @@ import { openEngine } from './etcd-setup.js';
 const test = suite('commands on etcd answer as on a replica');
 const RANDOM_COMMANDS = 800;
 const MAX_IN_BATCH = 40;
-const SEED = Number(process.env.AGREEMENT_SEED ?? 1);
+const SEED = testSeed();
 
 /** Commands whose replies depend on the engine, such as the cursors of SCAN and the order of KEYS. */
 const OWN: ReadonlySet<string> = new Set([...NOT_SUPPORTED.keys(), 'scan', 'keys']);

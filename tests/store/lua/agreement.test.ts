@@ -1,19 +1,18 @@
 /**
- * Tests that random programs print the same output here and in Debian's `lua5.1`. `RAFTKV_TEST_SECONDS` continues with other seeds for that
- * time.
+ * Tests that random programs print the same output here and in Debian's `lua5.1`.
  *
  * @module
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { triesOf } from '../../helpers/long-form.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { seededDraw } from '../kv/random/random.js';
 import { RandomProgram } from './random-program.js';
 import { isLuaInstalled, runReference } from './reference.js';
 import { runLua } from './run-lua.js';
 
 const PROGRAMS = triesOf(200);
-const seconds = Number(process.env.RAFTKV_TEST_SECONDS ?? 0);
 
 /** Removes acceptable differences: addresses, the sign of NaN, and the names of some operands, which Lua finds in its bytecode. */
 function comparable(output: string): string {
@@ -36,14 +35,7 @@ function compare(firstSeed: number): void {
 }
 
 if (isLuaInstalled()) {
-  test('random programs print what lua5.1 prints', () => {
-    const end = Date.now() + seconds * 1000;
-    let seed = 1;
-    do {
-      compare(seed);
-      seed += PROGRAMS;
-    } while (Date.now() < end);
-  });
+  test('random programs print what lua5.1 prints', () => compare(testSeed()));
 } else {
   test.skip('random programs against lua5.1: it is not installed', () => undefined);
 }

@@ -9,6 +9,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
+import { testSeed } from '../../helpers/test-seed.js';
 import { Cluster, type LinkRule, PERFECT, randomFrom } from './cluster.js';
 
 const SIZE = 5;
@@ -228,8 +229,8 @@ function runSeed(seed: number): { readonly done: number; readonly reads: number 
 }
 
 test('no seed breaks a promise', () => {
-  const first = Number(process.argv[2] ?? 1);
-  const count = Number(process.argv[3] ?? 12);
+  const first = testSeed();
+  const count = 12;
   let done = 0;
   let reads = 0;
   for (let seed = first; seed < first + count; seed++) {

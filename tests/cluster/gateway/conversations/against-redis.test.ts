@@ -1,6 +1,5 @@
 /**
  * Lets a real Redis judge generated conversations over the whole command table, at the gateways of three nodes, in RESP2 and RESP3.
- * `TEST_SEED=random` draws other conversations.
  *
  * @module
  */
@@ -12,6 +11,7 @@ import { READ_COMMANDS, WRITE_COMMANDS } from '../../../../src/base/command-name
 import { freePorts } from '../../../helpers/free-ports.js';
 import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
 import { isLong } from '../../../helpers/long-form.js';
+import { testSeed } from '../../../helpers/test-seed.js';
 import { Random } from '../../../store/kv/random/random.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 import { withCluster } from '../../cluster-helpers.js';
@@ -21,9 +21,8 @@ import { type Played, TwoStores } from './two-stores.js';
 
 const test = suite('conversations that Redis judges');
 const PORT = await freePorts(10);
-const FIRST_SEED = Number(process.env.TEST_SEED ?? 1);
+const FIRST_SEED = testSeed();
 const [TOGETHER, ALONE] = isLong ? [500, 50] : [150, 10];
-const ROUNDS = isLong ? 8 : 1;
 
 /** No two correct stores give the same reply to these commands. */
 const NOT_DRAWN = ['memory', 'randomkey'];
@@ -87,18 +86,15 @@ for (const version of [7, 8] as const) {
     withCluster({ threads: 'one', config: { rpcTimeoutMs: HANG_MS } }, async cluster => {
       const ports = (await cluster.waitForConverged(PATIENTLY)).nodes.map(({ port }) => port ?? 0);
       await withStores(version, ports, async stores => {
-        for (let round = 0; round < ROUNDS; round++) {
-          const first = FIRST_SEED + round * (TOGETHER + ALONE);
-          const together = await stores.playTogether(seedsFrom(first, TOGETHER));
-          const played = [...together, ...(await stores.playAlone(seedsFrom(first + TOGETHER, ALONE)))];
-          assert.is(differencesOf(played)[0], undefined, differencesOf(played)[0]);
-          const complete = played.filter(({ isComplete }) => isComplete).length;
-          const names = new Set(played.flatMap(({ compared }) => [...compared]));
-          process.stdout.write(
-            `${complete} of ${played.length} conversations complete, with ${names.size} commands\n`,
-          );
-          assert.ok(complete >= 0.95 * played.length && names.size >= 120);
-        }
+        const together = await stores.playTogether(seedsFrom(FIRST_SEED, TOGETHER));
+        const played = [...together, ...(await stores.playAlone(seedsFrom(FIRST_SEED + TOGETHER, ALONE)))];
+        assert.is(differencesOf(played)[0], undefined, differencesOf(played)[0]);
+        const complete = played.filter(({ isComplete }) => isComplete).length;
+        const names = new Set(played.flatMap(({ compared }) => [...compared]));
+        process.stdout.write(
+          `${complete} of ${played.length} conversations complete, with ${names.size} commands\n`,
+        );
+        assert.ok(complete >= 0.95 * played.length && names.size >= 120);
       });
     }),
   );

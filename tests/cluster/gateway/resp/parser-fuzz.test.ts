@@ -1,8 +1,6 @@
 /**
  * Tests the request parser with mutated and divided frames on interleaved connections.
  *
- * `FUZZ_FRAMES` (default 6000, and 60000 in the long form) makes the run longer, and `FUZZ_SEED` tries other frames.
- *
  * @module
  */
 import { suite } from 'uvu';
@@ -10,9 +8,10 @@ import * as assert from 'uvu/assert';
 import { RequestParser } from '../../../../src/cluster/gateway/resp/parser.js';
 import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.js';
 import { triesOf } from '../../../helpers/long-form.js';
+import { testSeed } from '../../../helpers/test-seed.js';
 
-const FRAMES = Number(process.env.FUZZ_FRAMES ?? triesOf(60_000));
-const SEED = Number(process.env.FUZZ_SEED ?? 1);
+const FRAMES = triesOf(60_000);
+const SEED = testSeed();
 const test = suite(`parser fuzz, seed ${SEED}`);
 
 /** Returns a generator of random integers below `bound` (xorshift32). */

@@ -1,12 +1,12 @@
 /**
  * Tests that random commands from scripts give the same replies and leave the same data as in an installed redis-server.
- * `RAFTKV_TEST_SECONDS` continues with other seeds for that time.
  *
  * @module
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../../helpers/free-ports.js';
+import { testSeed } from '../../../helpers/test-seed.js';
 import { comparable } from '../comparable.js';
 import { FAMILY_NAMES, randomCommands } from '../random/random-commands.js';
 import { isRedisInstalled, RedisProcess } from '../redis-process.js';
@@ -14,7 +14,6 @@ import { Replica } from '../replica.js';
 
 const PORT = await freePorts(10);
 const COMMANDS = 60;
-const seconds = Number(process.env.RAFTKV_TEST_SECONDS ?? 0);
 
 const SCRIPTS = [
   'return redis.call(unpack(ARGV))',
@@ -42,12 +41,7 @@ if (isRedisInstalled()) {
     }
   }
 
-  test('commands in scripts answer as in Redis', async () => {
-    const end = Date.now() + 1000 * seconds;
-    let seed = 1;
-    do await compare(seed++);
-    while (Date.now() < end);
-  });
+  test('commands in scripts answer as in Redis', () => compare(testSeed()));
 } else {
   test.skip('comparison with an installed redis-server 7: there is none', () => undefined);
 }

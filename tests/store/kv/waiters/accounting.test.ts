@@ -7,10 +7,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.js';
 import { isLong } from '../../../helpers/long-form.js';
+import { testSeed } from '../../../helpers/test-seed.js';
 import { Random } from '../random/random.js';
 import { AccountingRun, blockingLines } from './accounting-run.js';
 
-const SEEDS = Number(process.env.RAFTKV_TEST_PROGRAMS ?? (isLong ? 500 : 20));
+const SEEDS = isLong ? 500 : 20;
 const STEPS = 300;
 
 test('the runs send every blocking command', () => {
@@ -21,7 +22,7 @@ test('the runs send every blocking command', () => {
 
 test('each element is in its key, reserved, delivered, deleted or expired, and has the right TTL', () => {
   const moves = new Set<string>();
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (let seed = testSeed(); seed < testSeed() + SEEDS; seed++) {
     const run = new AccountingRun(seed);
     let step = 0;
     try {

@@ -7,12 +7,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.js';
 import { isLong } from '../../../helpers/long-form.js';
+import { testSeed } from '../../../helpers/test-seed.js';
 import { Random } from '../random/random.js';
 import { Replica, type Words } from '../replica.js';
 import { ListModel } from './list-model.js';
 import { WaitingReplica } from './waiting-replica.js';
 
-const SEEDS = Number(process.env.RAFTKV_TEST_PROGRAMS ?? (isLong ? 2000 : 40));
+const SEEDS = isLong ? 2000 : 40;
 const KEYS = ['a', 'b'];
 const ENDS = ['LEFT', 'RIGHT'];
 /** Few texts, so that a search for an equal item finds the wrong one. */
@@ -40,7 +41,7 @@ function randomEdit(random: Random): Words {
 const UNDONE = "redis.pcall(unpack(ARGV)) return string.rep('x', 2 ^ 31)";
 
 test('after random edits, each item returns to the place that it has in a list that only hides it', () => {
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (let seed = testSeed(); seed < testSeed() + SEEDS; seed++) {
     const random = new Random(seed);
     const model = new ListModel();
     const replica = new WaitingReplica();

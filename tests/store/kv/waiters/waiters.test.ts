@@ -10,6 +10,7 @@ import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js'
 import { ListValue } from '../../../../src/store/kv/values/list-value.js';
 import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
 import { SILENCE_MS } from '../../../../src/store/kv/waiters/waiters.js';
+import { testSeed } from '../../../helpers/test-seed.js';
 import { Random } from '../random/random.js';
 import { appendWords, Replica, takeChunks } from '../replica.js';
 import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.js';
@@ -360,7 +361,7 @@ test('consumers that leave in any order leave their group as it was', () => {
 
 test('a replica that restarts from snapshots, and one with an observer, keep the same state', () => {
   const keys = ['a', 'b', 'c'];
-  for (let seed = 1; seed <= Number(process.env.RAFTKV_TEST_PROGRAMS ?? 25); seed++) {
+  for (let seed = testSeed(); seed < testSeed() + 25; seed++) {
     const random = new Random(seed);
     const key = (): string => random.pick(keys);
     const replica = new WaitingReplica();

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:assertions`: compares the processor time of the store with that of a copy from which every `assert` statement is removed. Both
+ * `npm run bench -- assertions`: compares the processor time of the store with that of a copy from which every `assert` statement is removed. Both
  * run in turns in this process. The exit code is 1 if the median ratio of a load exceeds the goal.
  *
  * The script runs with `--single-threaded`. Otherwise the threads of the compiler and the garbage collector add their time to any round.

@@ -6,8 +6,8 @@
 
 import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
 import { WAIT_OPCODES } from '../../src/store/kv/commands/log-commands.js';
-import { Replica } from '../store/kv/replica.js';
-import { Cluster } from '../store/node/cluster.js';
+import { Replica } from '../../tests/store/kv/replica.js';
+import { Cluster } from '../../tests/store/node/cluster.js';
 
 /** Above the size up to which the test cluster checks its whole state. */
 const KEYS = 1000;

@@ -1,16 +1,15 @@
 /**
- * Stops three hosts with SIGTERM while workers pop from a full list, starts them again, and accounts for every job.
- *
- * `npm run test:stops -- [--stops 50] [--port 21720]`. The stops take turns with the six orders of the hosts, and with all hosts at once. Workers
- * run at every host. The exit code is 1 if a job is lost or doubled, or if a host ends with another status than 0.
+ * Stops three hosts with SIGTERM while workers pop from a full list, starts them again, and accounts for every job. The seed chooses the
+ * order of the hosts. A run fails if a job is lost or doubled, or if a host ends with another status than 0.
  *
  * @module
  */
+import * as assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
-import { eventually, type Server, startServer, workspace } from '../helpers/serve.js';
+import { freePorts } from '../../helpers/free-ports.js';
+import { eventually, type Server, startServer, workspace } from '../../helpers/serve.js';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 /** Each word is a group of hosts that get the signal together. */
@@ -20,10 +19,7 @@ const WORKERS = 18;
 /** The workers pause after each job, so that the list stays full. */
 const WORK_MS = 30;
 
-const { values } = parseArgs({
-  options: { stops: { type: 'string', default: '50' }, port: { type: 'string', default: '21720' } },
-});
-const port = Number(values.port);
+const port = await freePorts(10);
 const place = workspace(1, port, [
   `servers: ${HOSTS.join(' ')}`,
   `control_port: ${port + 8}`,
@@ -31,12 +27,7 @@ const place = workspace(1, port, [
   'idle_cores: sleep',
   'rpc_timeout: 5',
 ]);
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
 let servers: readonly Server[] = [];
-process.on('exit', () => {
-  for (const { child } of servers) child.kill('SIGKILL');
-  place.remove();
-});
 
 async function startHosts(): Promise<void> {
   servers = await Promise.all(
@@ -70,9 +61,8 @@ async function stopHosts(order: string): Promise<readonly (number | null)[]> {
   return Promise.all(servers.map(({ exited }) => exited));
 }
 
-/** Returns whether each job was received once or is in the list. */
-async function stopOnce(stop: number): Promise<boolean> {
-  const order = ORDERS[stop % ORDERS.length] ?? '';
+export async function run(seed: number): Promise<void> {
+  const order = ORDERS[seed % ORDERS.length] ?? '';
   const producer = connect();
   await producer
     .multi()
@@ -96,15 +86,10 @@ async function stopOnce(stop: number): Promise<boolean> {
   reader.disconnect();
   const { size } = new Set(all);
   const counts = `${received.length} received, ${JOBS - size} lost, ${all.length - size} doubled`;
-  say(
-    `stop ${stop + 1}, order ${order}: ${counts}; stored pops ${stored.join(' ')}; exit codes ${codes.join(' ')}`,
+  assert.ok(
+    size === JOBS && all.length === JOBS && codes.every(code => code === 0),
+    `order ${order}: ${counts}; stored pops ${stored.join(' ')}; exit codes ${codes.join(' ')}`,
   );
-  return size === JOBS && all.length === JOBS && codes.every(code => code === 0);
 }
 
 await startHosts();
-let failed = 0;
-for (let stop = 0; stop < Number(values.stops); stop++) if (!(await stopOnce(stop))) failed++;
-await stopHosts('012');
-say(`${failed} of ${values.stops} stops failed`);
-process.exitCode = failed === 0 ? 0 : 1;

@@ -2,24 +2,24 @@
  * Migrates a hundred thousand keys from a cluster of three nodes to an etcd with three members and back. Every key, type, value and
  * deadline must stay the same.
  *
- * `node dist/tests/long/migrate.js [KEYS]`
- *
  * @module
  */
+import * as assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { progressLine } from '../../src/base/console/progress-line.js';
-import { startCluster } from '../../src/index.js';
-import { MigrationCheckpoint } from '../../src/ops/migrate/checkpoint.js';
-import { openEtcd } from '../../src/ops/migrate/etcd-end.js';
-import { migrate } from '../../src/ops/migrate/migration.js';
-import { openRedis } from '../../src/ops/migrate/redis-end.js';
-import type { StoreEnd } from '../../src/ops/migrate/store-end.js';
-import { fillStore, hashOfStore } from '../helpers/migration-data.js';
-import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.js';
+import { test } from 'uvu';
+import { progressLine } from '../../../src/base/console/progress-line.js';
+import { startCluster } from '../../../src/index.js';
+import { MigrationCheckpoint } from '../../../src/ops/migrate/checkpoint.js';
+import { openEtcd } from '../../../src/ops/migrate/etcd-end.js';
+import { migrate } from '../../../src/ops/migrate/migration.js';
+import { openRedis } from '../../../src/ops/migrate/redis-end.js';
+import type { StoreEnd } from '../../../src/ops/migrate/store-end.js';
+import { fillStore, hashOfStore } from '../../helpers/migration-data.js';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 
-const keys = Number(process.argv[2] ?? 100_000);
+const KEYS = 100_000;
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function move(from: StoreEnd, to: StoreEnd, folder: string): Promise<string> {
@@ -33,7 +33,7 @@ async function move(from: StoreEnd, to: StoreEnd, folder: string): Promise<strin
   return moved.sha256;
 }
 
-async function thereAndBack(): Promise<boolean> {
+async function thereAndBack(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-migrate-'));
   const [cluster, members] = await Promise.all([startCluster({ nodes: 3, seed: 5 }), EtcdMembers.start()]);
   try {
@@ -41,25 +41,21 @@ async function thereAndBack(): Promise<boolean> {
     const { host, port } = nodes[leader ?? 0] ?? { host: 'localhost', port: 0 };
     const embedded = await openRedis({ host, port });
     const etcd = await openEtcd('etcd', { endpoints: members.endpoints });
-    await fillStore(embedded, keys);
-    const before = await hashOfStore(embedded, keys);
+    await fillStore(embedded, KEYS);
+    const before = await hashOfStore(embedded, KEYS);
     const there = await move(embedded, etcd, folder);
     await embedded.write([['FLUSHALL']]);
     const back = await move(etcd, embedded, folder);
-    const after = await hashOfStore(embedded, keys);
+    const after = await hashOfStore(embedded, KEYS);
     embedded.close();
     etcd.close();
-    return there === back && before === after;
+    assert.deepEqual([back, after], [there, before]);
   } finally {
     await Promise.all([cluster.stop(), members.stop()]);
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-if (hasEtcd) {
-  const same = await thereAndBack();
-  say(same ? '✓ byte for byte the same' : '✗ what came back is not what went');
-  process.exitCode = same ? 0 : 1;
-} else {
-  say('skipped: there is no etcd on this machine');
-}
+(hasEtcd ? test : test.skip)('all keys return from etcd byte for byte (needs etcd)', thereAndBack);
+
+test.run();

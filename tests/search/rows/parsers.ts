@@ -1,0 +1,11 @@
+/** Gives invalid input to the parser that the seed chooses. */
+import { fuzz } from '../../fuzz/fuzz.js';
+import { TARGETS } from '../../fuzz/parsers.js';
+
+const NAMES = Object.keys(TARGETS);
+const ROUNDS = 5_000;
+
+export async function run(seed: number): Promise<void> {
+  const failure = await fuzz({ target: NAMES[seed % NAMES.length] ?? '', seed, rounds: ROUNDS });
+  if (failure !== null) throw new Error(failure);
+}

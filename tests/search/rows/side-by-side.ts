@@ -1,0 +1,22 @@
+/**
+ * Compares what several simultaneous connections receive from this store and from an installed redis-server.
+ *
+ * @module
+ */
+import { startGateway } from '../../cluster/gateway/helpers.js';
+import { firstDifference } from '../../cluster/gateway/side-by-side.js';
+import { freePorts } from '../../helpers/free-ports.js';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
+import { need } from '../search.js';
+
+const STEPS = 500;
+
+need(isRedisInstalled(), 'Redis 7');
+const redisPort = await freePorts(1);
+await RedisProcess.start(redisPort);
+const { port } = await startGateway();
+
+export async function run(seed: number): Promise<void> {
+  const difference = await firstDifference(seed, STEPS, port, redisPort);
+  if (difference !== null) throw new Error(difference);
+}

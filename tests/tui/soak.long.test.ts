@@ -1,0 +1,42 @@
+/**
+ * Runs the real terminal program under load for ten minutes.
+ *
+ * @module
+ */
+import * as assert from 'node:assert/strict';
+import { test } from 'uvu';
+import { freePorts } from '../helpers/free-ports.js';
+import { MAX_GROWTH_AN_HOUR, soak } from './live-soak.js';
+
+const minutes = 10;
+const steps = 20;
+const say = (text: string): void => void process.stdout.write(`${text}\n`);
+
+test('neither the heap nor the number of handles keeps growing', async () => {
+  const { first, last, growthAnHour, frames, header } = await soak({
+    port: await freePorts(10),
+    nodes: 10,
+    load: 200,
+    // The program keeps two minutes of samples and a thousand events. Both are full after the warm-up.
+    warmUpMs: 130_000,
+    stepMs: (minutes * 60_000) / steps,
+    steps,
+    tell: say,
+  });
+  say(header.trim());
+  say(`handles at first ${JSON.stringify(first.handles)}, at last ${JSON.stringify(last.handles)}`);
+  say(
+    `resident ${Math.round(first.residentBytes / 2 ** 20)} MB, then ${Math.round(last.residentBytes / 2 ** 20)} MB`,
+  );
+  say(
+    `${frames} frames in ${minutes} minutes; heap grows by ${(growthAnHour / 2 ** 20).toFixed(2)} MB an hour`,
+  );
+  const hasMoreHandles = Object.entries(last.handles).some(
+    ([kind, count]) => kind !== 'Timeout' && kind !== 'Immediate' && count > (first.handles[kind] ?? 0) + 1,
+  );
+  assert.ok(growthAnHour <= MAX_GROWTH_AN_HOUR, 'the heap grows');
+  assert.ok(!hasMoreHandles, 'the handles grow');
+  assert.match(header, /ops linearizable/);
+});
+
+test.run();
