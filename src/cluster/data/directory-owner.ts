@@ -3,21 +3,16 @@
  *
  * @module
  */
-import { lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
+
+import { lchownSync, lstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLUSTER_FILE } from './cluster-file.js';
+import { ownFilesIn } from './own-files.js';
 
 export interface Owner {
   readonly uid: number;
   readonly gid: number;
 }
-
-/** The directory may also hold files of others, which stay as they are. */
-const OWN_NAME =
-  /^(cluster\.json|witness|heard-of-cluster|node-\d+|meta|synced|undelivered|state-hashes|(wal|snapshot)-\d+)(\.|$)/;
-
-/** The files of a spawned etcd. */
-const ETCD_NAME = /^(etcd-cluster\.json|member(-\d+)?|snap|wal|db|[\da-f-]+\.(wal|snap|tmp))$/;
 
 /** Returns null unless this process runs as root, and the data belongs to another user. A mount point may belong to root even then. */
 export function otherOwnerOf(directory: string): Owner | null {
@@ -30,11 +25,8 @@ export function otherOwnerOf(directory: string): Owner | null {
 
 /** Gives root's files to the owner. It follows no link, because the owner could have pointed that at any file. */
 export function returnFiles(directory: string, owner: Owner): void {
-  for (const name of unlessFailing(() => readdirSync(directory)) ?? []) {
-    const path = join(directory, name);
-    const stats =
-      OWN_NAME.test(name) || ETCD_NAME.test(name) ? unlessFailing(() => lstatSync(path)) : undefined;
-    if (stats?.isDirectory()) returnFiles(path, owner);
+  for (const path of ownFilesIn(directory).paths) {
+    const stats = unlessFailing(() => lstatSync(path));
     const isPlain = stats?.isDirectory() || (stats?.isFile() && stats.nlink === 1);
     if (isPlain && stats?.uid === 0) unlessFailing(() => lchownSync(path, owner.uid, owner.gid));
   }

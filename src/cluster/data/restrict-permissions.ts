@@ -4,24 +4,25 @@
  * @module
  */
 
-import { chmodSync, lstatSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, existsSync, lstatSync, statSync } from 'node:fs';
 import { isWindows } from '../../base/system/windows.js';
 import { plainCount } from '../../base/text/count.js';
+import { ownFilesIn } from './own-files.js';
 
 const OTHERS = 0o077;
 
 /**
- * Restricts a file, or a directory with its whole content, to its owner. The targets of symbolic links inside the
- * directory do not change.
+ * Restricts a trace file, or the store's files in a data directory, to their owner. A directory that also holds other files keeps its mode.
  *
  * @returns a message about the changes; null if no change was necessary, or if this user may not change the modes
  */
-export function restrictPermissions(path: string): string | null {
+export function restrictPermissions(path: string, kind: 'file' | 'directory'): string | null {
   // Windows has access control lists instead of modes. New files inherit those of their folder.
   if (isWindows()) return null;
-  const before = closed(path, statSync);
-  const inside = entriesOf(path).filter(entry => closed(entry, lstatSync) !== null).length;
+  if (!existsSync(path) || statSync(path).isDirectory() !== (kind === 'directory')) return null;
+  const { paths, isShared } = ownFilesIn(path);
+  const before = isShared ? null : closed(path, statSync);
+  const inside = paths.filter(entry => closed(entry, lstatSync) !== null).length;
   const files = plainCount(inside, 'file');
   if (before !== null) {
     const rest = inside === 0 ? '' : `, and so ${inside === 1 ? 'is' : 'are'} ${files} in it`;
@@ -44,17 +45,5 @@ function closed(path: string, look: typeof lstatSync): string | null {
     return mode.toString(8);
   } catch {
     return null;
-  }
-}
-
-function entriesOf(directory: string): readonly string[] {
-  try {
-    const entries = readdirSync(directory, { withFileTypes: true });
-    return entries.flatMap(entry => {
-      const path = join(directory, entry.name);
-      return entry.isDirectory() ? [path, ...entriesOf(path)] : [path];
-    });
-  } catch {
-    return [];
   }
 }

@@ -154,8 +154,11 @@ export async function openCluster(
   startTask?: StartTask,
 ): Promise<Cluster> {
   const lock = spec.dataDirectory === null ? null : await DirectoryLock.acquire(spec.dataDirectory);
-  for (const path of [spec.dataDirectory, spec.traceFile]) {
-    const message = path === null ? null : restrictPermissions(path);
+  for (const [path, kind] of [
+    [spec.dataDirectory, 'directory'],
+    [spec.traceFile, 'file'],
+  ] as const) {
+    const message = path === null ? null : restrictPermissions(path, kind);
     if (message !== null) notify(options, noticeOf(null, { code: 'file-permissions', message }));
   }
   const subscriptions = new Subscriptions();

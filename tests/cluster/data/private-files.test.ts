@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import * as assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
+import { ownFilesIn } from '../../../src/cluster/data/own-files.js';
 import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.js';
 import { startCluster } from '../../../src/index.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
@@ -27,13 +29,14 @@ test('a data directory that is open to others is closed, which is said; files an
   const dataDirectory = join(folder, 'data');
   const traceFile = join(folder, 'trace');
   const outside = join(folder, 'outside');
-  mkdirSync(join(dataDirectory, 'old'), { mode: 0o755, recursive: true });
-  for (const file of [join(dataDirectory, 'old', 'log'), traceFile, outside])
+  mkdirSync(join(dataDirectory, 'node-3.removed-1'), { mode: 0o755, recursive: true });
+  for (const file of [join(dataDirectory, 'node-3.removed-1', 'meta'), traceFile, outside])
     writeFileSync(file, '', { mode: 0o644 });
-  symlinkSync(outside, join(dataDirectory, 'link'));
+  symlinkSync(outside, join(dataDirectory, 'node-3.removed-1', 'synced'));
   const notices: string[] = [];
   const onNotice = (text: string): number => notices.push(text);
   const cluster = await startCluster({ nodes: 1, dataDirectory, traceFile, onNotice });
+  await cluster.execute('snapshot 0');
   await cluster.stop();
   assert.equal(modeOf(dataDirectory), '700');
   assert.match(
@@ -41,9 +44,18 @@ test('a data directory that is open to others is closed, which is said; files an
     /data was open to other users \(755\): now it is its owner's only, and so are 2 files in it/,
   );
   assert.match(notices.join('\n'), /trace was open to other users \(644\): now it is its owner's only/);
-  assert.deepEqual([modeOf(join(dataDirectory, 'old', 'log')), modeOf(outside)], ['600', '644']);
+  assert.deepEqual(
+    [modeOf(join(dataDirectory, 'node-3.removed-1', 'meta')), modeOf(outside)],
+    ['600', '644'],
+  );
   assert.equal(modeOf(join(dataDirectory, 'node-0')), '700');
   const files = readdirSync(join(dataDirectory, 'node-0')).map(name => join(dataDirectory, 'node-0', name));
+  const { paths, isShared } = ownFilesIn(dataDirectory);
+  assert.deepEqual(
+    [files.filter(file => !paths.includes(file)), isShared],
+    [[], false],
+    'each name is known',
+  );
   for (const file of [...files, join(dataDirectory, 'cluster.json'), traceFile]) {
     assert.equal(modeOf(file), '600', file);
   }
@@ -54,12 +66,12 @@ test('a data directory behind a link is closed like any other', () => {
   mkdirSync(real, { mode: 0o755 });
   symlinkSync(real, link);
   assert.match(
-    restrictPermissions(link) ?? '',
+    restrictPermissions(link, 'directory') ?? '',
     /link was open to other users \(755\): now it is its owner's only$/,
   );
   assert.equal(modeOf(real), '700');
-  assert.equal(restrictPermissions(link), null);
-  assert.equal(restrictPermissions(join(folder, 'none')), null);
+  assert.equal(restrictPermissions(link, 'directory'), null);
+  assert.equal(restrictPermissions(join(folder, 'none'), 'directory'), null);
 });
 
 runOnPosix(test, 'it needs the file modes of POSIX');
