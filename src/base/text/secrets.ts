@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { escapeMarkup } from './markup.js';
+import { holdsLogin, LOGIN_COMMAND, PASSWORD_FORMS } from './secret-commands.js';
 import { foldCase, LONGEST_WHOLE, merged, type Range, SecretSearch } from './secret-search.js';
 import { inWindowsQuotes } from './windows-quotes.js';
 
@@ -13,8 +15,6 @@ const HIDDEN = '***';
 const NAME =
   '(?:pass(?:word|wd|phrase)|(?<![a-z])pass|requirepass|[_-]pwd?|secret|token|(?:api|secret|access|private)[_-]?key|(?:master|primary|[_-])auth)';
 const VALUE = `(?:"([^"]+)"|'([^']+)'|([^\\s"'&;]+))`;
-const WORD = `(?:"([^"]+)"|'([^']+)'|([^\\s"']+))`;
-const LAST_WORD = `${WORD}(?= *$| *[;|]| +setname )`;
 const SECRET_NAME = new RegExp(`${NAME}$`, 'i');
 /** The forms in which a line of text contains a secret. The first group that matches is the secret. */
 const FORMS = [
@@ -23,11 +23,7 @@ const FORMS = [
   // In a file of variables, `&` and `;` belong to the value.
   new RegExp(`^(?:export )?\\w*${NAME}=([^\\s"']+)$`, 'gim'),
   new RegExp(`(?:--[\\w-]{0,40}${NAME}|\\bbearer|-cli\\b.{0,200}? -a) +(?!-)${VALUE}`, 'gi'),
-  // Redis commands, typed or given to redis-cli.
-  new RegExp(`(?:^|-cli\\b.{0,200}? )(?:hello \\d )?auth +(?:\\S+ +)?${LAST_WORD}`, 'gi'),
-  new RegExp(`^migrate .{1,512}? (?:auth|auth2 +\\S+) +${WORD}`, 'gi'),
-  new RegExp(`\\b(?:requirepass|masterauth|primaryauth) +${WORD}`, 'gi'),
-  /(?<=\bsetuser .{1,200})(?<=[ "'])>([^\s"']+)/gi,
+  ...PASSWORD_FORMS,
 ];
 const PASSWORD_IN_URL = /(:\/\/[^\s:/@"<]*:)[^\s/"<\\]+@/g;
 const BEFORE_URL_PASSWORD = /:\/\/[^\s:/@]*:(?!\d+\/)/;
@@ -105,8 +101,6 @@ export function percentDecoded(text: string): string {
 
 /** What may precede a Redis command in a typed line or a script. */
 const BEFORE_COMMAND = String.raw`[\s:]*(?:at\s+\S+\s+)?(?:try\s+)?(?:as\s+\S+\s+(?:start\s+)?)?(?:via\s+\S+\s+(?:start\s+)?|n\d+>\s*)?(?:redis\s+)?`;
-/** Redis commands that take passwords, up to the words that may be one. */
-const LOGIN_COMMAND = String.raw`["']?(?:auth|hello\s.*?\sauth|migrate\s.*?\sauth2?|acl\s+setuser|config\s+set\s(?:.*?\s)?["']?(?:requirepass|masterauth|primaryauth|tls-[\w-]*pass))["']?\s`;
 const LOGIN_LINE = new RegExp(`^(${BEFORE_COMMAND})${LOGIN_COMMAND}`, 'i');
 
 /** Adds the password of a line such as `try redis AUTH ann secret`. The keys and values of other commands stay data. */
@@ -150,11 +144,9 @@ export function addSecretsOfVariables(variables: Iterable<readonly [string, stri
   }
 }
 
-const LOGIN = new RegExp(`(?:^|[\\s;])${LOGIN_COMMAND}\\s*\\S`, 'i');
-
 /** Whether a typed line contains a password, so that it must not be stored. */
 export const holdsSecret = (line: string): boolean =>
-  LOGIN.test(line) || secretsIn(line).length > 0 || hideSecrets(line) !== line;
+  holdsLogin(line) || secretsIn(line).length > 0 || hideSecrets(line) !== line;
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 const NOT_ASCII = /[^\p{ASCII}]+/gu;

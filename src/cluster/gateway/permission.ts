@@ -1,14 +1,44 @@
 /**
- * Error replies for commands that the user's role does not allow.
+ * The role that each command needs. The gateway enforces these roles, and ACL prints them.
  *
  * @module
  */
+
+import type { Command } from '../../store/kv/execution/command.js';
 import { type ErrorReply, error } from '../../store/kv/replies/reply.js';
 import type { ClientState } from './client-state.js';
 import { roleSuffices, type UserRole } from './config/users.js';
+import type { CommandEntry } from './gateway-command.js';
 
 /** @param what the command in the notation of Redis, such as `set` or `config|set` */
 export function permissionRefusal({ user }: ClientState, needed: UserRole, what: string): ErrorReply | null {
   if (user !== null && roleSuffices(user.role, needed)) return null;
   return error(`NOPERM User ${user?.name ?? 'nobody'} has no permissions to run the '${what}' command`);
+}
+
+/** Subcommands that change nothing, although their command goes through the log. */
+export const READING_SUBCOMMANDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['script', ['exists', 'help']],
+  ['function', ['list', 'stats', 'dump', 'help']],
+]);
+
+/** SELECT is a store command only in a transaction, and changes no data. */
+export function roleOfStoreCommand({ name, access, hasSubcommands }: Command, subcommand = ''): UserRole {
+  if (access !== 'write' || name === 'select') return 'read-only';
+  const isReading = hasSubcommands && READING_SUBCOMMANDS.get(name)?.includes(subcommand.toLowerCase());
+  return isReading ? 'read-only' : 'read-write';
+}
+
+/** EXEC needs only the lowest role, because the gateway has checked each command when it was queued. */
+export function roleOf(entry: CommandEntry, subcommand?: string): UserRole {
+  switch (entry.kind) {
+    case 'store':
+      return roleOfStoreCommand(entry.command, subcommand);
+    case 'gateway':
+      return entry.command.role ?? 'read-only';
+    case 'once':
+      return 'read-write';
+    case 'exec':
+      return 'read-only';
+  }
 }

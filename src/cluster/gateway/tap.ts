@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { hasSecretArguments } from '../../base/text/secret-commands.js';
 import { simple, type TaggedReply } from '../../store/kv/replies/reply.js';
 import type { ChangeObserver } from '../../store/kv/store/change-observer.js';
 import type { ClientState } from './client-state.js';
@@ -18,8 +19,6 @@ export interface TapWatcher {
   offer(reply: TaggedReply): boolean;
 }
 
-/** Commands whose arguments can contain passwords. CONFIG SET can contain the password of another store. */
-const SECRET_COMMANDS: ReadonlySet<string> = new Set(['auth', 'hello', 'config']);
 const MAX_WORD_CHARACTERS = 1024;
 
 export class Tap {
@@ -65,13 +64,13 @@ export class Tap {
 
   /** @param args command name first */
   show(from: ClientState, args: readonly string[]): void {
-    if (this.#watcher?.state === from || SECRET_COMMANDS.has((args[0] ?? '').toLowerCase())) return;
+    if (this.#watcher?.state === from) return;
     this.#print(`${from.database} ${from.address}`, args);
   }
 
   #print(source: string, args: readonly string[]): void {
     const watcher = this.#watcher;
-    if (watcher === null) return;
+    if (watcher === null || hasSecretArguments(args)) return;
     if (this.#lost > 0 && watcher.offer(simple(`${timestamp()} ... (${this.#lost} commands left out)`))) {
       this.#lost = 0;
     }

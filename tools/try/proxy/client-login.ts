@@ -108,7 +108,8 @@ function credentialsIn(name: string, args: CommandArguments): Credentials | null
 
 function isLoginOf({ username = DEFAULT_USER, password }: TargetServer, given: Credentials): boolean {
   if (password === undefined) return false;
-  const name = Buffer.from(username).toString('latin1');
   const passwordSha256 = createHash('sha256').update(password).digest('hex');
-  return new Users([{ name, role: 'admin', passwordSha256 }]).logIn(given.user, given.password) !== null;
+  return (
+    new Users([{ name: username, role: 'admin', passwordSha256 }]).logIn(given.user, given.password) !== null
+  );
 }

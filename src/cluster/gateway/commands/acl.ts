@@ -7,21 +7,28 @@
 import { randomBytes } from 'node:crypto';
 import { error, type Reply } from '../../../store/kv/replies/reply.js';
 import type { UserAccount, UserRole } from '../config/users.js';
-import { digestsOf } from '../config/users.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
+import { digestsOf, roleSuffices } from '../config/users.js';
+import type { Client, CommandTable, GatewayCommand, GatewayServices } from '../gateway-command.js';
+import { READING_SUBCOMMANDS, roleOf } from '../permission.js';
 import { categoriesOf } from './categories.js';
-import { dispatch } from './subcommands.js';
+import { dispatch, subcommandsOf } from './subcommands.js';
 
 const FROM_A_FILE = error(
   'ERR users come from the config (users_file); nothing changes them while a node runs',
 );
 
-/** The ACL rules with which Redis would give a user the rights of each role. */
-const COMMANDS_OF_ROLE: Readonly<Record<UserRole, string>> = {
-  'read-only': '+@all -@write -@admin -@dangerous',
-  'read-write': '+@all -@admin -@dangerous',
-  admin: '+@all',
-};
+/** Returns the rights of a role as ACL rules. The rules name each command, because no category of Redis matches a role. */
+function commandsOf(role: UserRole, table: CommandTable): string {
+  const exceptions = table.all.flatMap(entry => {
+    const { name } = entry.command;
+    if (!roleSuffices(role, roleOf(entry)))
+      return [`-${name}`, ...(READING_SUBCOMMANDS.get(name) ?? []).map(each => `+${name}|${each}`)];
+    return subcommandsOf(name)
+      .filter(([, subcommand]) => !roleSuffices(role, subcommand.role ?? 'read-only'))
+      .map(([each]) => `-${name}|${each}`);
+  });
+  return ['+@all', ...exceptions].join(' ');
+}
 
 /** Command categories, as in COMMAND INFO. */
 const CATEGORIES =
@@ -37,10 +44,14 @@ const passwordOf = (user: UserAccount): string =>
         .map(digest => `#${digest}`)
         .join(' ');
 
-const rule = (user: UserAccount): string =>
-  `user ${user.name} on ${passwordOf(user)} ~* &* ${COMMANDS_OF_ROLE[user.role]}`;
+const rule = (user: UserAccount, table: CommandTable): string =>
+  `user ${user.name} on ${passwordOf(user)} ~* &* ${commandsOf(user.role, table)}`;
 
-function getUser(_client: Client, [name = '']: readonly string[], { settings }: GatewayServices): Reply {
+function getUser(
+  _client: Client,
+  [name = '']: readonly string[],
+  { settings, table }: GatewayServices,
+): Reply {
   const user = settings.users.accounts.find(each => each.name === name);
   if (user === undefined) return null;
   const isOpen = user.passwordSha256 === '';
@@ -52,7 +63,7 @@ function getUser(_client: Client, [name = '']: readonly string[], { settings }: 
       'passwords',
       digestsOf(user),
       'commands',
-      COMMANDS_OF_ROLE[user.role],
+      commandsOf(user.role, table),
       'keys',
       '~*',
       'channels',
@@ -110,7 +121,7 @@ export const ACL_COMMANDS: readonly GatewayCommand[] = [
         arity: 2,
         role: 'admin',
         summary: 'Returns the permissions of each user',
-        run: (_client, _args, { settings }) => settings.users.accounts.map(rule),
+        run: (_client, _args, { settings, table }) => settings.users.accounts.map(user => rule(user, table)),
       },
       GETUSER: { arity: 3, role: 'admin', summary: 'Returns the permissions of a user', run: getUser },
       CAT: {

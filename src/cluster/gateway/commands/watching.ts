@@ -76,7 +76,7 @@ export const WATCHING_COMMANDS: readonly GatewayCommand[] = [
     role: 'admin',
     summary: 'Prints the commands of other clients and of scripts, until RESET or QUIT',
     difference:
-      'One client at a time. Hides AUTH and HELLO, shortens long arguments, and reports how many commands a slow reader missed. Commands of scripts appear on every node (`[0 lua]`).',
+      'One client at a time. Hides commands that take passwords, shortens long arguments, and reports how many commands a slow reader missed. Commands of scripts appear on every node (`[0 lua]`).',
     order: 'exclusive',
     run: monitor,
   },

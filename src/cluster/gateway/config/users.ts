@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { toWire } from '../wire-text.js';
 
 /** Each role includes the rights of the roles before it. CHAOS, RAFT and commands that affect other clients require `admin`. */
 export type UserRole = 'read-only' | 'read-write' | 'admin';
@@ -46,7 +48,9 @@ export class Users {
 
   /** @param accounts if there are none, clients need no password */
   constructor(accounts: readonly UserAccount[]) {
-    this.#accounts = new Map(accounts.map(account => [account.name, account]));
+    // Clients send a name as UTF-8 bytes.
+    const named = accounts.map(account => ({ ...account, name: toWire(account.name) }));
+    this.#accounts = new Map(named.map(account => [account.name, account]));
     this.#mostDigests = accounts.reduce((most, account) => Math.max(most, digestsOf(account).length), 0);
   }
 

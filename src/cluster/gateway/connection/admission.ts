@@ -19,11 +19,10 @@ import type { RecordEncoder, Segment } from '../batching/segment.js';
 import { EXEC } from '../commands/exec.js';
 import { hasSubcommands, subcommandsOf } from '../commands/subcommands.js';
 import { fullnessOf, memoryLimitOf } from '../config/settings.js';
-import type { UserRole } from '../config/users.js';
 import type { Client, CommandEntry, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { NO_REPLY } from '../gateway-command.js';
 import { keySlot } from '../key-slot.js';
-import { permissionRefusal } from '../permission.js';
+import { permissionRefusal, roleOf, roleOfStoreCommand } from '../permission.js';
 import type { Transaction } from '../transaction.js';
 import { detached } from '../wire-text.js';
 import { executeMixed, runQueued } from './mixed-transaction.js';
@@ -147,16 +146,7 @@ function refusalOf(
   const { name } = entry.command;
   if (!hasRightArity(entry.command, args.length - 1)) return wrongArity(name);
   const isForAll = entry.kind === 'gateway' && entry.command.withoutAuth === true;
-  return isForAll ? null : permissionRefusal(client.state, roleFor(entry), name);
-}
-
-/**
- * Returns the role that a command needs at this point. EXEC needs only the lowest role, because the queued commands were checked when they
- * were queued.
- */
-function roleFor(entry: CommandEntry): UserRole {
-  if (entry.kind === 'gateway') return entry.command.role ?? 'read-only';
-  return entry.kind === 'once' ? 'read-write' : 'read-only';
+  return isForAll ? null : permissionRefusal(client.state, roleOf(entry, args[1]), name);
 }
 
 /** A refused command makes EXEC abort, and a refused EXEC ends the transaction. */
@@ -252,7 +242,7 @@ function storeRefusal(
   const tooNew = levelRefusal(command, gateway.engine);
   if (tooNew !== null) return tooNew;
   if (command.access === 'write') {
-    const refused = permissionRefusal(client.state, 'read-write', command.name);
+    const refused = permissionRefusal(client.state, roleOfStoreCommand(command, args[1]), command.name);
     if (refused !== null) return refused;
   }
   const { limits, redirect } = gateway.settings;

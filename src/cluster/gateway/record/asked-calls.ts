@@ -4,12 +4,14 @@
  * @module
  */
 
+import { hasSecretArguments, sendsPassword } from '../../../base/text/secret-commands.js';
 import type { CallHold, CallOutcome } from '../../../contract/calls/recorded-call.js';
 import { type RecordedReply, recordedReply } from '../../../contract/calls/recorded-reply.js';
 import { recordedReplyText } from '../../../contract/calls/reply-text.js';
 import type { Outcome } from '../../../store/engine/engine.js';
 import { isErrorReply, QUEUED, type Reply } from '../../../store/kv/replies/reply.js';
 import type { Asker, CallJournal } from './call-journal.js';
+import { replyWithoutSecrets, type Secrecy } from './secret-replies.js';
 
 /** Describes what the client receives of a reply. */
 export interface ReplyState {
@@ -34,6 +36,10 @@ export class AskedCalls {
   readonly #calls: number[] = [];
   /** The calls of EXEC among them. */
   readonly #transactions = new Set<number>();
+  /** The calls among them that have secret arguments. */
+  readonly #secrets = new Map<number, Secrecy>();
+  /** The strictest secrecy of the commands since the last EXEC that were queued. The reply of EXEC contains their replies. */
+  #queuedSecrecy: Secrecy | undefined;
 
   constructor(journal: CallJournal, asker: Asker) {
     this.#journal = journal;
@@ -47,6 +53,7 @@ export class AskedCalls {
   ask(args: readonly string[], held?: CallHold): void {
     const call = this.#journal.ask(this.#asker, args, held);
     this.#calls.push(call);
+    if (hasSecretArguments(args)) this.#secrets.set(call, sendsPassword(args) ? 'quotations' : 'settings');
     if (args[0]?.toLowerCase() === 'exec') this.#transactions.add(call);
   }
 
@@ -65,6 +72,7 @@ export class AskedCalls {
   skipLast(): void {
     const call = this.#calls.pop();
     if (call !== undefined) {
+      this.#secrets.delete(call);
       this.#journal.end(call, { outcome: 'done', ...NOT_RECEIVED, fault: null });
     }
   }
@@ -73,6 +81,7 @@ export class AskedCalls {
   drop(fault: number | null, outcome: CallOutcome): void {
     if (this.isEmpty) return;
     this.#transactions.clear();
+    this.#secrets.clear();
     for (const call of this.#calls.splice(0)) {
       this.#journal.end(call, { outcome, ...NOT_RECEIVED, fault });
     }
@@ -86,10 +95,14 @@ export class AskedCalls {
     // The client sent this command before the recording started.
     if (call === undefined) return;
     // A transaction without a result was not executed, because a watched key had changed.
-    const isAborted = this.#transactions.delete(call) && isNil(reply);
+    const isExec = this.#transactions.delete(call);
+    const isAborted = isExec && isNil(reply);
     const revised = replyState.revise?.(reply) ?? reply;
     const isRefused = isAborted || (revised !== reply && isErrorReply(revised));
-    const reported = isDelivered ? received(recordedReply(instead ?? revised)) : NOT_RECEIVED;
+    const secrecy = this.#takeSecrecy(call, outcome, isExec);
+    const reported = isDelivered
+      ? received(replyWithoutSecrets(recordedReply(instead ?? revised), secrecy))
+      : NOT_RECEIVED;
     this.#journal.end(call, {
       outcome: isRefused ? 'refused' : outcome,
       ...reported,
@@ -97,6 +110,15 @@ export class AskedCalls {
       ...(index === undefined ? {} : { index }),
       ...(protocol === undefined ? {} : { protocol }),
     });
+  }
+
+  #takeSecrecy(call: number, outcome: CallOutcome, isExec: boolean): Secrecy | undefined {
+    const secrecy = isExec ? this.#queuedSecrecy : this.#secrets.get(call);
+    this.#secrets.delete(call);
+    if (isExec) this.#queuedSecrecy = undefined;
+    else if (outcome === 'queued' && this.#queuedSecrecy !== 'quotations')
+      this.#queuedSecrecy = secrecy ?? this.#queuedSecrecy;
+    return secrecy;
   }
 }
 

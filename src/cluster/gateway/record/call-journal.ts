@@ -7,6 +7,7 @@
  * @module
  */
 
+import { hasSecretArguments } from '../../../base/text/secret-commands.js';
 import type { CallHold, RecordedCall, RecordedConnection } from '../../../contract/calls/recorded-call.js';
 import type { CallEnding, CallReport } from '../../control/clients/node-clients.js';
 
@@ -28,12 +29,10 @@ const MAX_ARGUMENTS = 64;
 const WHOLE_CHARACTERS = 64 * 1024;
 const WHOLE_CHARACTERS_IN_ALL = 32 * 1024 * 1024;
 const INJECTIONS_A_SECOND = 5;
-/** Commands whose arguments can contain passwords. */
-const SECRET_COMMANDS: ReadonlySet<string> = new Set(['auth', 'hello', 'config', 'acl', 'migrate']);
 
 /** Returns only the command name if the arguments could contain a password. */
 export const withoutSecrets = (args: readonly string[]): readonly string[] =>
-  SECRET_COMMANDS.has((args[0] ?? '').toLowerCase()) ? args.slice(0, 1) : args;
+  hasSecretArguments(args) ? args.slice(0, 1) : args;
 
 export class CallJournal {
   #isOn = false;

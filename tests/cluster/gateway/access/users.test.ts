@@ -7,6 +7,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.js';
+import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
+import { subcommandsOf } from '../../../../src/cluster/gateway/commands/subcommands.js';
 import { Users } from '../../../../src/cluster/gateway/config/users.js';
 import { accountOf } from '../../../helpers/accounts.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
@@ -216,5 +218,54 @@ test('without the user default nobody is let in by a password alone', async () =
   client.close();
   await closed.gateway.close();
 });
+
+/** Runs a test with one user, whose name is not ASCII, at a gateway of its own. */
+async function withRole(
+  role: 'read-only' | 'read-write',
+  use: (ask: (...commands: string[][]) => Promise<string>, rules: string) => Promise<void>,
+): Promise<void> {
+  const { port, gateway } = await startGateway({
+    users: [accountOf('ops', 'admin', 'pw'), accountOf('jörg', role, 'pw')],
+  });
+  const askAs = async (username: string, commands: string[][]): Promise<string> => {
+    const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS, username, password: 'pw' });
+    const outcomes = await Promise.all(commands.map(command => client.execute(command)));
+    client.close();
+    return outcomes.map(each => (each.kind === 'ok' ? String(plain(each.reply)) : each.error.message)).join();
+  };
+  try {
+    const [, rules = ''] = (await askAs('ops', [['ACL', 'LIST']])).split(/user jörg .* &\* /);
+    await use((...commands) => askAs('jörg', commands), rules);
+  } finally {
+    await gateway.close();
+  }
+}
+
+for (const role of ['read-only', 'read-write'] as const)
+  test(`ACL LIST says of each command what the gateway enforces for ${role}`, () =>
+    withRole(role, async (ask, rules) => {
+      const rows = COMMAND_TABLE.all.flatMap(({ command: { name, arity } }) => [
+        { name, arity },
+        ...subcommandsOf(name).map(([sub, { arity }]) => ({ name: `${name}|${sub}`, arity })),
+      ]);
+      const ofStore = ['script|exists', 'script|load', 'script|flush', 'function|list', 'function|flush'];
+      for (const { name, arity } of [...rows, ...ofStore.map(name => ({ name, arity: 2 }))]) {
+        const words = name.split('|');
+        const rule = rules.split(' ').findLast(each => ['@all', name, words[0]].includes(each.slice(1)));
+        while (words.length < Math.abs(arity)) words.push('notify-keyspace-events');
+        assert.is((await ask(words)).startsWith('NOPERM') ? '-' : '+', rule?.[0], name);
+      }
+    }));
+
+test('a reader may inspect scripts and queue SELECT, and its scripts know that they cannot write', () =>
+  withRole('read-only', async ask => {
+    assert.is(
+      await ask(['MULTI'], ['SELECT', '0'], ['SCRIPT', 'EXISTS', 'a'], ['EXEC']),
+      'OK,QUEUED,QUEUED,OK,0',
+    );
+    assert.match(await ask(['SCRIPT', 'FLUSH']), /^NOPERM User jörg /);
+    const check = (name: string) => ['EVAL_RO', `return redis.acl_check_cmd('${name}', 'k')`, '0'];
+    assert.is(await ask(check('get'), check('del')), '1,null');
+  }));
 
 test.run();
