@@ -145,13 +145,9 @@ const REVEALING: readonly (readonly [string, Send, readonly Reply[]])[] = [
   ['GET', reading('GET k'), [null]],
   ['EXISTS', reading('EXISTS k'), [0]],
   ['TTL', reading('TTL k'), [-2]],
-  ['KEYS', reading('KEYS *'), [[]]],
-  ['SCAN', reading('SCAN 0'), [['0', []]]],
-  ['SCAN TYPE', reading('SCAN 0 TYPE string'), [['0', []]]],
+  ['MGET', reading('MGET k other'), [[null, null]]],
   ['DBSIZE beside GET', reading('DBSIZE', 'GET k'), [0, null]],
-  ['DBSIZE beside SCAN', reading('SCAN 0', 'DBSIZE'), [['0', []], 0]],
   ['a read-only script', reading("EVAL_RO return(redis.call('exists',KEYS[1])) 1 k"), [0]],
-  ['KEYS among writes', writing('KEYS *'), [[]]],
   ['SET XX', writing('SET k other XX'), [null]],
   ['DEL', writing('DEL k'), [0]],
   ['a transaction', store => store.transaction([], 'GET k'), [[null]]],
@@ -188,30 +184,85 @@ withEtcd('a reader whose removal comes after the late PEXPIRE sees the key', asy
   const extended = open({ endpoints: [proxy.endpoint] }).write(`PEXPIRE k ${10 * TTL_MS}`);
   const releaseWrite = await holdsWrite;
   aheadMs += TTL_MS;
-  // KEYS does not name the key, so the first request with its name is the removal.
+  const holdsFetch = reader.hold(`${prefix}k`);
+  const listed = open({ endpoints: [reader.endpoint] }).read(['EXISTS k']);
+  (await holdsFetch)();
   const holdsRemoval = reader.hold(`${prefix}k`);
-  const listed = open({ endpoints: [reader.endpoint] }).read(['KEYS *']);
   const releaseRemoval = await holdsRemoval;
   releaseWrite();
   const extendedReplies = repliesOf(await extended);
   releaseRemoval();
   const listedReplies = repliesOf(await listed);
   reader.close();
-  assert.equal([extendedReplies, listedReplies], [[1], [['k']]]);
+  assert.equal([extendedReplies, listedReplies], [[1], [1]]);
 });
 
-withEtcd('SCAN removes only the expired keys of its page, and KEYS any number', async () => {
-  const store = open();
-  const deadlineMs = Date.now() + TTL_MS;
-  const sets = Array.from({ length: 300 }, (_, at) => `SET k${at} v PXAT ${deadlineMs}`);
-  repliesOf(await store.write(...sets, 'SET stays v'));
-  aheadMs += TTL_MS;
-  const [page, size] = repliesOf(await store.read(['SCAN 0 COUNT 10', 'DBSIZE']));
-  const [cursor, keys] = page as [string, string[]];
-  assert.equal([keys, size], [[], 291]);
-  assert.equal(repliesOf(await store.read(['KEYS k1*', 'DBSIZE'])), [[], 189]);
-  assert.equal(repliesOf(await store.read([`SCAN ${cursor} COUNT 1000`, 'DBSIZE'])), [['0', ['stays']], 1]);
+const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `k${at}`);
+const revision = async (): Promise<number> => Number((await etcd.get('any').exec()).header.revision);
+
+/** Each read with its reply, and the number of transactions that it may write to etcd. */
+const BUDGETS: readonly (readonly [string, Reply, number])[] = [
+  ['KEYS k*', [], 0],
+  ['SCAN 0 COUNT 1000', ['0', ['large', 'small']], 0],
+  [`EXISTS ${names(129).join(' ')}`, 0, 0],
+  [`EXISTS ${names(128).join(' ')}`, 0, 1],
+  ['HGET small lasting', 'v', 0],
+  ['HGET small never', null, 0],
+  ['EXISTS small', 1, 0],
+  ['HGET small due', null, 1],
+  ['HLEN small', 1, 1],
+  ["EVAL_RO return(redis.call('hlen',KEYS[1])) 1 small", 1, 1],
+  ['HGET large due', null, 0],
+  ['HLEN large', 1, 0],
+];
+
+for (const [line, reply, writes] of BUDGETS) {
+  withEtcd(`after a mass expiry, ${line.slice(0, 20)} writes ${writes} transactions`, async () => {
+    const store = open();
+    const deadlineMs = Date.now() + TTL_MS;
+    repliesOf(await store.write(...names(300).map(key => `SET ${key} v PXAT ${deadlineMs}`)));
+    for (const [key, value] of Object.entries({ small: 'v', large: 'v'.repeat(20_000) }))
+      repliesOf(
+        await store.write(
+          `HSET ${key} due 1 lasting ${value}`,
+          `HPEXPIREAT ${key} ${deadlineMs} FIELDS 1 due`,
+        ),
+      );
+    aheadMs += TTL_MS;
+    const before = await revision();
+    assert.equal(repliesOf(await store.read([line])), [reply]);
+    assert.is((await revision()) - before, writes);
+  });
+}
+
+withEtcd('a lock has one holder although KEYS has only hidden its expiry', async () => {
+  const other = open();
+  repliesOf(await other.write(TAKE));
+  const extended = await delayed('holder', TTL_MS, writing(`PEXPIRE lock ${10 * TTL_MS}`), async () => {
+    assert.equal(repliesOf(await other.read(['KEYS *'])), [[]]);
+    assert.equal(repliesOf(await other.write('SET lock next NX')), [OK]);
+  });
+  assert.equal([extended, repliesOf(await other.read(['GET lock']))], [[1], ['next']]);
 });
+
+for (const stepMs of [10 * TTL_MS, -10 * TTL_MS]) {
+  withEtcd(`a gateway forgets that its clock was off by ${stepMs} ms`, async () => {
+    const [corrected, other] = [open(), open()];
+    aheadMs += stepMs;
+    repliesOf(await corrected.read(['GET any']));
+    repliesOf(await corrected.write('DEL any'));
+    aheadMs -= stepMs;
+    repliesOf(await other.write(TAKE, 'HSET h a 1', `HPEXPIRE h ${TTL_MS} FIELDS 1 a`));
+    assert.equal(repliesOf(await corrected.read(['GET lock', 'HLEN h', 'KEYS *'])), [
+      'holder',
+      1,
+      ['h', 'lock'],
+    ]);
+    assert.equal(repliesOf(await corrected.write(TAKE, `SET own v PX ${TTL_MS}`)), [null, OK]);
+    const ttlMs = Number(repliesOf(await other.read(['PTTL own']))[0]);
+    assert.ok(ttlMs > TTL_MS / 2 && ttlMs <= TTL_MS, `${ttlMs}`);
+  });
+}
 
 withEtcd('a read of one member, and an engine that must not write, only hide an expired key', async () => {
   repliesOf(await open().write(`SET k v PX ${TTL_MS}`));

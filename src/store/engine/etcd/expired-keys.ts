@@ -11,7 +11,7 @@ import { ExpiringHash } from '../../kv/values/expiring-hash.js';
 import type { EtcdClient } from './etcd-client.js';
 import { failureOf } from './etcd-failure.js';
 import type { KeyRange } from './key-range.js';
-import { isAlive, type StoredKey } from './stored-key.js';
+import { type FetchedKeys, isAlive, type StoredKey } from './stored-key.js';
 import { encodeValue } from './value-format.js';
 
 export interface Expiry {
@@ -24,14 +24,36 @@ export interface Expiry {
 /** Size of keys and values above which the next expiry starts another transaction. */
 const TRANSACTION_BYTES = 256 * 1024;
 
+/** etcd stores a whole new copy of a hash that loses a field. So a larger hash keeps its expired fields until a client writes to it. */
+const MAX_REWRITTEN_BYTES = 16 * 1024;
+
+/** Returns the expiries among these keys that a read may make final. */
+export function expiriesIn({ keys }: FetchedKeys, nowMs: number): ReadonlyMap<string, Expiry> {
+  const expiries = new Map<string, Expiry>();
+  for (const stored of keys.values()) {
+    const expiry = expiryOf(stored, nowMs);
+    if (expiry !== null && (expiry.rest?.length ?? 0) <= MAX_REWRITTEN_BYTES)
+      expiries.set(stored.key, expiry);
+  }
+  return expiries;
+}
+
 /** Returns null if neither the key nor one of its fields has expired. */
-export function expiryOf(stored: StoredKey, nowMs: number): Expiry | null {
+function expiryOf(stored: StoredKey, nowMs: number): Expiry | null {
   const { value, version } = stored;
   if (!isAlive(stored, nowMs)) return { version, rest: null };
   if (!(value instanceof ExpiringHash) || value.dueCount(nowMs) === 0) return null;
   const rest = value.copy();
   for (const field of value.dueFields(nowMs, value.size)) rest.delete(field);
   return { version, rest: rest.size === 0 ? null : encodeValue(rest) };
+}
+
+/** Returns the key as a late HPERSIST of its expired fields would leave it. */
+export function withFieldsRevived(stored: StoredKey, nowMs: number): StoredKey {
+  if (!(stored.value instanceof ExpiringHash)) return stored;
+  const value = stored.value.copy();
+  for (const field of value.dueFields(nowMs, value.size)) value.persist(field);
+  return { ...stored, value };
 }
 
 export class ExpiredKeys {
@@ -46,14 +68,15 @@ export class ExpiredKeys {
   }
 
   /**
-   * Tries to remove what has expired. A transaction changes nothing if one of its keys has another version by now, so the caller must read again.
+   * Tries to remove what has expired, in one round trip. A transaction changes nothing if one of its keys has another version by now,
+   * so the caller must read again.
    *
    * @returns false if etcd does not accept these writes, because it is full or the user may only read
    * @throws EtcdFailure
    */
   async remove(expiries: ReadonlyMap<string, Expiry>, untilMs: number): Promise<boolean> {
-    for (const request of this.#transactionsOf(expiries)) {
-      const isAccepted = await this.#client.repeatably(untilMs, async (etcd, limit) => {
+    const removals = [...this.#transactionsOf(expiries)].map(request =>
+      this.#client.repeatably(untilMs, async (etcd, limit) => {
         try {
           await etcd.kv.txn(request, limit);
           return true;
@@ -61,10 +84,9 @@ export class ExpiredKeys {
           if (forbidsWrites(error)) return false;
           throw error;
         }
-      });
-      if (!isAccepted) return false;
-    }
-    return true;
+      }),
+    );
+    return !(await Promise.all(removals)).includes(false);
   }
 
   *#transactionsOf(expiries: ReadonlyMap<string, Expiry>): Generator<ITxnRequest> {

@@ -10,7 +10,6 @@ import { INVALID_CURSOR, SYNTAX_ERROR } from '../../kv/replies/error-replies.js'
 import { OK, type Reply } from '../../kv/replies/reply.js';
 import { typeOf } from '../../kv/values/value-types.js';
 import type { EtcdClient } from './etcd-client.js';
-import type { Expiry } from './expired-keys.js';
 import type { KeyRange } from './key-range.js';
 import { decodeValue } from './value-format.js';
 
@@ -54,14 +53,9 @@ interface RequestPoint {
   readonly untilMs: number;
 }
 
-/** One round of a read. The reader removes the expired keys that the round has met, and then starts another round. */
-export interface ReadPoint extends RequestPoint {
+interface ReadPoint extends RequestPoint {
   /** Keys whose deadline is at most this time count as missing. */
   readonly nowMs: number;
-  /** Receives each key that a reply leaves out because it has expired. */
-  readonly expiries: Map<string, Expiry>;
-  /** Last key of the page of each SCAN, by its arguments. Later rounds stop there, so that one SCAN removes at most one page of keys. */
-  readonly pageEnds: Map<readonly string[], string>;
 }
 
 export interface KeyDeadline {
@@ -131,10 +125,7 @@ export class Keyspace {
     return found;
   }
 
-  /**
-   * Counts all keys, including expired ones that are not removed yet, as the embedded store does. That contradicts no earlier reply,
-   * because a read removes an expired key before it reports the key as missing.
-   */
+  /** Counts all keys, including expired ones that are not removed yet, as the embedded store does. */
   async #count(moment: ReadPoint): Promise<Reply> {
     const { count } = await this.#fetch({ ...this.#range.beginningWith(''), count_only: true }, moment);
     return Number(count);
@@ -182,11 +173,9 @@ export class Keyspace {
     if ('kind' in options) return options;
     const after = this.#cursors.find(cursor);
     if (after === undefined) return INVALID_CURSOR;
-    const end = moment.pageEnds.get(args);
     const page = await this.#list(
       {
         ...this.#range.beginningWith('', after),
-        ...(end === undefined ? {} : { range_end: this.#range.toEtcd(`${end}\0`) }),
         keys_only: options.type === null,
         limit: Math.min(options.count, PAGE_KEYS),
       },
@@ -194,19 +183,15 @@ export class Keyspace {
     );
     const keys = page.kvs.filter(entry => this.#isWanted(entry, options) && this.#isAlive(entry, moment));
     if (options.glob.refusal !== null) return options.glob.refusal;
-    const lastEntry = page.more ? page.kvs.at(-1) : undefined;
-    const last = lastEntry === undefined ? end : this.#range.fromEtcd(lastEntry.key);
-    if (last !== undefined) moment.pageEnds.set(args, last);
-    const next = last === undefined ? '0' : this.#cursors.open(last);
+    const last = page.more ? page.kvs.at(-1) : undefined;
+    const next = last === undefined ? '0' : this.#cursors.open(this.#range.fromEtcd(last.key));
     return [next, keys.map(entry => this.#range.fromEtcd(entry.key))];
   }
 
-  /** Notes the key in `expiries` if it has expired. A lease of another program ends only when etcd removes the key. */
-  #isAlive({ key, lease, mod_revision }: IKeyValue, { nowMs, expiries }: ReadPoint): boolean {
+  /** A lease of another program ends only when etcd removes the key. */
+  #isAlive({ lease }: IKeyValue, { nowMs }: ReadPoint): boolean {
     const deadlineMs = this.#range.leases.deadlineOf(lease);
-    if (deadlineMs === null || deadlineMs > nowMs) return true;
-    expiries.set(this.#range.fromEtcd(key), { version: Number(mod_revision), rest: null });
-    return false;
+    return deadlineMs === null || deadlineMs > nowMs;
   }
 
   #isWanted(entry: IKeyValue, { type, glob }: ScanOptions): boolean {

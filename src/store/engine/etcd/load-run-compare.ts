@@ -58,6 +58,18 @@ export interface TransactionLimits {
   readonly maxRequestBytes: number;
 }
 
+/** The time from which the TTLs of a transaction count. */
+interface Stamp {
+  readonly nowMs: number;
+  readonly ageMs: () => number;
+}
+
+/** The age uses both clocks: the wall clock can step back, and the monotonic clock stops while the machine sleeps. */
+function stampOf({ nowMs }: FetchedKeys): Stamp {
+  const monotonicMs = performance.now();
+  return { nowMs, ageMs: () => Math.max(Date.now() - nowMs, performance.now() - monotonicMs) };
+}
+
 export class LoadRunCompare {
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
@@ -100,7 +112,7 @@ export class LoadRunCompare {
     const untilMs = performance.now() + this.#limits.timeoutMs;
     const keys = [...new Set(records.flatMap(record => record.keys))];
     let fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
-    let { nowMs } = fetched;
+    let stamp = stampOf(fetched);
     const missing = new MissingKeys(
       this.#fetcher,
       history,
@@ -109,7 +121,9 @@ export class LoadRunCompare {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && performance.now() < untilMs; attempt++) {
       while (await missing.checkUpTo(fetched.revision, untilMs))
         fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
-      if (fetched.nowMs - nowMs > SAME_STAMP_MS) nowMs = fetched.nowMs;
+      if (fetched.nowMs < stamp.nowMs || fetched.nowMs > stamp.nowMs + SAME_STAMP_MS)
+        stamp = stampOf(fetched);
+      const { nowMs } = stamp;
       const run = new KeyRun([...fetched.keys.values()], {
         nowMs,
         lastVersion: fetched.revision,
@@ -117,7 +131,7 @@ export class LoadRunCompare {
         seed: Math.floor(Math.random() * SEEDS),
         scripts: this.#scripts,
       });
-      const { result, replies } = this.#execute(run, batchOf(batch, records, nowMs), nowMs);
+      const { result, replies } = this.#execute(run, batchOf(batch, records, nowMs), stamp);
       const writes = writesOf(result, fetched.keys, this.#range.leases, nowMs);
       if (writes.length === 0) return replies;
       await this.#grantLeases(writes, nowMs, untilMs);
@@ -137,11 +151,11 @@ export class LoadRunCompare {
     throw new EtcdFailure('refused', 'others keep changing these keys; not executed', 'overloaded');
   }
 
-  #execute(run: KeyRun, batch: Uint8Array, stampMs: number): { result: KeyRunResult; replies: RepliesNow } {
-    const begunMs = this.#fetcher.now();
+  #execute(run: KeyRun, batch: Uint8Array, stamp: Stamp): { result: KeyRunResult; replies: RepliesNow } {
+    const begunMs = performance.now();
     const result = run.execute(batch);
-    const workMs = this.#fetcher.now() - begunMs;
-    return { result, replies: () => withoutLateLocks(result, this.#fetcher.now() - stampMs, workMs) };
+    const workMs = performance.now() - begunMs;
+    return { result, replies: () => withoutLateLocks(result, stamp.ageMs(), workMs) };
   }
 
   /** Removes the traces that a transaction has written, unless their keys were written again. If this fails, their lease removes them. */

@@ -1,20 +1,21 @@
 /**
- * Executes read-only commands on one revision of etcd. If they meet an expired key or field, the reader removes it and reads again. So no client
- * learns of an expiry that a late write could still undo.
+ * Executes read-only commands on one revision of etcd. If a reply would reveal an expired key or field, the reader removes it and reads again. So
+ * the client learns of no expiry that a late write could still undo. KEYS and SCAN can meet any number of expired keys, and only hide them.
  *
  * @module
  */
+import { isDeepStrictEqual } from 'node:util';
 import { commandNamed } from '../../kv/commands/all-commands.js';
 import { keysOf } from '../../kv/execution/command.js';
 import { KeyRun, type KeyRunOptions } from '../../kv/key-run.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import type { CommandArguments } from '../engine.js';
 import { refusal } from '../outcome-replies.js';
-import { type ExpiredKeys, type Expiry, expiryOf } from './expired-keys.js';
+import { type ExpiredKeys, type Expiry, expiriesIn, withFieldsRevived } from './expired-keys.js';
 import type { KeyRange } from './key-range.js';
-import type { Keyspace, ReadPoint } from './keyspace.js';
+import type { Keyspace } from './keyspace.js';
 import { versionToWatch } from './missing-keys.js';
-import type { FetchedKeys, KeyFetcher } from './stored-key.js';
+import type { FetchedKeys, KeyFetcher, StoredKey } from './stored-key.js';
 import { isAboutAllKeys, refusalOfCommand } from './supported-commands.js';
 
 interface ReaderParts {
@@ -27,7 +28,29 @@ interface ReaderParts {
   readonly timeoutMs: number;
 }
 
+/** One attempt of a read. */
+interface Round {
+  readonly fetched: FetchedKeys;
+  readonly nowMs: number;
+  readonly expiries: ReadonlyMap<string, Expiry>;
+}
+
+interface Answer<T> {
+  readonly result: T;
+  /** For each command, the keys whose state its reply shows. */
+  readonly revealed: readonly (readonly string[])[];
+}
+
+interface Asked {
+  readonly words: CommandArguments;
+  readonly keys: readonly string[];
+  readonly refused: Reply;
+  readonly usesKeyspace: boolean;
+}
+
 const SEEDS = 2 ** 31;
+/** A command that reveals more expiries only hides them, because their removal could outlast the timeout. */
+const MAX_EXPIRIES_OF_COMMAND = 128;
 
 /** Each method throws EtcdFailure. */
 export class Reader {
@@ -38,76 +61,105 @@ export class Reader {
   }
 
   /** @param serializable whether to read the state of one member. Such a read removes nothing, because it must work without a majority. */
-  read(commands: readonly CommandArguments[], serializable: boolean): Promise<readonly Reply[]> {
-    const { keyspace, runOptions } = this.#parts;
-    const asked = commands.map(([name = '', ...args]) => ({ name, command: commandNamed(name), args }));
-    const keys = new Set<string>();
-    for (const { command, args } of asked) {
-      if (command !== undefined) for (const key of keysOf(command, args)) keys.add(key);
+  async read(commands: readonly CommandArguments[], serializable: boolean): Promise<readonly Reply[]> {
+    const { keyspace, timeoutMs } = this.#parts;
+    const untilMs = performance.now() + timeoutMs;
+    const asked = commands.map(askedOf);
+    const keys = [...new Set(asked.flatMap(each => each.keys))];
+    const needsNoFetch = asked.length === 1 && asked.every(each => each.usesKeyspace);
+    const { replies, revision, nowMs } = needsNoFetch
+      ? { replies: [null], revision: 0, nowMs: Date.now() }
+      : await this.#withFinalExpiries(keys, round => this.#run(asked, round), serializable);
+    // A later serializable request may reach a member that lacks this revision.
+    const point = { revision: serializable ? 0 : revision, serializable, untilMs, nowMs };
+    for (const [at, { words, usesKeyspace }] of asked.entries()) {
+      if (usesKeyspace)
+        replies[at] = await keyspace.read((words[0] ?? '').toLowerCase(), words.slice(1), point);
     }
-    const needsNoFetch = asked.length === 1 && asked.every(isAboutAllKeys);
-    return this.#withFinalExpiries(needsNoFetch ? null : [...keys], serializable, async (fetched, point) => {
-      const run = new KeyRun([...fetched.keys.values()], {
-        nowMs: point.nowMs,
-        lastVersion: fetched.revision,
-        seed: Math.floor(Math.random() * SEEDS),
-        ...runOptions,
-      });
-      const replies: Reply[] = [];
-      for (const { name, command, args } of asked) {
-        const why = command === undefined ? null : refusalOfCommand({ command, args });
-        if (why !== null) replies.push(refusal('not-offered', why));
-        else if (!isAboutAllKeys({ command, args })) replies.push(run.read([name, ...args], fetched.nowMs));
-        else replies.push(await keyspace.read(name.toLowerCase(), args, point));
-      }
-      return replies;
-    });
+    return replies;
   }
 
-  /** Returns the versions that WATCH remembers. */
+  /** Returns the versions that WATCH remembers. WATCH removes expired fields too, or the client's next read would abort the transaction. */
   versionsOf(keys: readonly string[]): Promise<readonly number[]> {
-    return this.#withFinalExpiries(keys, false, async (fetched, { nowMs }) =>
-      keys.map(key => versionToWatch(fetched, key, nowMs)),
-    );
+    return this.#withFinalExpiries(keys, ({ fetched, nowMs }) => ({
+      result: keys.map(key => versionToWatch(fetched, key, nowMs)),
+      revealed: [keys],
+    }));
   }
 
   /** Removes those of the keys that have expired. */
   removeIfExpired(keys: readonly string[]): Promise<void> {
-    return this.#withFinalExpiries(keys, false, async () => undefined);
+    return this.#withFinalExpiries(keys, () => ({ result: undefined, revealed: [keys] }));
   }
 
-  /**
-   * Repeats `answer` until it has met nothing that has expired. All rounds judge by the time of the first one, so that keys which keep expiring
-   * cannot starve the read.
-   *
-   * @param keys null if `answer` sends its own requests and needs no common revision
-   */
+  /** Runs the commands that name their keys. A reply reveals expired fields if it would be another reply with those fields. */
+  #run(
+    asked: readonly Asked[],
+    { fetched, nowMs, expiries }: Round,
+  ): Answer<{ replies: Reply[]; revision: number; nowMs: number }> {
+    const { revision } = fetched;
+    const seed = Math.floor(Math.random() * SEEDS);
+    const runOn = (keys: readonly StoredKey[]): KeyRun =>
+      new KeyRun(keys, { nowMs, lastVersion: revision, seed, ...this.#parts.runOptions });
+    const replyOf = (run: KeyRun, { words, refused, usesKeyspace }: Asked): Reply =>
+      refused ?? (usesKeyspace ? null : run.read(words, fetched.nowMs));
+    const losesFields = (key: string): boolean => (expiries.get(key)?.rest ?? null) !== null;
+    const stored = [...fetched.keys.values()];
+    // A run changes the hashes, so the copies come first.
+    const revived = [...expiries.keys()].some(losesFields)
+      ? runOn(stored.map(each => withFieldsRevived(each, nowMs)))
+      : null;
+    const run = runOn(stored);
+    const replies = asked.map(each => replyOf(run, each));
+    const revealed = asked.map((each, at) => {
+      if (revived === null || !each.keys.some(losesFields)) return each.keys;
+      return isDeepStrictEqual(replyOf(revived, each), replies[at])
+        ? each.keys.filter(key => !losesFields(key))
+        : each.keys;
+    });
+    return { result: { replies, revision, nowMs }, revealed };
+  }
+
+  /** Repeats `answer` until it reveals no expiry. Later rounds never judge by a later time, so keys that keep expiring cannot starve the read. */
   async #withFinalExpiries<T>(
-    keys: readonly string[] | null,
-    serializable: boolean,
-    answer: (fetched: FetchedKeys, point: ReadPoint) => Promise<T>,
+    keys: readonly string[],
+    answer: (round: Round) => Answer<T>,
+    serializable = false,
   ): Promise<T> {
     const { range, fetcher, expiredKeys, timeoutMs } = this.#parts;
     const untilMs = performance.now() + timeoutMs;
-    const held = keys?.filter(key => range.canHold(key));
-    const pageEnds: ReadPoint['pageEnds'] = new Map();
-    let nowMs: number | undefined;
+    const held = keys.filter(key => range.canHold(key));
+    let nowMs = Number.POSITIVE_INFINITY;
     for (;;) {
-      const fetched: FetchedKeys =
-        held === undefined
-          ? { revision: 0, keys: new Map(), nowMs: fetcher.now() }
-          : await fetcher.fetch(held, serializable, untilMs);
-      nowMs ??= fetched.nowMs;
-      const expiries = new Map<string, Expiry>();
-      for (const stored of fetched.keys.values()) {
-        const expiry = expiryOf(stored, nowMs);
-        if (expiry !== null) expiries.set(stored.key, expiry);
-      }
-      // A later serializable request may reach a member that lacks this revision.
-      const revision = serializable ? 0 : fetched.revision;
-      const result = await answer(fetched, { revision, serializable, untilMs, nowMs, expiries, pageEnds });
-      if (expiries.size === 0 || serializable || expiredKeys === null) return result;
-      if (!(await expiredKeys.remove(expiries, untilMs))) return result;
+      const fetched = await fetcher.fetch(held, serializable, untilMs);
+      nowMs = Math.min(nowMs, fetched.nowMs);
+      if (serializable || expiredKeys === null) return answer({ fetched, nowMs, expiries: new Map() }).result;
+      const expiries = expiriesIn(fetched, nowMs);
+      const { result, revealed } = answer({ fetched, nowMs, expiries });
+      const removed = expiriesToRemove(expiries, revealed);
+      if (removed.size === 0 || !(await expiredKeys.remove(removed, untilMs))) return result;
     }
   }
+}
+
+function askedOf(words: CommandArguments): Asked {
+  const [name = '', ...args] = words;
+  const command = commandNamed(name);
+  const why = command === undefined ? null : refusalOfCommand({ command, args });
+  return {
+    words,
+    keys: command === undefined ? [] : keysOf(command, args),
+    refused: why === null ? null : refusal('not-offered', why),
+    usesKeyspace: why === null && isAboutAllKeys({ command, args }),
+  };
+}
+
+function expiriesToRemove(
+  expiries: Round['expiries'],
+  revealed: Answer<unknown>['revealed'],
+): Round['expiries'] {
+  if (expiries.size === 0) return expiries;
+  const ofCommands = revealed.map(keys => keys.filter(key => expiries.has(key)));
+  const wanted = new Set(ofCommands.filter(keys => keys.length <= MAX_EXPIRIES_OF_COMMAND).flat());
+  return new Map([...expiries].filter(([key]) => wanted.has(key)));
 }

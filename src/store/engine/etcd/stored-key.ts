@@ -43,18 +43,11 @@ export class KeyFetcher {
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
   readonly #maxOperations: number;
-  #lastMs = 0;
 
   constructor(client: EtcdClient, range: KeyRange, maxOperations: number) {
     this.#client = client;
     this.#range = range;
     this.#maxOperations = maxOperations;
-  }
-
-  /** Current time in ms since 1970, which never goes back. */
-  now(): number {
-    this.#lastMs = Math.max(this.#lastMs, Date.now());
-    return this.#lastMs;
   }
 
   /** Fetches any number of keys as they are at the newest revision. */
@@ -121,7 +114,7 @@ export class KeyFetcher {
 
   async #decode(entries: readonly IKeyValue[], revision: number, untilMs: number): Promise<FetchedKeys> {
     const foreignTtls = await this.#ttlsOfForeignLeases(entries, untilMs);
-    const nowMs = this.now();
+    const nowMs = Date.now();
     const keys = new Map<string, StoredKey>();
     for (const { key: etcdKey, value, lease, mod_revision } of entries) {
       const key = this.#range.fromEtcd(etcdKey);
