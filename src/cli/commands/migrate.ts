@@ -13,7 +13,9 @@ import { print, printError, printJson } from '../../base/console/terminal.js';
 import { withoutPassword } from '../../base/console/without-password.js';
 import { plainCount } from '../../base/text/count.js';
 import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.js';
+import type { Deletion } from '../../ops/migrate/libraries.js';
 import { type MigrationResult, migrate } from '../../ops/migrate/migration.js';
+import { someKeys } from '../../ops/migrate/own-keys.js';
 import { openRedis, redisAddressOf, wantsWhenAsked } from '../../ops/migrate/redis-end.js';
 import type { StoreEnd } from '../../ops/migrate/store-end.js';
 import {
@@ -71,7 +73,12 @@ const run = async (from: string, to: string, flags: MigrateFlags): Promise<void>
       target.name,
     );
     const choices = { overwrite: flags.overwrite === true, skipsFunctions: flags.skipFunctions === true };
-    const result = await migrate({ from: source, to: target, checkpoint, progress, ...choices });
+    const onDelete = (deletion: Deletion): void => {
+      const what = 'keys' in deletion ? someKeys(deletion.keys) : `the function library ${deletion.library}`;
+      progress.end();
+      printError(`deleting from the target what the source has deleted: ${what}`);
+    };
+    const result = await migrate({ from: source, to: target, checkpoint, progress, onDelete, ...choices });
     progress.end();
     const seconds = (performance.now() - startedAt) / 1000;
     for (const warning of result.warnings) printError(`warning: ${warning}`);

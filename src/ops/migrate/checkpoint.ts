@@ -5,6 +5,7 @@
  * ```
  * {"raftkvMigration":2,"from":"…","to":"…"}    the two stores
  * {"pid":7,"startedAt":"…","place":"…"}        a run has begun
+ * {"runId":"…","overwrite":false}              the run has checked the target, and copies from this process of the source
  * "…"                                          the fingerprints of a page as base64, durable before the page is written
  * ```
  *
@@ -50,7 +51,15 @@ interface Run {
   readonly place: string;
 }
 
+/** The circumstances in which a run has copied keys. */
+interface Copy {
+  readonly runId?: string | undefined;
+  readonly overwrite: boolean;
+}
+
 export interface EarlierRuns {
+  /** Versions up to 0.11.0 have recorded none. */
+  readonly copies: readonly Copy[];
   readonly written: Fingerprints;
   /** Present if an older version has begun the migration. That version has recorded only the keys that the source has deleted. */
   readonly older?: { readonly gone: ReadonlySet<string> };
@@ -96,9 +105,10 @@ export class MigrationCheckpoint {
       );
     }
     const written = fingerprintsIn(lines);
-    if (header.raftkvMigration === 2) return { written };
+    const copies = lines.filter(isCopy);
+    if (header.raftkvMigration === 2) return { copies, written };
     const gone = (header.gone ?? []).map(text => Buffer.from(text, 'base64').toString('latin1'));
-    return { written, older: { gone: new Set(gone) } };
+    return { copies, written, older: { gone: new Set(gone) } };
   }
 
   /** Returns the fingerprints of all runs, including this one. */
@@ -112,6 +122,10 @@ export class MigrationCheckpoint {
     const run: Run = { pid: process.pid, startedAt: processStart(process.pid), place: here() };
     // A killed run may have left half a line.
     this.#append(`${this.#size ? '' : JSON.stringify(header)}\n${JSON.stringify(run)}\n`);
+  }
+
+  beginCopy(copy: Copy): void {
+    this.#append(`${JSON.stringify(copy)}\n`);
   }
 
   /** Call this before each write to the target. @throws MigrationStopped if another run has taken over */
@@ -196,6 +210,9 @@ function isHeader(value: unknown): value is Header {
   const areTexts = Array.isArray(gone) && [from, to, ...gone].every(text => typeof text === 'string');
   return (raftkvMigration === 1 || raftkvMigration === 2) && areTexts;
 }
+
+const isCopy = (value: unknown): value is Copy =>
+  typeof value === 'object' && value !== null && 'overwrite' in value;
 
 const isRun = (value: unknown): value is Run =>
   typeof value === 'object' && value !== null && 'pid' in value && Number.isInteger(value.pid);

@@ -36,6 +36,7 @@ const CURSOR = /^(\d+):(\d+)$/;
 
 export class ClusterEnd implements StoreEnd {
   readonly name: string;
+  readonly runId: string | undefined;
   readonly hasFieldDeadlines: boolean;
   readonly lacksExpireTime: boolean;
   readonly clockAheadMs: number;
@@ -53,6 +54,8 @@ export class ClusterEnd implements StoreEnd {
       );
     }
     this.name = name;
+    const runIds = masters.flatMap(({ store }) => store.runId ?? []);
+    this.runId = runIds.length === masters.length ? runIds.sort().join() : undefined;
     this.hasFieldDeadlines = masters.some(({ store }) => store.hasFieldDeadlines === true);
     this.lacksExpireTime = masters.some(({ store }) => store.lacksExpireTime === true);
     this.clockAheadMs = Math.max(...masters.map(({ store }) => store.clockAheadMs ?? 0));

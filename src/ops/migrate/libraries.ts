@@ -17,10 +17,14 @@ export interface CopiedLibraries {
   readonly librariesLeft: string | null;
 }
 
+/** What a migration deletes in the target, because the source no longer has it. */
+export type Deletion = { readonly keys: readonly string[] } | { readonly library: string };
+
 interface LibraryOptions extends Stores {
   readonly checkpoint: MigrationCheckpoint;
   readonly overwrite: boolean;
   readonly skipsFunctions?: boolean;
+  readonly onDelete?: (deletion: Deletion) => void;
 }
 
 const KEYS_ONLY = 'To copy only the keys, run the same command with --skip-functions';
@@ -50,7 +54,7 @@ async function librariesToCopy({ from, to }: Stores): Promise<Libraries | Librar
 
 /** Copies the libraries. A library of the target that no earlier run has loaded is replaced only with `overwrite`. @throws OperationFailed */
 export async function copyLibraries(
-  { from, to, checkpoint, overwrite, skipsFunctions }: LibraryOptions,
+  { from, to, checkpoint, overwrite, skipsFunctions, onDelete }: LibraryOptions,
   earlier: EarlierRuns | null,
 ): Promise<CopiedLibraries> {
   if (skipsFunctions === true) return { libraries: [], librariesLeft: '--skip-functions leaves them out' };
@@ -74,7 +78,9 @@ export async function copyLibraries(
   }
   checkpoint.add([...wanted].map(([name, text]) => fingerprintOf('library', name, [text])));
   for (const [name, text] of everywhere) {
-    if (!wanted.has(name) && isOwn(name, text)) await to.write([['FUNCTION', 'DELETE', name]]);
+    if (wanted.has(name) || !isOwn(name, text)) continue;
+    onDelete?.({ library: name });
+    await to.write([['FUNCTION', 'DELETE', name]]);
   }
   for (const [name, text] of wanted) {
     if (everywhere.get(name) === text) continue;

@@ -10,10 +10,10 @@ import type { EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
 import { type Compared, compareStores, newInSource, type Stores } from './comparison.js';
 import { mustKeepFieldDeadlines } from './field-deadlines.js';
 import { fingerprintsOf } from './fingerprints.js';
-import { type CopiedLibraries, copyLibraries, mustKeepLibraries } from './libraries.js';
+import { type CopiedLibraries, copyLibraries, type Deletion, mustKeepLibraries } from './libraries.js';
 import { MigrationStopped } from './migration-stopped.js';
 import { type StoredRecord, shown } from './moving-key.js';
-import { examineTarget, foreignKeys, isOwn } from './own-keys.js';
+import { examineTarget, foreignKeys, isOwn, lostKeys, suspectedLoss } from './own-keys.js';
 import { listKeys, pagesOf, readPage } from './pages.js';
 import { type CommandWords, ConnectionClosed, type StoreEnd, ValueTooLarge } from './store-end.js';
 import { commandsFor, isSameRecord } from './stored-record.js';
@@ -25,6 +25,8 @@ export interface MigrationOptions extends Stores {
   readonly overwrite: boolean;
   /** Copies only the keys, and leaves the function libraries of both stores alone. */
   readonly skipsFunctions?: boolean;
+  /** Called before each deletion in the target, because the run may never end. */
+  readonly onDelete?: (deletion: Deletion) => void;
 }
 
 export interface MigrationResult extends CopiedLibraries, Pick<Compared, 'keys' | 'byType' | 'sha256'> {
@@ -63,7 +65,8 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   progress.update(null, `listing the keys of ${from.name}`);
   const keys = await listKeys(from);
   const known = new Set(keys);
-  const warnings = earlier === null ? [] : await removeStale(options, earlier, known);
+  const { warnings, keepsStale } = await removeStale(options, earlier, known);
+  checkpoint.beginCopy({ runId: from.runId, overwrite });
   const resumedAfter = await copy(options, earlier, keys);
   const { hasExpiringFields, rounded, ...result } = await compareStores(options, keys, count =>
     progress.update(HALF + (HALF * count) / keys.length, `compared ${count} of ${keys.length} keys`),
@@ -87,7 +90,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
     );
   const extra = overwrite ? undefined : (await listKeys(to)).find(key => !known.has(key));
   if (extra !== undefined) throw writerAtTarget(`a key that the source does not have: ${shown(extra)}`);
-  const copied = await copyLibraries(options, earlier);
+  const copied = await copyLibraries(options, keepsStale ? null : earlier);
   checkpoint.remove();
   return { ...result, ...copied, resumedAfter, notMoved: census?.otherDatabases ?? [], warnings };
 }
@@ -107,24 +110,24 @@ const writerAtTarget = (what: string): MigrationStopped =>
       'Stop that program. To replace keys of the same name and keep the others, run the same command with --overwrite',
   );
 
-/** Checks the target of an earlier run, and deletes the keys that the source has deleted since. Returns warnings. */
+/** Checks the target of an earlier run, and deletes the keys that the source has deleted since. */
 async function removeStale(
   options: MigrationOptions,
-  earlier: EarlierRuns,
+  earlier: EarlierRuns | null,
   keys: ReadonlySet<string>,
-): Promise<string[]> {
-  const { from, to, checkpoint, progress, overwrite } = options;
+): Promise<{ warnings: string[]; keepsStale: boolean }> {
+  if (earlier === null) return { warnings: [], keepsStale: false };
+  const { to, checkpoint, progress, overwrite } = options;
   progress.update(null, `checking the keys of ${to.name}`);
-  const { stale, foreign } = await examineTarget(options, earlier, keys, overwrite);
+  const target = await examineTarget(options, earlier, keys, overwrite);
+  const { foreign } = target;
   if (foreign.length > 0 && !overwrite) throw foreignKeys(options, earlier, foreign);
-  // Do not delete the target's keys because the source is empty. A Redis without persistence may have restarted, and the target then has
-  // the only copy.
-  if (keys.size === 0 && stale.length > 0 && !overwrite) {
-    throw new MigrationStopped(
-      `${from.name} is empty now, but an earlier run has copied ${plainCount(stale.length, 'key')} from it. ` +
-        'Nothing was changed. To delete them in the target too, run the same command with --overwrite',
-    );
-  }
+  const loss = await suspectedLoss(options, earlier, target);
+  if (loss !== null && !overwrite) throw lostKeys(options, loss);
+  // A flag that the command had before the loss is no consent to delete the only copy.
+  const keepsStale = loss !== null && earlier.copies.some(copy => copy.overwrite);
+  const [stale, kept] = keepsStale ? [[], [...target.stale, ...foreign]] : [target.stale, foreign];
+  if (stale.length > 0) options.onDelete?.({ keys: stale });
   for (let at = 0; at < stale.length; at += DELETED_AT_ONCE) {
     checkpoint.add([]);
     await write(
@@ -132,11 +135,8 @@ async function removeStale(
       stale.slice(at, at + DELETED_AT_ONCE).map(key => ['DEL', key]),
     );
   }
-  const [first] = foreign;
-  if (first === undefined) return [];
-  return [
-    `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(first)}`,
-  ];
+  const warning = `the target keeps ${plainCount(kept.length, 'key')} that the source does not have, such as ${shown(kept[0] ?? '')}`;
+  return { warnings: kept.length === 0 ? [] : [warning], keepsStale };
 }
 
 /** Writes each key that the target lacks or has with another value. Returns the number of keys that an earlier run has finished. */
@@ -154,6 +154,7 @@ async function copy(
     mustKeepFieldDeadlines(to, records);
     const fingerprints = records.flatMap(fingerprintsOf).filter(each => earlier?.written.has(each) !== true);
     const present = await readPage(to, page.keys, 'target');
+    const vanished: string[] = [];
     const commands = page.keys.flatMap(key => {
       const [read, written] = [page.records.get(key), present.records.get(key)];
       if (read !== undefined && written !== undefined && isSameRecord(read, written)) {
@@ -164,8 +165,11 @@ async function copy(
       if (isTaken && !overwrite && (written === undefined || !isOwn(options, earlier, read, written)))
         throw writerAtTarget(`a key that this migration has not written: ${shown(key)}`);
       if (read !== undefined) return commandsFor(read);
-      return isTaken ? [['DEL', key]] : [];
+      if (!isTaken) return [];
+      vanished.push(key);
+      return [['DEL', key]];
     });
+    if (vanished.length > 0) options.onDelete?.({ keys: vanished });
     checkpoint.add(fingerprints);
     if (commands.length > 0) await write(to, commands);
     copied += page.keys.length;

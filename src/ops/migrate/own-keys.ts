@@ -19,12 +19,19 @@ export function isOwn(
   read: StoredRecord | undefined,
   written: StoredRecord,
 ): boolean {
-  const hasExactDeadline = stores.to.lacksExpireTime !== true;
-  if (earlier?.written.covers(written, hasExactDeadline) === true) return true;
-  if (earlier?.older === undefined) return false;
-  // An older version has recorded no fingerprints. Its key counts as copied only if all of the key's content is also in the source.
+  if (earlier?.written.covers(written, hasExactDeadline(stores)) === true) return true;
+  // An older version has recorded no fingerprints.
+  return earlier?.older !== undefined && isInSource(stores, read, written);
+}
+
+const hasExactDeadline = ({ to }: Stores): boolean => to.lacksExpireTime !== true;
+
+/** Returns whether the source has all content of a key of the target. */
+function isInSource(stores: Stores, read: StoredRecord | undefined, written: StoredRecord): boolean {
   if (commonRecord(stores, read, written) !== 'differs') return true;
-  return read !== undefined && new Fingerprints(fingerprintsOf(read)).covers(written, hasExactDeadline);
+  return (
+    read !== undefined && new Fingerprints(fingerprintsOf(read)).covers(written, hasExactDeadline(stores))
+  );
 }
 
 export interface TargetKeys {
@@ -32,6 +39,8 @@ export interface TargetKeys {
   readonly stale: readonly string[];
   /** Keys that are not known to come from an earlier run. */
   readonly foreign: readonly string[];
+  /** Keys that both stores have. */
+  readonly shared: readonly string[];
 }
 
 /**
@@ -47,7 +56,7 @@ export async function examineTarget(
 ): Promise<TargetKeys> {
   const present = await listKeys(stores.to);
   const [stale, foreign]: [string[], string[]] = [[], []];
-  const isShared = present.some(key => keys.has(key));
+  const shared = present.filter(key => keys.has(key));
   const examined = overwrite ? present.filter(key => !keys.has(key)) : present;
   for await (const { records, unreadable } of pagesOf(stores.to, examined, 'target')) {
     foreign.push(...unreadable);
@@ -59,13 +68,52 @@ export async function examineTarget(
     for (const [key, record] of records) {
       // An older checkpoint lists only the names of keys that the source has deleted. A name alone does not prove that this is the same
       // target. So trust the list only if the target also shares keys with the source, whose values are checked, or with `overwrite`.
-      const isGone = earlier.older?.gone.has(key) === true && !keys.has(key) && (isShared || overwrite);
+      const isGone =
+        earlier.older?.gone.has(key) === true && !keys.has(key) && (shared.length > 0 || overwrite);
       if (unproven.has(record) && !isGone && !isOwn(stores, earlier, source.records.get(key), record))
         foreign.push(key);
       else if (!keys.has(key)) stale.push(key);
     }
   }
-  return { stale, foreign };
+  return { stale, foreign, shared };
+}
+
+/** Keys whose only copy may be in the target, with the sign that the source has lost them. */
+export interface Loss {
+  readonly sign: 'restart' | 'most-keys';
+  readonly keys: readonly string[];
+}
+
+/** Returns null if the changes of the source look like the work of its clients. */
+export async function suspectedLoss(
+  stores: Stores,
+  { copies }: EarlierRuns,
+  { stale, shared }: TargetKeys,
+): Promise<Loss | null> {
+  if (stale.length > shared.length) return { sign: 'most-keys', keys: stale };
+  if (copies.every(({ runId }) => runId === undefined || runId === stores.from.runId)) return null;
+  // A source that has loaded an older dump also has older values.
+  const keys = [...stale];
+  for await (const page of pagesOf(stores.from, shared, 'source')) {
+    const target = await readPage(stores.to, page.keys, 'target');
+    for (const [key, written] of target.records)
+      if (!isInSource(stores, page.records.get(key), written)) keys.push(key);
+  }
+  return keys.length === 0 ? null : { sign: 'restart', keys };
+}
+
+export const someKeys = (keys: readonly string[]): string =>
+  `${plainCount(keys.length, 'key')} (${keys
+    .slice(0, 3)
+    .map(key => shown(key))
+    .join(', ')}${keys.length > 3 ? ', …' : ''})`;
+
+export function lostKeys({ from }: Stores, { sign, keys }: Loss): MigrationStopped {
+  const cause = sign === 'restart' ? 'has restarted with other data' : 'lacks most of the copied keys';
+  return new MigrationStopped(
+    `${from.name} ${cause}, so the target may have the only copy of ${someKeys(keys)}. Nothing was changed. ` +
+      'To delete or replace that copy, run the same command with --overwrite',
+  );
 }
 
 export function foreignKeys({ to }: Stores, earlier: EarlierRuns, keys: readonly string[]): MigrationStopped {

@@ -170,6 +170,7 @@ function ifMoved(error: unknown): { readonly kind: 'yes' } {
 
 class RedisEnd implements StoreEnd {
   readonly name: string;
+  readonly runId: string | undefined;
   hasFieldDeadlines = false;
   lacksExpireTime = false;
   clockAheadMs = 0;
@@ -180,6 +181,7 @@ class RedisEnd implements StoreEnd {
 
   constructor(name: string, database: number, connection: ClientConnection, survey: ServerSurvey) {
     this.name = name;
+    this.runId = survey.facts.run_id;
     this.#survey = survey;
     this.#database = database;
     this.#connection = connection;

@@ -28,6 +28,8 @@ export class MigrateRoute {
   #foreign: Contents = new Map();
   #stalled: Started | null = null;
   #hasTooLarge = false;
+  /** What the source has deleted since the first run began. */
+  readonly #deleted = new Set<string>();
   /** Whether the first run had copied everything when it stalled. It may then have removed its checkpoint. */
   #hasFinishedRun = false;
 
@@ -50,7 +52,7 @@ export class MigrateRoute {
       ended = await this.#trial.terminal.run(this.#command());
     }
     await this.#demandForeignKept();
-    await this.#demandExact();
+    await this.#demandExact(ended);
     if (this.#stalled !== null) await this.#resumeAfterRetry(this.#stalled);
     demandSame('the source has changed', await this.#contents(this.#from), this.#source);
   }
@@ -129,9 +131,9 @@ export class MigrateRoute {
         isTrue: () => this.#foreign.size > 0,
         follow: overwrite,
       },
-      'source is empty': {
-        said: /is empty now.* run the same command with --overwrite$/m,
-        isTrue: () => ![...this.#source.keys()].some(name => name.startsWith('key')),
+      'source lacks most keys': {
+        said: /lacks most of the copied keys.* run the same command with --overwrite$/m,
+        isTrue: () => this.#deleted.size > 0,
         follow: overwrite,
       },
       'earlier run is alive': {
@@ -169,6 +171,7 @@ export class MigrateRoute {
     this.#formerSource = this.#source;
     await this.#from.reader.send(this.#data.changes());
     this.#source = await this.#contents(this.#from);
+    for (const name of this.#formerSource.keys()) if (!this.#source.has(name)) this.#deleted.add(name);
   }
 
   /** Makes the target another store, which is in use. Some of its keys have the names of the source's. */
@@ -200,11 +203,13 @@ export class MigrateRoute {
     );
   }
 
-  async #demandExact(): Promise<void> {
+  async #demandExact({ said }: Ended): Promise<void> {
     const found = await this.#contents(this.#to);
     const drawn = new Set(this.#data.keys.map(keyName));
     // `--overwrite` may have replaced a key before the source has lost it.
     const kept = [...this.#foreign].filter(([name]) => found.has(name) || !drawn.has(name));
+    if (this.#overwrite && said.includes('warning: the target keeps'))
+      kept.push(...[...found].filter(([name]) => this.#deleted.has(name)));
     const sources = [this.#source, ...(this.#formerSource === null ? [] : [this.#formerSource])];
     demandSame(
       'exit 0, but the copy is not exact',

@@ -22,9 +22,11 @@ let folder: string;
 let file: string;
 let from: MemoryStore;
 let to: MemoryStore;
+let deletions: unknown[];
 
 test.before.each(() => {
   folder = mkdtempSync(join(tmpdir(), 'raftkv-rerun-'));
+  deletions = [];
   file = join(folder, 'checkpoint.json');
   [from, to] = [new MemoryStore('from'), new MemoryStore('to')];
 });
@@ -32,6 +34,7 @@ test.after.each(() => rmSync(folder, { recursive: true, force: true }));
 
 const endOf = (store: MemoryStore, changes: Partial<StoreEnd>): StoreEnd => ({
   name: store.name,
+  runId: 'first',
   hasFieldDeadlines: true,
   read: commands => store.read(commands),
   write: commands => store.write(commands),
@@ -50,15 +53,19 @@ const run = (
     checkpoint: new MigrationCheckpoint(file, 'from', 'to'),
     progress: SILENT,
     overwrite,
+    onDelete: deletion => deletions.push(deletion),
   }).then(() => 'done', messageOf);
 
 /** Runs a migration whose connection ends after `count` commands. */
-async function interruptAfter(count: number): Promise<void> {
+async function interruptAfter(count: number, overwrite = false): Promise<void> {
   const write = async (commands: readonly CommandWords[]): Promise<void> => {
     await to.write(commands.slice(0, count));
     throw new OperationFailed('the connection was closed');
   };
-  assert.match(await run({ to: { write } }), /connection was closed.*\n.*run the same command again$/);
+  assert.match(
+    await run({ to: { write } }, overwrite),
+    /connection was closed.*\n.*run the same command again$/,
+  );
 }
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at + 1));
@@ -79,12 +86,12 @@ const LARGE_VALUES: Readonly<Record<string, readonly CommandWords[]>> = {
 for (const [type, commands] of Object.entries(LARGE_VALUES)) {
   for (const count of [2, 3, 4]) {
     test(`a ${type} that was written with ${count} commands is removed when the source has deleted it`, async () => {
-      await from.write([...commands, ['SET', 'z', '1']]);
-      await interruptAfter(count);
-      assert.equal(await to.read([['KEYS', '*']]), [['k']]);
+      await from.write([...commands, ['MSET', 'a', '1', 'z', '1']]);
+      await interruptAfter(1 + count);
+      assert.equal(await to.read([['KEYS', '[kz]']]), [['k']]);
       await from.write([['DEL', 'k']]);
       assert.is(await run(), 'done');
-      assert.equal(await to.read([['KEYS', '*']]), [['z']]);
+      assert.equal(await to.read([['KEYS', '[kz]']]), [['z']]);
     });
   }
 }
@@ -114,12 +121,43 @@ for (const change of [
   });
 }
 
-test('a source that has lost all keys does not empty the target', async () => {
-  await from.write([['MSET', 'a', '1', 'b', '2']]);
-  await interruptAfter(1);
+const COPIED = ['1', '2', '3', '4'];
+const valuesOf = async (store: MemoryStore) => (await store.read([['MGET', 'a', 'b', 'c', 'd']]))[0];
+
+/** What happens to the source between two runs, its `run_id` afterwards, the rerun's result, and the keys that the source then lacks. */
+const SOURCES: readonly (readonly [string, readonly string[], string, RegExp, string])[] = [
+  ['has deleted some keys', ['DEL a b', 'SET c new'], 'first', /^done/, 'ab'],
+  ['has restarted with all data', ['DEL z'], 'second', /^done/, ''],
+  ['is empty', ['FLUSHALL'], 'first', /^from lacks most .* 4 keys/, 'abcd'],
+  ['has only new keys', ['FLUSHALL', 'MSET 1 v 2 v 3 v 4 v 5 v'], 'first', /^from lacks most/, 'abcd'],
+  ['has only one old key', ['FLUSHALL', 'SET a 1'], 'second', /^from lacks most .* 3 keys/, 'bcd'],
+  ['has loaded a dump without a key', ['DEL d'], 'second', /^from has restarted .* 1 key \("d"\)/, 'd'],
+  ['has loaded a dump with an older value', ['SET b 0'], 'second', /^from has restarted .*"b"/, ''],
+];
+
+for (const [state, lines, runId, result, missing] of SOURCES) {
+  test(`a rerun loses no only copy, and reports its deletions, if the source ${state}`, async () => {
+    await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+    await interruptAfter(4);
+    await from.write(lines.map(line => line.split(' ')));
+    const said = await run({ from: { runId } });
+    assert.match(said, result);
+    if (said !== 'done') {
+      assert.is(await run({ from: { runId } }), said);
+      assert.equal(await valuesOf(to), COPIED);
+      assert.is(await run({ from: { runId } }, true), 'done');
+    }
+    assert.equal(await valuesOf(to), await valuesOf(from));
+    assert.equal(deletions, missing === '' ? [] : [{ keys: [...missing] }]);
+  });
+}
+
+test('a command that always had overwrite keeps the keys that the source has lost', async () => {
+  await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+  await interruptAfter(4, true);
   await from.write([['FLUSHALL']]);
-  assert.match(await run(), /^from is empty now/);
-  assert.equal(await to.read([['GET', 'a']]), ['1']);
+  assert.is(await run({}, true), 'done');
+  assert.equal(await valuesOf(to), COPIED);
 });
 
 test('half a line at the end of the checkpoint loses nothing', async () => {
