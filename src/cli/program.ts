@@ -19,6 +19,7 @@ import { messageOf, systemErrorText } from '../base/text/errors.js';
 import { shellCommand } from '../base/text/shell.js';
 import { TextError } from '../base/text/text-error.js';
 import { shortHelp } from './help.js';
+import { takesOperation, withOptionsFirst } from './operation-words.js';
 
 /** Adds `--verbose` to every command, and makes commander throw errors instead of ending the process. */
 const prepare = (command: Command, isHelpShort: boolean): void => {
@@ -37,8 +38,14 @@ export const runProgram = async (program: Command, argv: readonly string[]): Pro
   const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   prepare(program, own.includes('-h') && !own.includes('--help'));
   try {
-    refuseHostOption(commandMeant(program, argv), argv);
-    await program.parseAsync(argv);
+    const command = commandMeant(program, argv);
+    refuseHostOption(command, argv);
+    const after = argv.indexOf(command.name(), 2) + 1;
+    await program.parseAsync(
+      takesOperation(command)
+        ? [...argv.slice(0, after), ...withOptionsFirst(command, argv.slice(after))]
+        : argv,
+    );
     return Number(process.exitCode ?? EXIT_OK);
   } catch (error) {
     return report(error, program, argv);
@@ -62,8 +69,8 @@ function refuseHostOption(command: Command, argv: readonly string[]): void {
   const next = own[own.indexOf('-h') + 1];
   const mayBeHost = next !== undefined && !next.startsWith('-') && !existsSync(next);
   const takesOnlyConfig = command.registeredArguments.every(argument => argument.name() === 'config');
-  const takesOperation = command.name() === 'client' || command.name() === 'chaos';
-  const isRefused = operands.length >= 2 ? takesOperation || mayBeHost : takesOnlyConfig && mayBeHost;
+  const isRefused =
+    operands.length >= 2 ? takesOperation(command) || mayBeHost : takesOnlyConfig && mayBeHost;
   if (!isRefused) return;
   const meant = hostOption.long === '--host' ? '--host NAME' : '--connect HOST:PORT';
   throw new InvalidOperation(`-h prints the help: to name a host, write ${meant}`);

@@ -27,6 +27,10 @@ function isRead([name = '', action = '']: readonly ClientArgument[]): boolean {
   return READS.has(known) || (known === 'raft' && HARMLESS_RAFT_COMMANDS.has(String(action).toLowerCase()));
 }
 
+/** Returns whether the command runs a script. A script can write, and then return any error, such as that of a refusal. */
+export const mayFailAfterWriting = ([name = '']: readonly ClientArgument[]): boolean =>
+  /^(?:eval|evalsha|fcall)$/i.test(String(name));
+
 export interface ClusterClientOptions extends Omit<ConnectOptions, 'host' | 'port'> {
   /** The nodes, in the order in which they are tried. The client starts with the node that replied last. */
   readonly nodes: readonly NodeAddress[];

@@ -226,7 +226,9 @@ export async function connect(options: ConnectOptions): Promise<ClientConnection
 async function introduce(connection: ClientConnection, options: ConnectOptions): Promise<void> {
   const { username, password, tls, database = 0 } = options;
   if (password !== undefined) {
-    await connection.command(['AUTH', ...(username === undefined ? [] : [username]), password]);
+    // Credentials are UTF-8, whatever the encoding of the data is.
+    const credentials = username === undefined ? [password] : [username, password];
+    await connection.command(['AUTH', ...credentials.map(text => Buffer.from(text))]);
   } else if (tls !== undefined) {
     // With TLS 1.3, a server reports a rejected client certificate only after the handshake. PING reveals this.
     const answer = await connection.execute(['PING']);

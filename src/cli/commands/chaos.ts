@@ -34,7 +34,6 @@ export const chaosCommand = (): Command =>
       'a command that --help lists, after an optional config file (default: ./config.txt)',
     )
     .option('--json', 'print JSON')
-    .allowUnknownOption()
     .addHelpText('after', `\nCommands:\n${helpText(OWN_HELP)}`)
     .action(run);
 

@@ -4,21 +4,25 @@
  * @module
  */
 import { Command } from 'commander';
-import { plain } from '../../base/client/index.js';
+import { ClientError, type ClientReply, plain } from '../../base/client/index.js';
 import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { print, printData, printJson, printValue } from '../../base/console/terminal.js';
 import { tableLines } from '../../base/display/table.js';
-import { bytesOfText } from '../../base/stored-text.js';
+import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
 import { plainCount } from '../../base/text/count.js';
+import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.js';
+import { casRefusal, type KvAction, kvArguments } from '../../cluster/chaos/language/commands/kv.js';
 import { lineOfWords, runLine } from '../remote/command-line.js';
-import { askNode, type LocatedCluster, readStore, writeStore } from '../remote/connection.js';
+import { askNode, explained, type LocatedCluster } from '../remote/connection.js';
+import { runKeyCommand } from '../remote/key-command.js';
 import {
   type LocationFlags,
   locateCluster,
   splitConfig,
   withLocationOptions,
 } from '../remote/locate-cluster.js';
+import { printedReply } from '../remote/printed-reply.js';
 
 interface OutputFlags extends LocationFlags {
   readonly json?: true;
@@ -36,18 +40,17 @@ interface Operation {
 }
 
 const get: Operation['run'] = async (config, [key = ''], flags) => {
-  const reply = await readStore(config, ['GET', bytesOfText(key)], {
-    database: flags.db,
-    encoding: 'latin1',
-  });
+  const reply = await explained(() => runKeyCommand(config, ['GET', bytesOfText(key)], flags.db));
   if (reply.kind === 'nil') throw new OperationFailed(`there is no key ${key}`);
   const bytes = String(plain(reply));
-  if (flags.json) printData(JSON.stringify({ key, value: Buffer.from(bytes, 'latin1').toString() }));
-  else printValue(bytes, flags.raw);
+  if (!flags.json) return printValue(bytes, flags.raw);
+  const value = Buffer.from(bytes, 'latin1');
+  const exact = textOfBytes(bytes) === null ? { base64: value.toString('base64') } : {};
+  printData(JSON.stringify({ key, value: value.toString(), ...exact }));
 };
 
 const put: Operation['run'] = async (config, [key = '', value = ''], flags) => {
-  await writeStore(config, ['SET', key, value], flags.db);
+  await explained(() => runKeyCommand(config, ['SET', key, value].map(bytesOfText), flags.db));
   if (flags.json) printJson({ key, value, ok: true });
   else print('OK');
 };
@@ -68,22 +71,61 @@ const debug: Operation['run'] = async (config, [variable = '', host, port], flag
 const viaLine =
   (name: string): Operation['run'] =>
   async (config, args, flags) => {
-    const text = await runLine(config, lineOfWords([name, ...args]));
-    printData(flags.json ? JSON.stringify({ ok: true, text }) : text);
+    printText(await runLine(config, lineOfWords([name, ...args])), flags);
   };
+
+const printText = (text: string, { json }: OutputFlags): void =>
+  printData(json ? JSON.stringify({ ok: true, text }) : text);
+
+/** Creates an operation on keys that prints its reply in the form of redis-cli. */
+const onKeys =
+  (actionOf: (args: readonly string[]) => KvAction): Operation['run'] =>
+  async (config, args, flags) => {
+    const pasted = args.find(word => TYPOGRAPHIC_QUOTE.test(word));
+    if (pasted !== undefined)
+      throw new InvalidOperation(`${pasted} begins with a typographic quote: use ' or " instead`);
+    const action = actionOf(args.map(bytesOfText));
+    const words = kvArguments(action);
+    const reply = await explained(() => runKeyCommand(config, words, flags.db).catch(asErrorReply));
+    if (reply.kind === 'error') throw new OperationFailed(printedReply(words, reply));
+    if (action.kind === 'cas' && reply.kind === 'nil') throw new OperationFailed(casRefusal(action));
+    printText(printedReply(words, reply), flags);
+  };
+
+/** Throws the error again, unless it is a reply with a certain outcome. */
+function asErrorReply(error: unknown): ClientReply {
+  if (error instanceof ClientError && error.code === 'reply' && error.certain)
+    return { kind: 'error', text: error.message };
+  throw error;
+}
 
 const OPERATIONS: Readonly<Record<string, Operation>> = {
   get: { usage: 'get KEY', summary: 'print a value', takes: [1], run: get },
   put: { usage: 'put KEY VALUE', summary: 'store a value', takes: [2], run: put },
-  del: { usage: 'del KEY', summary: 'delete a key', takes: [1], run: viaLine('del') },
+  del: {
+    usage: 'del KEY',
+    summary: 'delete a key',
+    takes: [1],
+    run: onKeys(([key = '']) => ({ kind: 'del', key })),
+  },
   cas: {
     usage: 'cas KEY OLD NEW',
     summary: 'store NEW if the value is OLD',
     takes: [3],
-    run: viaLine('cas'),
+    run: onKeys(([key = '', old = '', value = '']) => ({ kind: 'cas', key, old, new: value })),
   },
-  incr: { usage: 'incr KEY', summary: 'add one to a number', takes: [1], run: viaLine('incr') },
-  scan: { usage: 'scan [PREFIX]', summary: 'list keys', takes: [0, 1], run: viaLine('scan') },
+  incr: {
+    usage: 'incr KEY',
+    summary: 'add one to a number',
+    takes: [1],
+    run: onKeys(([key = '']) => ({ kind: 'incr', key })),
+  },
+  scan: {
+    usage: 'scan [PREFIX]',
+    summary: 'list keys',
+    takes: [0, 1],
+    run: onKeys(([prefix = '']) => ({ kind: 'scan', prefix })),
+  },
   debug: {
     usage: 'debug VARIABLE [HOST PORT]',
     summary: 'print matchIndex, nextIndex, log, conn_mat or all as JSON, for the leader or one node',
@@ -101,7 +143,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
 const redisOperation = (name: string): Operation => ({
   usage: 'COMMAND ARGUMENTS',
   summary: 'run another Redis command that reads or writes keys, such as set or lpush',
-  run: (config, args, flags) => viaLine('redis')(config, [name, ...args], flags),
+  run: onKeys(args => ({ kind: 'redis', args: [name, ...args] })),
 });
 
 function operationNamed(word: string): Operation | undefined {
@@ -117,12 +159,11 @@ const operationsHelp = (): string => {
 };
 
 const EXIT_HELP = `
+Put -- before a key or a value that looks like an option.
+
 Exit status: 0 done; 1 missing key, failed cas, error reply, no connection or
 unknown outcome; 2 invalid arguments or config. To tell a missing key from a
 failure, use \`exists KEY\`.`;
-
-/** Operations that support other databases than 0. The others use the command language, which supports only database 0. */
-const OF_ANY_DATABASE: ReadonlySet<string> = new Set(['get', 'put']);
 
 const databaseNumber = (text: string): number => {
   if (!/^\d{1,5}$/.test(text)) throw new InvalidOperation(`--db: expected a number, found ${text}`);
@@ -140,9 +181,8 @@ export const clientCommand = (): Command =>
     .option('--json', 'print JSON')
     .option('--raw', 'with get: print the raw bytes, even to a terminal')
     .option('--no-raw', 'with get: escape control characters, even for a pipe')
-    .option('--database <number>', 'with get and put: number of the database', databaseNumber)
+    .option('--database <number>', 'number of the database', databaseNumber)
     .option('--db <number>', 'the same as --database', databaseNumber, 0)
-    .allowUnknownOption()
     .addHelpText('after', `${operationsHelp()}\n${EXIT_HELP}`)
     .action(run);
 
@@ -159,9 +199,6 @@ const run = async (typed: readonly string[], given: OutputFlags): Promise<void> 
   }
   if (operation.takes?.includes(args.length) === false) {
     throw new InvalidOperation(`expected ${operation.usage}, found ${plainCount(args.length, 'argument')}`);
-  }
-  if (flags.db !== 0 && !OF_ANY_DATABASE.has(name)) {
-    throw new InvalidOperation(`--db works only with get and put, not with ${name}`);
   }
   await operation.run(await locateCluster(path, flags), args, flags);
 };

@@ -9,7 +9,6 @@ import { createConnection } from 'node:net';
 import {
   ClientError,
   type ClientReply,
-  ClusterClient,
   connect,
   findNode,
   type NodeAddress,
@@ -26,12 +25,12 @@ export interface LocatedCluster extends ClusterConfig {
   readonly reported?: { readonly nodes: readonly NodeAddress[]; readonly control: readonly NodeAddress[] };
 }
 
-const nodesOf = (config: LocatedCluster): readonly NodeAddress[] =>
+export const nodesOf = (config: LocatedCluster): readonly NodeAddress[] =>
   config.reported?.nodes ?? endpointsOf(config);
 
 const CONNECT_TIMEOUT_MS = 2_000;
 /** Additional time to wait for a reply. The cluster has its own timeout, and its reply must still arrive. */
-const ANSWER_MARGIN_MS = 2_000;
+export const ANSWER_MARGIN_MS = 2_000;
 /**
  * Time in which the connection to a port must succeed. The operating system accepts connections even for a busy process, so a port without
  * one is unreachable.
@@ -91,39 +90,6 @@ export const askNode = (
     const timeoutMs = config.rpcTimeoutMs + ANSWER_MARGIN_MS;
     return askOnce({ ...clientAccess(config, process.env), ...node, timeoutMs }, args);
   }, '');
-
-/** Runs a read-only command on the first node that replies. @throws as `askCluster` */
-export const readStore = (
-  config: LocatedCluster,
-  args: readonly string[],
-  {
-    database = 0,
-    encoding = 'utf8',
-  }: { readonly database?: number; readonly encoding?: 'utf8' | 'latin1' } = {},
-): Promise<ClientReply> =>
-  explained(async () => {
-    const access = { ...clientAccess(config, process.env), database, encoding };
-    return (await findServing(config, access, args)).reply;
-  });
-
-/** Runs a command on keys once. @throws as `askCluster` */
-export const writeStore = (
-  config: LocatedCluster,
-  args: readonly string[],
-  database = 0,
-): Promise<ClientReply> =>
-  explained(async () => {
-    const access = { ...clientAccess(config, process.env), database };
-    const { node } = await findServing(config, access, HAS_MAJORITY);
-    const others = nodesOf(config).filter(({ host, port }) => host !== node.host || port !== node.port);
-    const client = new ClusterClient({
-      ...access,
-      nodes: [node, ...others],
-      timeoutMs: config.rpcTimeoutMs + ANSWER_MARGIN_MS,
-      deadlineMs: config.rpcTimeoutMs,
-    });
-    return client.command(args).finally(() => client.close());
-  });
 
 /** Finds the first node that can reach a majority. @throws ClientError */
 export const findServing = (

@@ -11,7 +11,8 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { loadConfig } from '../../../src/base/config/load-config.js';
 import { runLine } from '../../../src/cli/remote/command-line.js';
-import { askCluster, readStore, writeStore } from '../../../src/cli/remote/connection.js';
+import { askCluster } from '../../../src/cli/remote/connection.js';
+import { runKeyCommand } from '../../../src/cli/remote/key-command.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
@@ -92,8 +93,8 @@ test('a first node that is silent, or cut off, keeps nobody from reading, writin
   ] as const) {
     await chaos(fault);
     await isAvailable();
-    assert.is(plain(await writeStore(config, ['SET', 'k', fault])), 'OK');
-    assert.is(plain(await readStore(config, ['GET', 'k'])), fault);
+    assert.is(plain(await runKeyCommand(config, ['SET', 'k', fault], 0)), 'OK');
+    assert.is(plain(await runKeyCommand(config, ['GET', 'k'], 0)), fault);
     await chaos(end);
   }
   await chaos('pause 0');

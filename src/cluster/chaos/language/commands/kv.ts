@@ -50,6 +50,9 @@ export const kvArguments = (action: KvAction): readonly string[] => {
   }
 };
 
+export const casRefusal = ({ key, old }: Kv<'cas'>): string =>
+  `cas changed nothing: the value of ${quoteBytes(key)} is not ${quoteBytes(old)}`;
+
 export const outcomeText = ({ unknown, text }: KvResult): string =>
   unknown ? `outcome unknown: ${text}` : text;
 
@@ -78,13 +81,8 @@ function answerOf(action: KvAction, result: KvResult): CommandAnswer {
       result,
       hasGivenUp ? '; to wait longer, write `as NAME start` before the command' : '',
     );
-  if (action.kind === 'cas' && replyOf(result)?.type === 'nil') {
-    const { key, old } = action;
-    throw new ControlError(
-      'refused',
-      `cas changed nothing: the value of ${quoteBytes(key)} is not ${quoteBytes(old)}`,
-    );
-  }
+  if (action.kind === 'cas' && replyOf(result)?.type === 'nil')
+    throw new ControlError('refused', casRefusal(action));
   // Like redis-cli, this prints the reply of INFO and CLIENT LIST as lines.
   const report = GATEWAY_COMMANDS.includes(args[0]?.toLowerCase() ?? '') ? (result.value ?? '') : '';
   const text = report.includes('\n')

@@ -1,0 +1,85 @@
+/**
+ * Separates the options of `client` and `chaos` from the words of their operation. A key or a value may begin with a hyphen, and commander would
+ * read `-Vx3k9` as a request for the version.
+ *
+ * @module
+ */
+import { existsSync } from 'node:fs';
+import type { Command } from 'commander';
+import { InvalidOperation } from '../base/console/cli-error.js';
+import { textOfBytes } from '../base/stored-text.js';
+import { readProc } from '../base/system/proc-files.js';
+import { closest } from '../base/text/closest.js';
+
+/** Options of redis-cli that choose the server, the database or the user, with what replaces them here. Each takes a value. */
+const OF_REDIS_CLI: ReadonlyMap<string, string> = new Map([
+  ['-n', '--database'],
+  ['-p', '--port'],
+  ['-u', '--connect'],
+  ['--host', '--connect'],
+  ['-a', 'RAFTKV_PASSWORD'],
+  ['--pass', 'RAFTKV_PASSWORD'],
+  ['--user', 'RAFTKV_USER'],
+]);
+/** With one of these options, the program exits with 0 and executes nothing. */
+const QUESTIONS: ReadonlyMap<string, string> = new Map([
+  ['-V', 'version'],
+  ['--version', 'version'],
+  ['-h', 'help'],
+  ['--help', 'help'],
+]);
+const AS_DATA = 'If it is a key or a value, put -- before it';
+
+export const takesOperation = (command: Command): boolean => ['client', 'chaos'].includes(command.name());
+
+/**
+ * Returns the words after the name of the command as `OPTIONS -- OPERATION`.
+ * @throws InvalidOperation for a word that the user has probably not meant as data
+ */
+export function withOptionsFirst(command: Command, words: readonly string[]): readonly string[] {
+  demandText(words);
+  const [options, operands]: [string[], string[]] = [[], []];
+  const rest = [...words];
+  for (let word = rest.shift(); word !== undefined && word !== '--'; word = rest.shift()) {
+    const [name = ''] = word.split('=', 1);
+    const option = command.options.find(({ long }) => long === name);
+    if (option === undefined && !QUESTIONS.has(word)) {
+      const meant = optionMeant(command, name, rest.length > 0 || name !== word);
+      if (meant !== null)
+        throw new InvalidOperation(`unknown option ${name} (did you mean ${meant}?). ${AS_DATA}`);
+      operands.push(word);
+    } else if (option?.required !== true || name !== word) options.push(word);
+    else if (rest.length === 0) throw new InvalidOperation(`option '${option.flags}' argument missing`);
+    else options.push(`${name}=${rest.shift()}`);
+  }
+  operands.push(...rest);
+  refuseQuestion(command, options, operands);
+  return [...options, '--', ...operands];
+}
+
+/** Returns null if the word resembles no option. */
+function optionMeant(command: Command, name: string, hasValue: boolean): string | null {
+  if (hasValue && OF_REDIS_CLI.has(name)) return OF_REDIS_CLI.get(name) ?? null;
+  const known = command.options.flatMap(({ long }) => long ?? []);
+  if (/^--[a-z]{2}/i.test(name))
+    return closest(name, known) ?? known.find(long => long.startsWith(name)) ?? null;
+  return known.find(long => long === name.replace(/^[-\u2010-\u2015\u2212]/, '--')) ?? null;
+}
+
+/** `client put --help` and `chaos kill leader --help` ask for the help. `client put KEY --help` must not look like a stored value. */
+function refuseQuestion(command: Command, options: readonly string[], operands: readonly string[]): void {
+  if (operands.length <= (existsSync(operands[0] ?? '') ? 2 : 1)) return;
+  for (const option of options) {
+    const asked = QUESTIONS.get(option);
+    if (asked === 'version' || (asked === 'help' && command.name() === 'client'))
+      throw new InvalidOperation(`${option} prints the ${asked}, and executes nothing. ${AS_DATA}`);
+  }
+}
+
+/** Node.js replaces the invalid bytes of an argument with U+FFFD. Only `/proc` shows whether the user has typed that character. */
+function demandText(words: readonly string[]): void {
+  if (words.some(word => word.includes('\ufffd')) && textOfBytes(readProc('self/cmdline')) === null)
+    throw new InvalidOperation(
+      'an argument is not valid UTF-8: send binary data with a Redis client, such as redis-cli -x',
+    );
+}

@@ -1,0 +1,53 @@
+/**
+ * Runs one command on keys at a node that can reach a majority.
+ *
+ * @module
+ */
+import { mayFailAfterWriting } from '../../base/client/cluster-client.js';
+import { type ClientReply, ClusterClient } from '../../base/client/index.js';
+import { READ_COMMANDS } from '../../base/command-names.js';
+import { clientAccess } from '../../base/config/client-access.js';
+import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
+import { ANSWER_MARGIN_MS, findServing, type LocatedCluster, nodesOf } from './connection.js';
+
+/** Changes nothing, but only a node that accepts writes executes it. */
+const ACCEPTS_WRITES = ['SCRIPT', 'EXISTS', ''];
+
+/**
+ * Never resends a write that may have run. The arguments and the reply have one character per byte.
+ * @throws ClientError
+ */
+export async function runKeyCommand(
+  config: LocatedCluster,
+  words: readonly string[],
+  database: number,
+): Promise<ClientReply> {
+  const access = { ...clientAccess(config, process.env), database, encoding: 'latin1' } as const;
+  const [name = '', ...args] = words.map(word => word.toLowerCase());
+  const waitMs = blockingMsOf(name, args);
+  if (waitMs === 0 && READ_COMMANDS.includes(name)) return (await findServing(config, access, words)).reply;
+  const { node } = await findServing(config, access);
+  const others = nodesOf(config).filter(({ host, port }) => host !== node.host || port !== node.port);
+  const client = new ClusterClient({
+    ...access,
+    nodes: [node, ...others],
+    timeoutMs: Math.min(LONGEST_TIMER_MS, config.rpcTimeoutMs + ANSWER_MARGIN_MS + waitMs),
+    deadlineMs: config.rpcTimeoutMs,
+  });
+  try {
+    // A script is sent only once, so another command must follow the redirections.
+    if (mayFailAfterWriting(words)) await client.execute(ACCEPTS_WRITES);
+    return await client.command(words);
+  } finally {
+    client.close();
+  }
+}
+
+/** Returns how long the command may wait for data. The node rejects an invalid timeout at once. */
+function blockingMsOf(name: string, args: readonly string[]): number {
+  const inMs = (text: string | undefined, unitMs: number): number =>
+    Number(text) > 0 ? Number(text) * unitMs : Number.POSITIVE_INFINITY;
+  if (/^b[lz]mpop$/.test(name)) return inMs(args[0], 1_000);
+  if (/^b(?:[lr]pop|lmove|rpoplpush|zpopm(?:in|ax))$/.test(name)) return inMs(args.at(-1), 1_000);
+  return name.startsWith('xread') && args.includes('block') ? inMs(args[args.indexOf('block') + 1], 1) : 0;
+}
