@@ -3,10 +3,13 @@
  *
  * @module
  */
+
 import { MessageChannel } from 'node:worker_threads';
+import { type OptionNames, warnOfUnknown } from '../../src/base/config/given-options.js';
 import { RpcClient } from '../../src/cluster/common/rpc/rpc.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { type ClusterOptions, resolveOptions } from '../../src/cluster/library/cluster-options.js';
+import { warnOfUnknownOptions } from '../../src/cluster/library/option-names.js';
 import { openCluster } from '../../src/cluster/library/start-cluster.js';
 import { findLab } from './course/lab.js';
 import type { Latency } from './nodes/latency.js';
@@ -47,6 +50,37 @@ export interface OwnNodesOptions
   readonly logDirectory?: string;
 }
 
+const OWN_OPTIONS: OptionNames<Omit<OwnNodesOptions, keyof ClusterOptions>> = {
+  program: true,
+  startTimeoutMs: true,
+  latency: true,
+  logDirectory: true,
+};
+
+const WORKLOAD_OPTIONS: OptionNames<WorkloadOptions> = {
+  workload: true,
+  durationMs: true,
+  seed: true,
+  clients: true,
+  rate: true,
+  highestRate: true,
+  timeoutMs: true,
+  latencyMs: true,
+  zeroNs: true,
+  level: true,
+  availability: true,
+  heal: true,
+  settleMs: true,
+  convergeMs: true,
+  readsOnce: true,
+  signal: true,
+  onCall: true,
+  topology: true,
+  keyCount: true,
+  maxWritesPerKey: true,
+  maxTxnLength: true,
+};
+
 const START_TIMEOUT_MS = 10_000;
 
 export interface OwnNodes {
@@ -78,6 +112,7 @@ export interface OwnNodes {
  * @throws an error with `code`: `bad-program`, `bad-options`, `no-toolchain`, `does-not-compile`, `node-ended` if no node is ready, `directory-locked`
  */
 export async function startOwnNodes(options: OwnNodesOptions): Promise<OwnNodes> {
+  warnOfUnknownOptions('startOwnNodes', options, OWN_OPTIONS);
   const resolved = resolveOptions(options);
   const { length: servers } = resolved.config.servers;
   if (servers > 1) {
@@ -134,6 +169,7 @@ async function startProgram(
     clients,
     mistakes: () => calls.call('mistakes', []),
     async judge(workload) {
+      warnOfUnknown('judge', workload, WORKLOAD_OPTIONS);
       // Loaded only when needed, because many users check their nodes in other ways.
       const { runWorkload } = await import('./workloads/run-workload.js');
       return runWorkload(clients, { latencyMs: spec.latency?.meanMs ?? 0, ...workload });

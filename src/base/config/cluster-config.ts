@@ -239,3 +239,13 @@ export const withNodeCount = (config: ClusterConfig, nodes: number): ClusterConf
   }
   return { ...config, nodesPerServer: nodes / servers };
 };
+
+/** The settings that have one of a few words as their value. */
+export const CONFIG_CHOICES = {
+  afterDiskError: ['stay-down', 'restart'],
+  followerWrites: ['forward', 'redirect'],
+  clusterEnabled: ['yes', 'no'],
+  reads: ['read-index', 'lease'],
+  idleCores: ['auto', 'sleep', 'awake'],
+  tlsClients: ['any', 'certified'],
+} as const;

@@ -9,7 +9,13 @@
 import { closest } from '../text/closest.js';
 import { describeFileKind, kindOfFile } from '../text/file-kind.js';
 import { excerpt, found } from '../text/found.js';
-import { type ClusterConfig, DEFAULT_CONFIG, MAX_CONFIG_NODES, rpcTimeoutMsFor } from './cluster-config.js';
+import {
+  type ClusterConfig,
+  CONFIG_CHOICES,
+  DEFAULT_CONFIG,
+  MAX_CONFIG_NODES,
+  rpcTimeoutMsFor,
+} from './cluster-config.js';
 import { ConfigError } from './config-error.js';
 import {
   choice,
@@ -68,18 +74,18 @@ const KEYS = {
   snapshot_entries: spec('snapshotEntries', integer(10, 100_000_000, 'a number of entries')),
   message_bytes: spec('messageBytes', integer(1, 67_108_864, 'a number of bytes')),
   data_limit_mb: spec('dataLimitMb', dataLimit),
-  after_disk_error: spec('afterDiskError', choice('stay-down', 'restart')),
-  follower_writes: spec('followerWrites', choice('forward', 'redirect')),
-  cluster_enabled: spec('clusterEnabled', choice('yes', 'no')),
-  reads: spec('reads', choice('read-index', 'lease')),
+  after_disk_error: spec('afterDiskError', choice(...CONFIG_CHOICES.afterDiskError)),
+  follower_writes: spec('followerWrites', choice(...CONFIG_CHOICES.followerWrites)),
+  cluster_enabled: spec('clusterEnabled', choice(...CONFIG_CHOICES.clusterEnabled)),
+  reads: spec('reads', choice(...CONFIG_CHOICES.reads)),
   max_level: spec('maxLevel', integer(1, 1_000, 'a format level')),
-  idle_cores: spec('idleCores', choice('auto', 'sleep', 'awake')),
+  idle_cores: spec('idleCores', choice(...CONFIG_CHOICES.idleCores)),
   password_file: spec('passwordFile', file),
   users_file: spec('usersFile', file),
   tls_cert: spec('tlsCertFile', file),
   tls_key: spec('tlsKeyFile', file),
   tls_ca: spec('tlsCaFile', file),
-  tls_clients: spec('tlsClients', choice('any', 'certified')),
+  tls_clients: spec('tlsClients', choice(...CONFIG_CHOICES.tlsClients)),
   announce_host: spec('announceHost', host),
   control_port: spec('controlPort', portOrNone),
   metrics_host: spec('metricsHost', host),

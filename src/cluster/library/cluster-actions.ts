@@ -4,7 +4,8 @@
  * @module
  */
 
-import type { LinkFaults, MessageName } from '../../contract/link-faults.js';
+import { warnOfUnknown } from '../../base/config/given-options.js';
+import { type LinkFaults, type MessageName, PERFECT_LINK } from '../../contract/link-faults.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import type {
   ActionKind,
@@ -15,6 +16,7 @@ import type {
   StepEnd,
   StepUntil,
 } from '../common/actions/action.js';
+import { demandChoice } from '../common/rpc/control-error.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import type { Matrix } from '../router/matrix.js';
 import { partitionMatrix } from '../router/shapes.js';
@@ -143,6 +145,7 @@ export abstract class ClusterActions {
    * @throws ControlError `bad-node`, `bad-value`
    */
   setLink(from: NodeSelector, to: NodeSelector, faults: Partial<LinkFaults>): Promise<void> {
+    warnOfUnknown('setLink', faults, PERFECT_LINK);
     return this.perform({ kind: 'link', from, to, faults });
   }
 
@@ -179,8 +182,9 @@ export abstract class ClusterActions {
    *
    * @throws ControlError `bad-value`; `unsupported` if the nodes are external programs
    */
-  setSpeed(speed: number, { realClocks = true }: { readonly realClocks?: boolean } = {}): Promise<void> {
-    return this.perform({ kind: 'speed', speed, realClocks });
+  setSpeed(speed: number, options: { readonly realClocks?: boolean } = {}): Promise<void> {
+    warnOfUnknown('setSpeed', options, { realClocks: true });
+    return this.perform({ kind: 'speed', speed, realClocks: options.realClocks ?? true });
   }
 
   /**
@@ -192,7 +196,8 @@ export abstract class ClusterActions {
    *
    * @throws ControlError `timeout` if no such event happens, `unsupported` for a cluster on several hosts
    */
-  step(until: StepUntil['kind'] = 'message'): Promise<StepEnd> {
+  async step(until: StepUntil['kind'] = 'message'): Promise<StepEnd> {
+    demandChoice('step', until, ['message', 'term']);
     const wanted: StepUntil = until === 'term' ? { kind: until } : { kind: until, message: null };
     return this.perform({ kind: 'step', until: wanted }, STEP_CALL_LIMIT_MS);
   }
@@ -203,9 +208,11 @@ export abstract class ClusterActions {
    * @example
    * await cluster.setDisk(0, { kind: 'slow', delayMs: 50 });
    *
-   * @throws ControlError `bad-node`
+   * @throws ControlError `bad-node`, `bad-value`
    */
-  setDisk(node: number, fault: DiskFault): Promise<void> {
+  async setDisk(node: number, fault: DiskFault): Promise<void> {
+    demandChoice('kind', fault.kind, ['ok', 'full', 'eio', 'slow']);
+    warnOfUnknown('setDisk', fault, { kind: true, delayMs: true });
     return this.perform({ kind: 'disk', node, fault });
   }
 
@@ -233,6 +240,7 @@ export abstract class ClusterActions {
    *   unresolved pops; `unresolved-pops` if `force` has removed such a node
    */
   removeNode(node: number, options: { readonly force?: boolean } = {}): Promise<void> {
+    warnOfUnknown('removeNode', options, { force: true });
     return this.perform({ kind: 'remove', node, force: options.force ?? false });
   }
 
@@ -261,6 +269,7 @@ export abstract class ClusterActions {
     host: string,
     options: { readonly force?: boolean; readonly replacement?: string } = {},
   ): Promise<void> {
+    warnOfUnknown('removeHost', options, { force: true, replacement: true });
     const { force = false, replacement = null } = options;
     await this.perform({ kind: 'hosts', remove: host, add: replacement, force });
   }

@@ -6,11 +6,13 @@
 
 import {
   type ClusterConfig,
+  CONFIG_CHOICES,
   DEFAULT_CONFIG,
   MAX_LOCAL_NODES,
   nodeCountOf,
   withNodeCount,
 } from '../../base/config/cluster-config.js';
+import { choiceProblem } from '../../base/config/given-options.js';
 import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
 import { loadUsers, type UserAccount } from '../../base/config/users.js';
 import type { Notice } from '../../contract/status/event-detail.js';
@@ -25,7 +27,7 @@ import { type Matrix, validateMatrix } from '../router/matrix.js';
 import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.js';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
 import { DEFAULT_RESTART_POLICY, type RestartPolicy } from '../supervisor/restart-policy.js';
-import type { TextEncoding } from './text-encoding.js';
+import { encodingNamed, type TextEncoding } from './text-encoding.js';
 
 export interface ClusterOptions {
   /** Default: the number in the config, or 3 without a config. */
@@ -133,6 +135,7 @@ const LAST_PORT = 65_535;
 /** @throws RangeError for an invalid number of nodes, ControlError `bad-matrix`, `unsupported`, ConfigError */
 export function resolveOptions(options: ClusterOptions): RuntimeSpec {
   checkValues(options);
+  checkChoices(options);
   const hasGateway = options.gateway ?? true;
   const given = {
     ...LOCAL_CONFIG,
@@ -185,14 +188,24 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
 }
 
 /** @throws RangeError */
-function checkValues({ nodes, seed, config, threads, gateway, host, join }: ClusterOptions): void {
+function checkChoices({ threads, encoding, restartPolicy, config }: ClusterOptions): void {
+  const demand = (name: string, value: unknown, choices: readonly string[]): void => {
+    const problem = value === undefined ? null : choiceProblem(name, value, choices);
+    if (problem !== null) throw new RangeError(problem);
+  };
+  if (encoding !== undefined) encodingNamed(encoding);
+  demand('threads', threads, THREADS);
+  demand('restartPolicy.type', restartPolicy?.type, ['permanent', 'transient', 'temporary']);
+  for (const [name, choices] of Object.entries(CONFIG_CHOICES))
+    demand(`config.${name}`, config?.[name as keyof ClusterConfig], choices);
+}
+
+/** @throws RangeError */
+function checkValues({ nodes, seed, config, gateway, host, join }: ClusterOptions): void {
   if (join !== undefined && host === undefined)
     throw new RangeError('join needs host, the address of this host');
   if (gateway === false && host !== undefined) {
     throw new RangeError('gateway: false cannot be combined with host, because hosts need ports');
-  }
-  if (threads !== undefined && !THREADS.includes(threads)) {
-    throw new RangeError(`threads: expected ${THREADS.join(' or ')}, found ${threads}`);
   }
   if (nodes !== undefined && !(Number.isInteger(nodes) && nodes >= 1)) {
     throw new RangeError(`nodes: expected a whole number from 1 on, found ${nodes}`);

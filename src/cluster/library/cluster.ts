@@ -9,9 +9,10 @@ import type { Finding } from '../../contract/calls/finding.js';
 import type { RecordedEvent } from '../../contract/calls/recorded-call.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import type { ActionKind, AnyAction, ClusterAction, KvResult, ResultOf } from '../common/actions/action.js';
+import { unanswered } from '../common/actions/unanswered.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { asControlError } from '../common/rpc/control-failure.js';
-import type { RpcClient } from '../common/rpc/rpc.js';
+import { NodeGone, type RpcClient, RpcTimeout } from '../common/rpc/rpc.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import type { ClientsControl } from '../control/clients/clients-control.js';
 import { ClusterClients } from '../control/clients/cluster-clients.js';
@@ -20,14 +21,14 @@ import { withReply } from '../control/old-texts.js';
 import { CaughtUp } from '../control/status/caught-up.js';
 import { hasReachableLeader, isConverged, reportsReach } from '../control/status/conditions.js';
 import { MIN_STATUS_INTERVAL_MS } from '../control/status/status-feed.js';
-import { StatusWaits, type WaitOptions } from '../control/status/status-waits.js';
+import { type StatusCondition, StatusWaits, type WaitOptions } from '../control/status/status-waits.js';
 import type { Subscriptions } from '../control/status/subscriptions.js';
 import type { DirectoryLock } from '../data/directory-lock.js';
 import type { ClientMethod, RuntimeApi } from '../runtime/runtime-protocol.js';
 import { ClusterActions } from './cluster-actions.js';
 import { loadFinder } from './finder.js';
 import type { RuntimeProcess } from './runtime-process.js';
-import { decodeResult, encodeArgument, type TextEncoding } from './text-encoding.js';
+import { decodeResult, encodeArgument, encodingNamed, type TextEncoding } from './text-encoding.js';
 
 type Runtime = Pick<RuntimeProcess, 'rpc' | 'ended' | 'stop'> &
   Partial<Pick<RuntimeProcess, 'unresolvedPops'>>;
@@ -50,12 +51,14 @@ export class Cluster extends ClusterActions implements ClusterHandle {
     encoding: TextEncoding = 'latin1',
   ) {
     super();
-    this.#encoding = encoding;
+    this.#encoding = encodingNamed(encoding);
     this.#runtime = runtime;
     this.#subscriptions = subscriptions;
     this.#waits = new StatusWaits(subscriptions);
     this.#lock = lock;
-    this.clients = new ClusterClients(remoteClients(runtime.rpc), text => encodeArgument(text, encoding));
+    this.clients = new ClusterClients(remoteClients(runtime.rpc), text =>
+      encodeArgument(text, this.#encoding),
+    );
     void runtime.ended.then(gone => this.#waits.fail(gone));
     subscriptions.onInterval = intervalMs => {
       runtime.rpc.call('watch', [intervalMs]).catch(() => {});
@@ -164,11 +167,20 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    * const { ok, text } = await cluster.command(['INCR', 'visits']);
    *
    * @throws ControlError `bad-value` for text that the encoding does not support, `node-down` if the node, or every
-   *   node, is down
+   *   node, is down, `refused` beyond 4,096 open calls. The command was then not executed
    */
   async command(args: readonly (string | Uint8Array)[], node?: number): Promise<KvResult> {
     const words = args.map(arg => encodeArgument(arg, this.#encoding));
-    return decodeResult(await this.perform({ kind: 'kv', node: node ?? null, args: words }), this.#encoding);
+    const { rpc } = this.#runtime;
+    const isSent = !rpc.hasEnded;
+    const startedAtMs = performance.now();
+    const call = rpc.call('perform', [{ kind: 'kv', node: node ?? null, args: words, isWhole: true }]);
+    const result = (call as Promise<KvResult>).catch((error: unknown) => {
+      if (isSent && (error instanceof NodeGone || error instanceof RpcTimeout))
+        return unanswered(error.message, startedAtMs);
+      throw error;
+    });
+    return decodeResult(await asControlError(result), this.#encoding);
   }
 
   /**
@@ -233,14 +245,14 @@ export class Cluster extends ClusterActions implements ClusterHandle {
   }
 
   /**
-   * Resolves with the first status that meets the condition.
+   * Resolves with the first status that meets the condition. The condition may be async, and its error rejects the wait.
    *
    * @example
    * await cluster.waitFor(({ commit }) => commit >= 100, { what: 'a hundred entries' });
    *
    * @throws ControlError `timeout` with `what` in the message; NodeGone if the cluster stops in the meantime
    */
-  waitFor(condition: (status: ClusterStatus) => boolean, options: WaitOptions = {}): Promise<ClusterStatus> {
+  waitFor(condition: StatusCondition, options: WaitOptions = {}): Promise<ClusterStatus> {
     return this.#waits.until(condition, options);
   }
 

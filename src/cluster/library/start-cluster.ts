@@ -34,6 +34,7 @@ import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
 import { awaitLoaded, awaitServing, awaitVote } from './await-loaded.js';
 import { Cluster } from './cluster.js';
 import { type ClusterOptions, notify, resolveOptions } from './cluster-options.js';
+import { warnOfUnknownOptions } from './option-names.js';
 import { RuntimeProcess } from './runtime-process.js';
 
 type OpenOptions = Pick<
@@ -56,6 +57,7 @@ type OpenOptions = Pick<
  *   All nodes are stopped by then
  */
 export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  warnOfUnknownOptions('startCluster', options);
   return startClusterIn(inNewThread, options);
 }
 
@@ -154,6 +156,28 @@ export async function openCluster(
   startTask?: StartTask,
 ): Promise<Cluster> {
   const lock = spec.dataDirectory === null ? null : await DirectoryLock.acquire(spec.dataDirectory);
+  try {
+    return await openLocked(
+      spec,
+      options,
+      lock,
+      (publish, onNotice) => new RuntimeProcess(spec, publish, onNotice, entry, ports, startTask),
+    );
+  } catch (error) {
+    lock?.release();
+    throw error;
+  }
+}
+
+async function openLocked(
+  spec: RuntimeSpec,
+  options: OpenOptions,
+  lock: DirectoryLock | null,
+  startRuntime: (
+    publish: (status: ClusterStatus) => void,
+    onNotice: (notice: Notice) => void,
+  ) => RuntimeProcess,
+): Promise<Cluster> {
   for (const [path, kind] of [
     [spec.dataDirectory, 'directory'],
     [spec.traceFile, 'file'],
@@ -173,7 +197,7 @@ export async function openCluster(
     // During the start, the error has the same text.
     if (isStarted || notice.code !== 'host-removed') notify(options, notice);
   };
-  const runtime = new RuntimeProcess(spec, publish, onNotice, entry, ports, startTask);
+  const runtime = startRuntime(publish, onNotice);
   if (options.onChange !== undefined) runtime.onChange = options.onChange;
   const cluster = new Cluster(runtime, subscriptions, lock, options.encoding);
   const abort = (): void => void cluster.stop();

@@ -4,12 +4,20 @@
  * @module
  */
 
-import { bytesOfText } from '../../base/stored-text.js';
+import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
+import type { RecordedReply } from '../../contract/calls/recorded-reply.js';
 import type { KvResult } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
 
 /** `latin1`: one character per byte, so only characters up to U+00FF are supported. `utf8`: any text. */
-export type TextEncoding = 'latin1' | 'utf8';
+export type TextEncoding = 'latin1' | 'utf8' | 'utf-8';
+
+/** Accepts the names that Node.js has for both encodings. @throws RangeError */
+export function encodingNamed(name: string): TextEncoding {
+  if (/^utf-?8$/i.test(name)) return 'utf8';
+  if (/^(?:latin1|binary|ascii)$/i.test(name)) return 'latin1';
+  throw new RangeError(`encoding: expected utf8 or latin1, found ${name}`);
+}
 
 const BEYOND_LATIN1 = /[^\0-\xff]/;
 const SHOWN_LENGTH = 40;
@@ -19,7 +27,7 @@ export function encodeArgument(given: string | Uint8Array, encoding: TextEncodin
   if (typeof given !== 'string') {
     return Buffer.from(given.buffer, given.byteOffset, given.byteLength).toString('latin1');
   }
-  if (encoding === 'utf8') return bytesOfText(given);
+  if (encoding !== 'latin1') return bytesOfText(given);
   if (!BEYOND_LATIN1.test(given)) return given;
   const shown = given.length > SHOWN_LENGTH ? `${given.slice(0, SHOWN_LENGTH)}…` : given;
   throw new ControlError(
@@ -29,8 +37,16 @@ export function encodeArgument(given: string | Uint8Array, encoding: TextEncodin
 }
 
 export function decodeResult(result: KvResult, encoding: TextEncoding): KvResult {
-  const { value } = result;
-  if (encoding === 'latin1' || value === null) return result;
+  if (encoding === 'latin1') return result;
+  const { value, reply } = result;
+  const decoded = reply === undefined ? result : { ...result, reply: decodeReply(reply) };
+  if (value === null) return decoded;
   const bytes = Buffer.from(value, 'latin1');
-  return { ...result, value: bytes.toString('utf8'), bytes };
+  return { ...decoded, value: bytes.toString('utf8'), bytes };
+}
+
+/** A string that is not valid UTF-8 keeps one character per byte, because `reply` has no other copy of its bytes. */
+function decodeReply(reply: RecordedReply): RecordedReply {
+  if (reply.type === 'array') return { ...reply, items: reply.items.map(decodeReply) };
+  return reply.type === 'string' ? { ...reply, value: textOfBytes(reply.value) ?? reply.value } : reply;
 }

@@ -60,7 +60,7 @@ export interface KvResult {
   /** If `ok` is false: true if the command may still take effect. */
   readonly unknown: boolean;
   readonly text: string;
-  /** The reply as data, truncated if it is long. Absent if the store has not replied. */
+  /** The reply as data. `Cluster.command` returns all of it; other calls may truncate it. Absent if the store has not replied. */
   readonly reply?: RecordedReply;
   /** String reply of the store, with one character per byte (latin1). Null for nil and for all other types of reply. */
   readonly value: string | null;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { choiceProblem } from '../../../base/config/given-options.js';
 
 export type ControlErrorCode =
   | 'bad-node'
@@ -30,4 +31,10 @@ export class ControlError extends Error {
     super(message);
     this.code = code;
   }
+}
+
+/** @throws ControlError `bad-value` if the value is none of the choices */
+export function demandChoice(name: string, value: unknown, choices: readonly string[]): void {
+  const problem = choiceProblem(name, value, choices);
+  if (problem !== null) throw new ControlError('bad-value', problem);
 }

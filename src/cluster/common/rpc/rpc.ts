@@ -51,6 +51,8 @@ export class RemoteError extends Error {
 }
 
 export const MAX_UNANSWERED_CALLS = 4_096;
+/** The limit does not apply to these methods, so that a caller can still observe and stop an overloaded thread. */
+const NEVER_REFUSED: ReadonlySet<string> = new Set(['watch', 'appliedIndex', 'drain', 'stop']);
 
 /** Methods that can be called from another thread. Arguments and results must be plain data, and results may also be promises. */
 export type Callable<Api> = { [Method in keyof Api]: (...args: never[]) => unknown };
@@ -101,6 +103,11 @@ export class RpcClient<Api extends Callable<Api>> {
     this.#root = Comlink.wrap<Endpoint>(port as unknown as Comlink.Endpoint);
   }
 
+  /** Whether `call` rejects without sending, because the other thread has ended. */
+  get hasEnded(): boolean {
+    return this.#ended !== null;
+  }
+
   get pendingCount(): number {
     return this.#pending.size;
   }
@@ -116,7 +123,8 @@ export class RpcClient<Api extends Callable<Api>> {
   ): Promise<Awaited<ReturnType<Api[Method]>>> {
     return new Promise((resolve, reject) => {
       if (this.#ended !== null) return reject(this.#ended);
-      if (this.#unanswered >= MAX_UNANSWERED_CALLS) return reject(new RpcOverloaded(this.#peer));
+      if (this.#unanswered >= MAX_UNANSWERED_CALLS && !NEVER_REFUSED.has(method))
+        return reject(new RpcOverloaded(this.#peer));
       const settle = (): void => {
         clearTimeout(timer);
         this.#pending.delete(fail);

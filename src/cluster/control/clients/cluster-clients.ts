@@ -5,6 +5,7 @@
  * @module
  */
 
+import { type OptionNames, warnOfUnknown } from '../../../base/config/given-options.js';
 import type {
   ClientEffect,
   ClientPattern,
@@ -12,8 +13,25 @@ import type {
   ErrorCode,
 } from '../../../contract/calls/client-fault.js';
 import type { RecordedEvent } from '../../../contract/calls/recorded-call.js';
+import { demandChoice } from '../../common/rpc/control-error.js';
 import type { ClientControl, ClientSelection, ClientsStatus, CommandSelection } from './client-api.js';
 import type { ClientsControl } from './clients-control.js';
+
+const OF_CLIENTS: OptionNames<ClientSelection> = {
+  name: true,
+  address: true,
+  user: true,
+  node: true,
+  forMs: true,
+};
+const OF_COMMANDS: OptionNames<CommandSelection> = {
+  ...OF_CLIENTS,
+  command: true,
+  key: true,
+  next: true,
+  nth: true,
+  probability: true,
+};
 
 /**
  * Available as `cluster.clients`. Each fault method resolves with the number of the fault once all running nodes have
@@ -67,10 +85,11 @@ export class ClusterClients implements ClientControl {
    *
    * @throws ControlError `bad-value`, `bad-node`
    */
-  breakConnection({
+  async breakConnection({
     at = 'before',
     ...which
   }: CommandSelection & { readonly at?: 'before' | 'after' | 'amid' }): Promise<number> {
+    demandChoice('at', at, ['before', 'after', 'amid']);
     return this.#set({ kind: 'break', at }, which);
   }
 
@@ -144,6 +163,7 @@ export class ClusterClients implements ClientControl {
    * @throws ControlError `bad-node`
    */
   disconnect(which: ClientSelection = {}): Promise<number> {
+    warnOfUnknown('disconnect', which, OF_CLIENTS);
     return this.#control.disconnect(this.#patternOf(which));
   }
 
@@ -197,6 +217,7 @@ export class ClusterClients implements ClientControl {
 
   /** @param isWhole true if the fault affects the whole connection instead of single commands */
   async #set(effect: ClientEffect, which: CommandSelection, isWhole = false): Promise<number> {
+    warnOfUnknown('a client fault', which, OF_COMMANDS);
     const { nth = 1, next = nth === 1 ? (which.nth ?? null) : 1, probability = 1, forMs = null } = which;
     const clients = this.#patternOf(which);
     const commands = isWhole ? null : this.#commandsOf(which);

@@ -4,9 +4,10 @@
  * @module
  */
 
+import { type OptionNames, warnOfUnknown } from '../../../base/config/given-options.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import { ControlError } from '../../common/rpc/control-error.js';
-import { clearTimeout, setTimeout } from '../../common/time/real-time.js';
+import { clearTimeout, LONGEST_TIMER_MS, setTimeout } from '../../common/time/real-time.js';
 import { MIN_STATUS_INTERVAL_MS } from './status-feed.js';
 import type { Subscriptions } from './subscriptions.js';
 
@@ -16,18 +17,23 @@ export interface WaitOptions {
   readonly what?: string;
 }
 
+export type StatusCondition = (status: ClusterStatus) => boolean | PromiseLike<boolean>;
+
+const WAIT_OPTIONS: OptionNames<WaitOptions> = { timeoutMs: true, what: true };
 const TIME_LIMIT_MS = 10_000;
 
 export class StatusWaits {
   readonly #subscriptions: Subscriptions;
   readonly #failing = new Set<(error: Error) => void>();
+  #ended: Error | null = null;
 
   constructor(subscriptions: Subscriptions) {
     this.#subscriptions = subscriptions;
   }
 
-  /** Rejects all waiting callers, because no further status will arrive. */
+  /** Rejects all open and later waits, because no further status will arrive. */
   fail(error: Error): void {
+    this.#ended = error;
     for (const fail of [...this.#failing]) fail(error);
   }
 
@@ -35,8 +41,10 @@ export class StatusWaits {
    * Resolves with the first status that meets the condition.
    * @throws ControlError `timeout` with `what` in the message
    */
-  until(condition: (status: ClusterStatus) => boolean, options: WaitOptions): Promise<ClusterStatus> {
+  until(condition: StatusCondition, options: WaitOptions): Promise<ClusterStatus> {
     const { timeoutMs = TIME_LIMIT_MS, what = 'a condition' } = options;
+    warnOfUnknown('a wait', options, WAIT_OPTIONS);
+    if (this.#ended !== null) return Promise.reject(this.#ended);
     return new Promise((resolve, reject) => {
       const settle = (): void => {
         clearTimeout(timer);
@@ -49,12 +57,19 @@ export class StatusWaits {
       };
       const timer = setTimeout(
         () => fail(new ControlError('timeout', `waited ${timeoutMs} ms for ${what}`)),
-        timeoutMs,
+        Math.min(timeoutMs, LONGEST_TIMER_MS),
       );
-      const unsubscribe = this.#subscriptions.add(status => {
-        if (!condition(status)) return;
+      let isChecking = false;
+      const check = async (status: ClusterStatus): Promise<void> => {
+        isChecking = true;
+        const isMet = await condition(status);
+        isChecking = false;
+        if (!isMet) return;
         settle();
         resolve(status);
+      };
+      const unsubscribe = this.#subscriptions.add(status => {
+        if (!isChecking) check(status).catch(fail);
       }, MIN_STATUS_INTERVAL_MS);
       this.#failing.add(fail);
     });

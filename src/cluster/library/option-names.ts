@@ -1,0 +1,48 @@
+/**
+ * The names of the options that start a cluster, for warnings about other names.
+ *
+ * @module
+ */
+import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
+import { type OptionNames, warnOfUnknown } from '../../base/config/given-options.js';
+import { DEFAULT_RESTART_POLICY } from '../supervisor/restart-policy.js';
+import type { ClusterOptions } from './cluster-options.js';
+
+const CLUSTER_OPTIONS: OptionNames<ClusterOptions> = {
+  nodes: true,
+  config: true,
+  dataDirectory: true,
+  mustExist: true,
+  existsFile: true,
+  seed: true,
+  traceFile: true,
+  matrix: true,
+  encoding: true,
+  restartPolicy: true,
+  threads: true,
+  gateway: true,
+  users: true,
+  firstDatabase: true,
+  maxHeapMb: true,
+  host: true,
+  join: true,
+  linkSecret: true,
+  acceptedLinkSecrets: true,
+  onNotice: true,
+  onNoticeData: true,
+  onChange: true,
+  campaignsAtStart: true,
+  configFile: true,
+  signal: true,
+  waitForLeader: true,
+  testNodeEntry: true,
+};
+
+const CONFIG_OPTIONS: OptionNames<ClusterConfig> = { ...DEFAULT_CONFIG, switches: true, directPort: true };
+
+/** @param more further options of the function with the name `place` */
+export function warnOfUnknownOptions(place: string, options: ClusterOptions, more: object = {}): void {
+  warnOfUnknown(place, options, { ...CLUSTER_OPTIONS, ...more });
+  warnOfUnknown(`config of ${place}`, options.config, CONFIG_OPTIONS);
+  warnOfUnknown(`restartPolicy of ${place}`, options.restartPolicy, DEFAULT_RESTART_POLICY);
+}
