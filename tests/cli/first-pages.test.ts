@@ -46,7 +46,7 @@ function stepsOf(page: string): readonly Step[] {
         const text = shown.join('\n').trim();
         // Only a terminal gets the screen with the timeline, which `screens.test.ts` compares. A pipe gets the same verdict.
         const piped = text.includes('calls/s │') ? text.slice(text.lastIndexOf('\n') + 1) : text;
-        return { typed: typed.replace(/\s+#.*/, ''), shown: piped };
+        return { typed: typed.replace(/# in a second terminal$/, '&').replace(/\s+#.*/, ''), shown: piped };
       });
   });
 }
@@ -88,7 +88,10 @@ async function runPage(page: string, folder: string): Promise<void> {
     ({ typed }, at) =>
       `{ ${typed}\n} > ${at}.log 2>&1; echo $? > ${at}.code${typed.endsWith('&') ? `; ${waitForReady}` : ''}`,
   );
-  writeFileSync(join(folder, 'typed.sh'), ['set -m', 'PATH="$PWD:$PATH"', ...lines, 'wait\n'].join('\n'));
+  writeFileSync(
+    join(folder, 'typed.sh'),
+    ['set -m', 'PATH="$PWD:$PATH"', ...lines, 'kill $(jobs -pr); wait\n'].join('\n'),
+  );
   const [code] = await once(spawn('bash', ['typed.sh'], { cwd: folder, stdio: 'ignore' }), 'close');
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
   if (code === SERVER_ENDED) assert.unreachable(read(serverLog));
