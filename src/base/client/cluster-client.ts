@@ -78,7 +78,8 @@ export class ClusterClient {
       if (!hasMoved && isNodesFault(outcome)) this.#current = (tried + 1) % this.#options.nodes.length;
       if (error.code === 'untrusted') untrusted.add(tried);
       const mayTrustOther = error.code === 'untrusted' && untrusted.size < this.#options.nodes.length;
-      const again = outcome.kind === 'unknown' ? isRead(args) : mayTrustOther || passes(error);
+      const isRefused = passes(error) && !(error.code === 'reply' && mayFailAfterWriting(args));
+      const again = outcome.kind === 'unknown' ? isRead(args) : mayTrustOther || isRefused;
       if (!again || this.#closed || performance.now() >= deadline) {
         return mayHaveHappened ? { kind: 'unknown', error: uncertain(error) } : outcome;
       }
