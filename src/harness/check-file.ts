@@ -19,8 +19,9 @@ import {
 import { HistoryError } from './history/history.js';
 import { readOperations } from './history/history-file.js';
 import { type HistorySource, openHistory } from './history/history-source.js';
-import { Judge, type Judgement } from './judge.js';
+import { Judge, type Judgement, unfinishedJudgement } from './judge.js';
 import { ModelError } from './linearizability/effect.js';
+import { runStepsUntil, type Steps } from './steps.js';
 import { openThreadPool } from './thread-pool.js';
 
 export interface CheckFileOptions extends Partial<CheckLimits> {
@@ -29,6 +30,8 @@ export interface CheckFileOptions extends Partial<CheckLimits> {
   readonly isInThisThread?: boolean;
   /** Value of every key at the start. Default: the keys are absent. */
   readonly initial?: string | undefined;
+  /** The time that a proof calls 0. */
+  readonly zeroNs?: number;
   /** Reports progress several times per second. */
   readonly onProgress?: (progress: CheckProgress) => void;
   /** Called once, as soon as the history is known not to be linearizable. The explanation of the violation takes longer. */
@@ -84,17 +87,25 @@ export async function judgeHistoryFile(path: string, options: CheckFileOptions =
   try {
     const check = await checkSource(source, options);
     if (check.hasProbes !== true) return { check, lost: [], guarantees: [] };
-    return judgeChecked(source.path, check);
+    return await judgeChecked(source.path, check, options.signal);
   } finally {
     source.close();
   }
 }
 
 /** @param check the checker's result for this file */
-export function judgeChecked(path: string, check: CheckResult): Judgement {
+export async function judgeChecked(
+  path: string,
+  check: CheckResult,
+  signal?: AbortSignal,
+): Promise<Judgement> {
+  return (await runStepsUntil(judging(path, check), signal)) ?? unfinishedJudgement(check);
+}
+
+function* judging(path: string, check: CheckResult): Steps<Judgement> {
   const judge = new Judge(check);
-  readOperations(path, (operation, isFinal) => judge.take(operation, isFinal));
-  return judge.judgement();
+  yield* readOperations(path, (operation, isFinal) => judge.take(operation, isFinal));
+  return yield* judge.judgement();
 }
 
 async function checkSource(source: HistorySource, options: CheckFileOptions): Promise<CheckResult> {
@@ -124,6 +135,7 @@ async function checkSource(source: HistorySource, options: CheckFileOptions): Pr
       limits,
       progress: progress.memory,
       initial: options.initial,
+      zeroNs: options.zeroNs,
     }),
   );
   return merge(await runShards(tasks, threads, progress, options));
@@ -131,11 +143,11 @@ async function checkSource(source: HistorySource, options: CheckFileOptions): Pr
 
 function checkAtOnce(
   path: string,
-  { onViolation, initial }: CheckFileOptions,
+  { onViolation, initial, zeroNs }: CheckFileOptions,
   limits: CheckLimits,
 ): CheckResult {
   const progress = new SharedProgress();
-  const task = { path, shard: 0, shards: 1, limits, progress: progress.memory, initial };
+  const task = { path, shard: 0, shards: 1, limits, progress: progress.memory, initial, zeroNs };
   let isReported = false;
   const reportProgress = (): void => {
     if (!isReported) onViolation?.(progress.read(), true);

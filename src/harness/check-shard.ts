@@ -26,6 +26,7 @@ export interface ShardTask {
   readonly progress: SharedArrayBuffer;
   /** Value of every key at the start. Default: the keys are absent. */
   readonly initial?: string | undefined;
+  readonly zeroNs?: number | undefined;
 }
 
 /** Limits for the check of one share. */
@@ -110,6 +111,7 @@ export function checkShard(task: ShardTask, onViolation?: () => void): ShardResu
     const history = task.initial === undefined ? operations : withInitialValue(operations, task.initial);
     const result = checkLinearizable(history, {
       ...task.limits,
+      ...(task.zeroNs !== undefined && { zeroNs: task.zeroNs }),
       cancelled: () => progress.cancelled,
       hasVerdict: () => progress.violated,
       onViolation: () => {

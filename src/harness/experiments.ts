@@ -102,14 +102,14 @@ async function runDynamic(run: TestRun, options: ExperimentOptions): Promise<Tes
   const { signal } = run.options;
   const phases = runPhases(run, options);
   if (options.isMixedOnly === true || !run.probes.hasScenes)
-    await Promise.all([phases, run.nemesis?.run(options.durationMs, signal)]);
+    await run.underFaults(phases, run.nemesis?.run(options.durationMs, signal));
   else {
     // Each phase waits for its last reply, so the search may begin late. It must still meet faults.
     const ended = new AbortController();
-    await Promise.all([
+    await run.underFaults(
       phases.finally(() => ended.abort()),
       run.nemesis?.run(Number.POSITIVE_INFINITY, AbortSignal.any([signal, ended.signal])),
-    ]);
+    );
   }
   return run.finish();
 }
@@ -167,14 +167,16 @@ async function runKillLeader(run: TestRun, options: ExperimentOptions): Promise<
           ({ leader, term }) => leader !== null && term > before.term,
           withinMs,
         );
-        if (after === null) run.fail(`no leader within ${withinMs / 1000} s after node ${old} was killed`);
-        else rows.push({ old, new: after.status.leader ?? -1, electionMs: after.elapsedMs, fromMs });
+        if (after !== null)
+          rows.push({ old, new: after.status.leader ?? -1, electionMs: after.elapsedMs, fromMs });
+        else if (!run.options.signal.aborted)
+          run.fail(`no leader within ${withinMs / 1000} s after node ${old} was killed`);
         await run.pause(300);
       });
       await run.pause(Math.min(1_500, Math.max(0, endsAt - run.nowMs())));
     }
   };
-  await run.phase(phaseOf('mixed', options.durationMs, options), killing);
+  await run.underFaults(run.phase(phaseOf('mixed', options.durationMs, options)), killing());
   const result = await run.finish();
   /** Returns the longest gap that began within two seconds of the kill. */
   const gapAfter = (fromMs: number): number =>
@@ -240,7 +242,8 @@ async function runKillNodes(run: TestRun, options: ExperimentOptions): Promise<T
     await run.phase({ ...phaseOf('mixed', stepMs, options), name });
     const { ok, p50Ms, p99Ms, failed, unknown } = await phaseTotals(run, name);
     const serves = dead <= minority;
-    if (serves && ok === 0) run.fail(`no call was acknowledged with ${dead} of ${size} nodes down`);
+    if (serves && ok === 0 && !run.options.signal.aborted)
+      run.fail(`no call was acknowledged with ${dead} of ${size} nodes down`);
     rows.push([dead, Math.round(ok / (stepMs / 1000)), round1(p50Ms), round1(p99Ms), failed, unknown]);
   }
   for (const fromMs of killedAtMs) {

@@ -10,6 +10,7 @@ import {
   GUARANTEES,
   type GuaranteeName,
   type GuaranteeVerdict,
+  needsWorkload,
 } from './guarantees/guarantees.js';
 import { KeyHistories } from './guarantees/key-histories.js';
 import type { LostWrite } from './guarantees/missing-writes.js';
@@ -18,10 +19,13 @@ import { isProbeCall, type Operation } from './history/history.js';
 import { RUN_KEY } from './history/run-notes.js';
 import { checkOfScene } from './probes/all-scenes.js';
 import { listOf, ProbeCalls } from './probes/scene.js';
+import { runSteps, type Steps } from './steps.js';
 
 export interface Judgement {
   readonly check: CheckResult;
   readonly lost: readonly LostWrite[];
+  /** The acknowledged writes whose loss a final read would have shown, or has shown. Absent if the judge has not finished. */
+  readonly checkedWrites?: number;
   readonly guarantees: readonly GuaranteeVerdict[];
   /** Whether a test began this history, and its last line is missing. A correct store can then look wrong. */
   readonly isCutOff?: boolean;
@@ -62,14 +66,14 @@ export class Judge {
   }
 
   /** @throws ModelError for a probe that this version does not know */
-  judgement(): Judgement {
+  *judgement(): Steps<Judgement> {
     const check = this.#check;
     const findings = new Findings();
     const notes = new ProbeCalls(this.#probes.get(RUN_KEY) ?? [], true);
     for (const violation of check.violations) findings.add('linearizability', violation);
     for (const guarantee of ['linearizability', 'no-stale-reads'] as const)
       findings.count(guarantee, this.#reads.count);
-    this.#keys.judge(findings);
+    const { lost, checkedWrites } = yield* this.#keys.judge(findings);
     const trustsClocks = notes.sent('clocks').length === 0;
     for (const [key, calls] of this.#probes) {
       if (key === RUN_KEY) continue;
@@ -77,10 +81,13 @@ export class Judge {
       const checkScene = checkOfScene(name);
       if (checkScene === undefined) throw new ModelError(`key ${key} belongs to the unknown probe ${name}`);
       checkScene(new ProbeCalls(calls, trustsClocks), findings);
+      yield;
     }
     const guarantees = GUARANTEE_NAMES.map((guarantee): GuaranteeVerdict => {
       const verdict = findings.verdictOn(guarantee);
       if (verdict === null) return { guarantee, status: 'not-tested', reason: whyUntested(guarantee, notes) };
+      if (verdict.status === 'held' && guarantee === 'durability' && notes.sent('unread').length > 0)
+        return { guarantee, status: 'not-tested', reason: 'some keys were not read at the end' };
       const isOpen =
         verdict.status === 'held' && check.verdict !== 'linearizable' && NEED_CHECKER.includes(guarantee);
       return isOpen
@@ -88,11 +95,21 @@ export class Judge {
         : verdict;
     });
     const isCutOff = notes.sent('begin').length > notes.sent('end').length;
-    return { check: withProbeProofs(check, guarantees), lost: this.#keys.lostWrites(), guarantees, isCutOff };
+    return { check: withProbeProofs(check, guarantees), lost, checkedWrites, guarantees, isCutOff };
   }
 }
 
-const needsWorkload = (workload: string): string => `needs --workload ${workload}`;
+/** A part of a history can make a correct store look wrong. So only the checker's proofs count if the judge has not seen all of it. */
+export function unfinishedJudgement(check: CheckResult): Judgement {
+  const findings = new Findings();
+  for (const violation of check.violations) findings.add('linearizability', violation);
+  const guarantees = GUARANTEE_NAMES.map(
+    (guarantee): GuaranteeVerdict =>
+      findings.verdictOn(guarantee) ?? { guarantee, status: 'not-tested', reason: 'the check was stopped' },
+  );
+  const verdict = check.verdict === 'linearizable' ? 'undecided' : check.verdict;
+  return { check: { ...check, verdict }, lost: [], guarantees };
+}
 
 /** The checker leaves out the probes, but a conversation can also prove that the store is not linearizable. */
 function withProbeProofs(check: CheckResult, verdicts: readonly GuaranteeVerdict[]): CheckResult {
@@ -124,5 +141,5 @@ export function judgeHistory(
 ): Judgement {
   const judge = new Judge(checkLinearizable(history, options));
   for (const operation of history) judge.take(operation, operation.phase === 'final');
-  return judge.judgement();
+  return runSteps(judge.judgement());
 }

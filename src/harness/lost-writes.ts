@@ -3,15 +3,17 @@
  *
  * @module
  */
+import { Findings } from './guarantees/findings.js';
 import { KeyHistories } from './guarantees/key-histories.js';
 import type { LostWrite } from './guarantees/missing-writes.js';
 import { readOperations } from './history/history-file.js';
+import { runSteps } from './steps.js';
 
 export type { LostWrite };
 
 /** Returns at most 1000 lost writes. */
 export function findLostWrites(path: string): readonly LostWrite[] {
   const keys = new KeyHistories([]);
-  readOperations(path, (operation, isFinal) => keys.take(operation, isFinal));
-  return keys.lostWrites();
+  runSteps(readOperations(path, (operation, isFinal) => keys.take(operation, isFinal)));
+  return runSteps(keys.judge(new Findings())).lost;
 }

@@ -113,8 +113,17 @@ export class Nemesis {
 
   /** Removes all faults. Resolves with true if every node then follows the same leader and has the same state. */
   async healAll(): Promise<boolean> {
+    await this.removeAll();
+    return this.converge();
+  }
+
+  async removeAll(): Promise<void> {
+    for (const line of ['heal', 'try resume all', 'try revive all'])
+      await this.#options.controls.execute(line);
+  }
+
+  async converge(): Promise<boolean> {
     const { controls, convergeMs } = this.#options;
-    for (const line of ['heal', 'try resume all', 'try revive all']) await controls.execute(line);
     const { ok } = await controls.execute(`wait until converged within ${Math.ceil(convergeMs)}ms`);
     return ok;
   }

@@ -98,6 +98,10 @@ export class Observer {
   async stop(): Promise<Timeline> {
     this.#running = false;
     await this.#done;
+    return this.timeline;
+  }
+
+  get timeline(): Timeline {
     return {
       roles: this.#roles,
       matrices: this.#matrices,

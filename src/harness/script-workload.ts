@@ -22,6 +22,7 @@ import {
 } from './load/history-verdict.js';
 import { Load } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
+import { MARKER_INTERVAL_MS } from './load/markers.js';
 import { findLostWrites, type LostWrite } from './lost-writes.js';
 import { pause } from './pause.js';
 import { checkCalls } from './script-calls/check-calls.js';
@@ -40,8 +41,8 @@ class HistoryChecker {
   }
 
   /** @throws the same errors as `checkHistoryFile` */
-  check(): Promise<CheckResult> {
-    return checkHistoryFile(this.#path, { threads: 1, isInThisThread: this.#isInThisThread });
+  check(zeroNs: number): Promise<CheckResult> {
+    return checkHistoryFile(this.#path, { threads: 1, zeroNs, isInThisThread: this.#isInThisThread });
   }
 
   async lostWrites(): Promise<readonly LostWrite[]> {
@@ -145,6 +146,10 @@ export class ScriptWorkload {
     const { workloads, clients, rate, readShare, stale = false } = settings;
     for (const name of workloads) this.#used.add(name);
     this.#load.resume();
+    // The markers must not outnumber the writes of a slow workload.
+    const writeGapMs = rate === null ? 0 : 1_000 / (rate * (1 - readShare));
+    if (readShare < 1)
+      this.#load.startMarkers(Math.min(LONGEST_MS, Math.max(MARKER_INTERVAL_MS, writeGapMs)));
     const fullSpeed = this.#isSimulated ? { rate: clients * SIMULATED_CLIENT_RATE } : {};
     const pace = rate === null ? fullSpeed : { rate };
     const name = workloads.length === 1 ? String(workloads[0]) : 'mixed';
@@ -163,13 +168,17 @@ export class ScriptWorkload {
     return this.#load.counts();
   }
 
-  checkLinearizable(): Promise<HistoryVerdict> {
-    return this.#paused(async checker => linearizableFinding(await checker.check(), this.#load.evidence()));
+  /** @param nowMs the present time on the clock that a proof is to use; default: the time since the first workload */
+  checkLinearizable(nowMs?: number): Promise<HistoryVerdict> {
+    const zeroNs = nowMs === undefined ? 0 : Math.round(this.#load.nowNs() - nowMs * 1e6);
+    return this.#paused(async checker =>
+      linearizableFinding(await checker.check(zeroNs), this.#load.evidence()),
+    );
   }
 
   checkNothingLost(): Promise<HistoryVerdict> {
     return this.#paused(async checker => {
-      const [unread] = await this.#load.readAll([...this.#used], { maxUnread: 1 });
+      const [unread] = await this.#load.readAll([...this.#used]);
       if (unread !== undefined) return unreadFinding(unread);
       return lostWritesFinding(await checker.lostWrites(), this.#load.evidence());
     });
@@ -204,7 +213,7 @@ export class ScriptWorkload {
     this.#load.stop();
     const running = this.#running;
     this.#running = null;
-    await running;
+    await Promise.all([running, this.#load.stopMarkers()]);
   }
 }
 

@@ -10,6 +10,7 @@ import { printableLine } from '../base/text/printable.js';
 import type { CheckResult } from './check.js';
 import { endingsText } from './conversations/endings.js';
 import { isConversation } from './conversations/recording.js';
+import { MAX_LOST } from './guarantees/key-histories.js';
 import { guaranteesText } from './guarantees/verdict-text.js';
 import { READS } from './history/history.js';
 import { lengthOf, type Measurements, type OperationCounts, type PhaseCounts } from './load/measure.js';
@@ -234,6 +235,13 @@ function operationsLine(measurements: Measurements): string {
   return `Operations      ${operations} in ${(lengthOf(measurements) / 1000).toFixed(1)} s, ${callsPerSecond(measurements)} acknowledged per second${covered}`;
 }
 
+/** Example: `3 of 120 checked`. */
+export function lostWritesText({ lost, checkedWrites = 0, unreadKeys }: TestResult, none = '0'): string {
+  const number = lost.length === 0 ? none : `${lost.length}${lost.length < MAX_LOST ? '' : ' or more'}`;
+  const unread = unreadKeys.length === 0 ? '' : `; ${plainCount(unreadKeys.length, 'key')} unchecked`;
+  return `${number} of ${checkedWrites} checked${unread}`;
+}
+
 function linearizableText({ verdict, violations }: CheckResult): string {
   if (verdict === 'linearizable') return 'yes';
   return verdict === 'not-linearizable' && violations.every(isConversation)
@@ -279,7 +287,7 @@ export function summaryText(
     readsText(reads),
     `Linearizable    ${linearizableText(check)} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
     ...(result.conversations === undefined ? [] : [`Played          ${endingsText(result.conversations)}`]),
-    `Writes lost     ${result.lost.length}`,
+    `Writes lost     ${lostWritesText(result)}`,
     `Longest gap     ${millisecondsText(lengthOf(gap))} ms without an acknowledged call, ${(gap.fromMs / 1000).toFixed(2)} s into the run`,
     `History         ${description.history}`,
     ...Object.entries(result.skipped).map(([workload, reason]) => `Skipped         ${workload}: ${reason}`),

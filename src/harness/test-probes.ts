@@ -28,6 +28,8 @@ interface TestProbeOptions {
   /** Whether other programs continue to use the store. */
   readonly cleanUp: boolean;
   readonly signal: AbortSignal;
+  /** Closes all connections. */
+  readonly abandoned: AbortSignal;
 }
 
 export class TestProbes {
@@ -105,7 +107,7 @@ export class TestProbes {
     const { prefix } = this.#load;
     const nodes = this.#cluster.nodes.length;
     const connect: Connect = (node, timeoutMs) =>
-      connectTo(this.#cluster.nodes[node], { ...this.#cluster, timeoutMs });
+      connectTo(this.#cluster.nodes[node], { ...this.#cluster, timeoutMs, signal: this.#options.abandoned });
     const { store, skipped } = await surveyStore(wanted, { nodes, connect, key: this.#surveyKey });
     this.skipped = skipped;
     for (const entry of skipped) writer.write(runNote('skipped', entry));
@@ -142,6 +144,10 @@ export class TestProbes {
   /** Notes faults after which the length of a TTL proves nothing. */
   distrustClocks(faults: readonly string[]): void {
     this.#writer?.write(runNote('clocks', faults));
+  }
+
+  noteUnread(keys: number): void {
+    this.#writer?.write(runNote('unread', [String(keys)]));
   }
 
   /** @param graceMs time for the last probes to finish */

@@ -9,10 +9,11 @@ import { plainCount } from '../base/text/count.js';
 import { BASIC_FAULT_KINDS } from '../contract/faults/fault-kinds.js';
 import type { FaultPeriod } from '../contract/faults/fault-period.js';
 import { type CheckResult, HistoryError, ModelError } from './check.js';
-import { type CheckFileOptions, judgeChecked, judgeHistoryFile } from './check-file.js';
+import { type CheckFileOptions, checkHistoryFile, judgeChecked } from './check-file.js';
 import type { ClusterUnderTest } from './cluster-under-test.js';
 import { type ConversationCounts, countEndings, doubtAboutEndings } from './conversations/endings.js';
 import { isConversation } from './conversations/recording.js';
+import { Deadline, unlessAborted } from './deadline.js';
 import type { GuaranteeVerdict } from './guarantees/guarantees.js';
 import { brokenIn } from './guarantees/verdict-text.js';
 import type { Judgement } from './judge.js';
@@ -20,7 +21,7 @@ import { deleteKeys, type LeftKeys } from './load/clean-up.js';
 import type { LoadThreads } from './load/load.js';
 import { Load, type PhaseOptions } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
-import { type Gap, type Measurements, measureHistory } from './load/measure.js';
+import { type Gap, type Measurements, measureHistoryUntil } from './load/measure.js';
 import type { Backlog } from './load/open-loop.js';
 import { doubtAbout, doubtAboutShare, doubtAboutWrites } from './load/thin-evidence.js';
 import type { LostWrite } from './lost-writes.js';
@@ -49,6 +50,8 @@ export interface TestOptions {
   readonly cleanUp: boolean;
   /** Set if the run measures a store that may be overloaded. A small share of acknowledged calls is then a result. */
   readonly mayOverload?: boolean;
+  /** False if extra writes would change the figures of the run, such as its messages per write. Default: true. */
+  readonly hasMarkers?: boolean;
   /** Called every half second while load runs. */
   readonly onProgress?: (progress: TestProgress) => void;
   /** Called after the last call of the load, while the faults are still active. */
@@ -92,6 +95,9 @@ export interface TestResult {
   };
   readonly check: CheckResult;
   readonly lost: readonly LostWrite[];
+  /** The acknowledged writes whose loss the final reads would have shown, or have shown. */
+  readonly checkedWrites?: number;
+  /** The writes of these keys are unchecked. */
   readonly unreadKeys: readonly string[];
   /** Present if the test could not delete all of its keys. */
   readonly leftKeys?: LeftKeys;
@@ -123,6 +129,10 @@ const UNCHECKED: CheckResult = {
 };
 const PROGRESS_INTERVAL_MS = 200;
 const DEFAULT_CONVERGE_MS = 30_000;
+/** After the load, the test gives up a store that serves no call for this time. */
+const PATIENCE_MS = 18_000;
+/** With a long election timeout, a cluster gets this many of them instead. */
+const PATIENCE_TIMEOUTS = 10;
 
 export class TestRun {
   readonly cluster: ClusterUnderTest;
@@ -131,6 +141,11 @@ export class TestRun {
   readonly probes: TestProbes;
   /** The fault injector. Null if the store does not support faults. */
   readonly nemesis: Nemesis | null;
+  /** Asks the store a last question, within the deadline. */
+  afterFinalReads: (() => Promise<void>) | null = null;
+  readonly #deadline = new Deadline();
+  /** Resolves when the test's last command that sets or removes a fault has ended. */
+  #faultCommands: Promise<unknown> = Promise.resolve();
   readonly #observer: Observer | null;
   readonly #workloads = new Set<WorkloadName>();
   readonly #startedAt = performance.now();
@@ -160,9 +175,11 @@ export class TestRun {
       connect: cluster.connect,
       keptThreads: options.loadThreads,
     });
-    this.probes = new TestProbes(cluster, this.load, options);
+    this.probes = new TestProbes(cluster, this.load, { ...options, abandoned: this.#deadline.waiting });
     this.#userFaults =
-      cluster.controls === null ? null : new UserFaults(cluster.controls, () => this.nowMs());
+      cluster.controls === null
+        ? null
+        : new UserFaults(this.#deadline.limit(cluster.controls), () => this.nowMs());
     const controls = this.#userFaults?.controls ?? null;
     this.cluster = { ...cluster, controls };
     this.#observer = controls === null ? null : new Observer(controls, () => this.nowMs());
@@ -180,10 +197,21 @@ export class TestRun {
             lift: of =>
               of === 'nodes' ? this.#userFaults?.restoreNodes() : this.#userFaults?.restoreLinks(),
           });
-    options.signal.addEventListener('abort', this.#stopLoad, { once: true });
+    this.#deadline.waiting.addEventListener('abort', () => this.load.abandon());
+    if (options.signal.aborted) this.#interrupt();
+    options.signal.addEventListener('abort', this.#interrupt, { once: true });
   }
 
-  readonly #stopLoad = (): void => this.load.stop();
+  readonly #interrupt = (): void => {
+    this.load.stop();
+    this.#deadline.interrupt();
+  };
+
+  #startDeadline(): void {
+    const { timeoutMs, convergeMs = 0 } = this.options;
+    const electionsMs = PATIENCE_TIMEOUTS * (this.#observer?.timeline.electionTimeoutMs ?? 0);
+    this.#deadline.start(Math.max(PATIENCE_MS, timeoutMs, convergeMs, electionsMs));
+  }
 
   /** Notes the faults that the cluster has now. Call this before the first phase. */
   async begin(): Promise<void> {
@@ -195,19 +223,34 @@ export class TestRun {
     return this.load.nowNs() / 1e6;
   }
 
-  /** Runs one phase of load. The probes start with the first phase that names one of them. `beside` runs at the same time and may take longer. */
-  async phase(phase: PhaseOptions, beside?: () => Promise<void>): Promise<void> {
+  /** Runs one phase of load. The probes start with the first phase that names one of them. */
+  async phase(phase: PhaseOptions): Promise<void> {
     await this.probes.survey(phase.workloads);
     const workloads = loadWorkloadsIn(phase.workloads.filter(name => !this.probes.skipped.has(name)));
     for (const name of workloads) this.#workloads.add(name);
     if (this.options.signal.aborted) return;
     if (phase.workloads.some(isProbeWorkload) && !this.load.isStopped) this.probes.start();
     if (!this.probes.haveStarted) this.#phasesWithoutProbes.push(phase.name);
-    const [backlogs] = await this.#withProgress(
-      phase.name,
-      Promise.all([this.load.run({ ...phase, workloads }), beside?.()]),
-    );
-    this.#backlogs.push(...backlogs);
+    if (this.options.hasMarkers !== false) this.load.startMarkers();
+    this.#backlogs.push(...(await this.#withProgress(phase.name, this.load.run({ ...phase, workloads }))));
+  }
+
+  /** Waits for the whole load, and then for the code that injects its faults. */
+  async underFaults(load: Promise<void>, faults: Promise<void> = Promise.resolve()): Promise<void> {
+    this.#faultCommands = faults;
+    const ended = unlessAborted(faults, this.#deadline.waiting);
+    await Promise.all([load.then(() => this.#awaitStore(ended)), ended]);
+  }
+
+  /** Starts the deadline, and moves it on during the work for as long as the store serves reads. */
+  async #awaitStore<Result>(work: Promise<Result>): Promise<Result> {
+    this.#startDeadline();
+    const ended = new AbortController();
+    const [result] = await Promise.all([
+      work.finally(() => ended.abort()),
+      this.load.watchService(() => this.#deadline.extend(), ended.signal),
+    ]);
+    return result;
   }
 
   /** Runs many conversations in place of the load. This must be the last phase. */
@@ -251,40 +294,66 @@ export class TestRun {
   /** Removes all faults, reads every key, and checks the history. This ends the run. */
   async finish(table: ExperimentTable | null = null): Promise<TestResult> {
     const untilMs = this.#conversationPhase?.fromMs ?? this.nowMs();
+    const deadline = this.#deadline;
     try {
       await this.options.onLoadEnd?.();
-      const [hasConverged] = await Promise.all([this.#healAll(), this.probes.stop()]);
-      if (!hasConverged) {
-        this.fail(
-          `the nodes did not have the same data ${this.#convergeMs / 1000} s after all faults were removed`,
-        );
-      }
-      const workloads = [...this.#workloads];
-      const unreadKeys = await this.load.readAll(workloads);
+      const unreadKeys = await this.#readAll();
       await this.#closeProbes();
-      await this.#observer?.look();
-      const timeline = (await this.#observer?.stop()) ?? null;
-      const leftKeys = this.options.cleanUp ? await this.#cleanUp(workloads) : null;
-      const startingFaults = this.#userFaults?.starting ?? [];
-      const unrestoredFaults = await this.#restoreFaults();
-      return {
-        ...(await this.#check(untilMs, unreadKeys, timeline, table)),
-        startingFaults,
-        unrestoredFaults,
-        ...(leftKeys === null ? {} : { leftKeys }),
-      };
+      const leaving = this.#leaveStore();
+      // The check keeps this thread busy, so it runs beside the clean-up only if time is short.
+      await unlessAborted(leaving, deadline.waiting);
+      deadline.release();
+      const result = await this.#check(untilMs, unreadKeys, this.#observer?.timeline ?? null, table);
+      return { ...result, ...(await leaving), startingFaults: this.#userFaults?.starting ?? [] };
     } finally {
       await this.close();
     }
   }
 
   async close(): Promise<void> {
-    // All runs of a series share one signal.
-    this.options.signal.removeEventListener('abort', this.#stopLoad);
+    this.#startDeadline();
+    try {
+      await this.#observer?.stop();
+      await this.load.close();
+      await this.#restoreFaults();
+      await this.probes.close();
+    } finally {
+      // All runs of a series share one signal.
+      this.options.signal.removeEventListener('abort', this.#interrupt);
+      this.#deadline.close();
+    }
+  }
+
+  /** Removes all faults, and reads every key. Returns the keys that it has not read. */
+  async #readAll(): Promise<readonly string[]> {
+    const deadline = this.#deadline;
+    const healed = unlessAborted(this.#healAll(), deadline.waiting);
+    const [hasConverged] = await this.#awaitStore(
+      Promise.all([healed, this.probes.stop(), this.load.stopMarkers()]),
+    );
+    if (hasConverged === false)
+      this.fail(
+        `the nodes did not have the same data ${this.#convergeMs / 1000} s after all faults were removed`,
+      );
+    const unreadKeys = await this.load.readAll([...this.#workloads], deadline);
+    if (unreadKeys.length > 0) this.probes.noteUnread(unreadKeys.length);
+    if (unreadKeys.length > 0 && deadline.hasGivenUp)
+      this.fail(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
+    return unreadKeys;
+  }
+
+  /** Deletes the test's keys, and sets the user's faults again. */
+  async #leaveStore(): Promise<Pick<TestResult, 'leftKeys' | 'unrestoredFaults'>> {
+    const deadline = this.#deadline;
+    await unlessAborted(this.#faultCommands, deadline.working);
+    await this.#observer?.look();
     await this.#observer?.stop();
-    await this.load.close();
-    await this.#restoreFaults();
-    await this.probes.close();
+    const keys = [...this.load.storeKeys([...this.#workloads]), ...this.probes.leftKeys];
+    const [leftKeys] = await Promise.all([
+      this.options.cleanUp ? deleteKeys(this.cluster, keys, this.load.prefix, deadline) : null,
+      this.afterFinalReads && unlessAborted(this.afterFinalReads(), deadline.working),
+    ]);
+    return { unrestoredFaults: await this.#restoreFaults(), ...(leftKeys !== null && { leftKeys }) };
   }
 
   /** The test itself sets only the clocks of a minority. A user may set any. */
@@ -305,11 +374,18 @@ export class TestRun {
 
   /** Resolves with true if the nodes converge. If the user sets another fault meanwhile, the test removes that one too and waits again. */
   async #healAll(): Promise<boolean> {
+    const { nemesis } = this;
+    if (nemesis === null) return true;
     for (;;) {
-      await this.cluster.controls?.status();
-      const known = this.#userFaults?.periods.length;
-      if (this.nemesis === null || (await this.nemesis.healAll())) return true;
-      if (this.#userFaults?.periods.length === known || this.options.signal.aborted) return false;
+      let known: number | undefined;
+      this.#faultCommands = this.#faultCommands.then(async () => {
+        await this.cluster.controls?.status();
+        known = this.#userFaults?.periods.length;
+        await nemesis.removeAll();
+      });
+      await this.#faultCommands;
+      if (await nemesis.converge()) return true;
+      if (this.#userFaults?.periods.length === known || this.#deadline.waiting.aborted) return false;
     }
   }
 
@@ -320,13 +396,14 @@ export class TestRun {
     table: ExperimentTable | null,
   ): Promise<TestResult> {
     const { historyPath } = this.options;
-    const startedAt = performance.now();
-    const { check, lost, guarantees } = await this.#judge();
-    const checkMs = performance.now() - startedAt;
     const hasProbes = this.probes.haveStarted;
-    const measurements = measureHistory(historyPath, untilMs, {
-      speedPhases: hasProbes ? this.#phasesWithoutProbes : [],
-    });
+    const startedAt = performance.now();
+    const [{ check, lost, checkedWrites = 0, guarantees, checkMs }, measurements] = await Promise.all([
+      this.#judge().then(judgement => ({ ...judgement, checkMs: performance.now() - startedAt })),
+      measureHistoryUntil(this.#deadline.working, historyPath, untilMs, {
+        speedPhases: hasProbes ? this.#phasesWithoutProbes : [],
+      }),
+    ]);
     const reasons = [...this.#expectationsBroken];
     if (check.verdict === 'not-linearizable')
       reasons.push(
@@ -337,8 +414,6 @@ export class TestRun {
     if (lost.length > 0) reasons.push(`${lost.length} acknowledged writes are lost`);
     const broken = brokenIn(guarantees);
     if (broken.length > 0) reasons.push(`broken: ${broken.join(', ')}`);
-    if (unreadKeys.length > 0)
-      reasons.push(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
     const userFaults = this.#userFaults?.periods ?? [];
     const faults = [...(this.nemesis?.periods ?? []), ...userFaults];
     const hasStartingFaults = (this.#userFaults?.starting.length ?? 0) > 0;
@@ -360,6 +435,8 @@ export class TestRun {
       this.probes.doubtAbout(guarantees);
     const isUndecided = doubt !== null && reasons.length === 0;
     if (doubt !== null) reasons.push(doubt);
+    if (reasons.length > 0 && measurements.toMs < untilMs)
+      reasons.push(`the figures cover only the first ${(measurements.toMs / 1000).toFixed(1)} s`);
     return {
       ok: reasons.length === 0,
       isUndecided,
@@ -372,6 +449,7 @@ export class TestRun {
       }),
       check,
       lost,
+      checkedWrites,
       unreadKeys,
       measurements,
       backlogs: this.#backlogs,
@@ -386,17 +464,17 @@ export class TestRun {
   /** The checker rejects a reply that its command cannot have. The store has sent that reply, so the test fails. */
   async #judge(): Promise<Judgement> {
     const { historyPath, check } = this.options;
+    const signal = this.#deadline.working;
     try {
-      return await judgeHistoryFile(historyPath, check);
+      return await judgeChecked(
+        historyPath,
+        await checkHistoryFile(historyPath, { signal, ...check }),
+        signal,
+      );
     } catch (error) {
       if (!(error instanceof HistoryError || error instanceof ModelError)) throw error;
       this.fail(`the store sent a reply that its command cannot have (${error.message})`);
-      return judgeChecked(historyPath, UNCHECKED);
+      return judgeChecked(historyPath, UNCHECKED, signal);
     }
-  }
-
-  #cleanUp(workloads: readonly WorkloadName[]): Promise<LeftKeys | null> {
-    const keys = [...this.load.storeKeys(workloads), ...this.probes.leftKeys];
-    return deleteKeys(this.cluster, keys, this.load.prefix);
   }
 }

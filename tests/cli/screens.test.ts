@@ -71,7 +71,7 @@ const ANSWERS = [
   /^Speed +[\d,]+ reads\/s \(median [\d.,]+ ms\), [\d,]+ writes\/s /m,
   /^Writes lost +none/m,
   /^Linearizable +yes/m,
-  /^Guarantees +\d+ others: \d+ held, \d+ had no evidence/m,
+  /^Guarantees +\d+ more held/m,
 ];
 
 test('test static shows what ran, how fast, and what held', async () => {

@@ -29,7 +29,10 @@ function unreadKeys(replies: (node: number) => boolean): Promise<readonly string
     perform: async () => (replies(current) ? { kind: 'ok' } : { kind: 'failed', error: 'MOVED' }),
   });
   const workload = { finalRead: read, moreFinalReads: (key: string) => [read(key), read(key)] };
-  return readKeys(reader, [{ keys: { used: () => ['a', 'b'] }, workload } as never], 5);
+  return readKeys(
+    [reader],
+    ['a', 'b'].map(key => ({ key, workload }) as never),
+  );
 }
 
 test('a key with several reads is read although only the leader of ten nodes replies', async () => {

@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { FAULT_KINDS } from '../../src/contract/faults/fault-kinds.js';
 import { GUARANTEE_NAMES } from '../../src/harness/guarantees/guarantees.js';
+import { judgeHistory } from '../../src/harness/judge.js';
 import { resultScreen } from '../../src/harness/screen/result-screen.js';
 import { throughputChart } from '../../src/harness/screen/throughput-chart.js';
 import type { TestResult } from '../../src/harness/test-run.js';
@@ -16,7 +17,7 @@ const windowOf = (ok: number) => ({ ok, failed: 0, unknown: 0, p50Ms: 1, p99Ms: 
 
 const passed: TestResult = {
   ...result,
-  ...{ ok: true, reasons: [], lost: [], skipped: {}, table: null },
+  ...{ ok: true, reasons: [], lost: [], checkedWrites: 120, skipped: {}, table: null },
   check: { ...result.check, verdict: 'linearizable', violations: [] },
   guarantees: GUARANTEE_NAMES.map((guarantee, at) =>
     at < 17
@@ -70,7 +71,7 @@ test('a pass fits the screen and has at most 70 words below the timeline, whatev
     assert.ok(below.trim().split(/\s+/).length <= 70, below);
     assert.match(
       below,
-      /^Writes lost +none.*\nLinearizable +yes.*\nGuarantees +17 others: 15 held, 2 had no evidence/m,
+      /^Writes lost +none.*\nLinearizable +yes.*\nGuarantees +15 more held; 2 not tested \(--details says why\)/m,
     );
     assert.not.match(text, /conversations|probes|unpredictable/);
     assert.not.match(text, '\x1b');
@@ -94,14 +95,22 @@ test('an answer says yes only with evidence, and a failure names each broken gua
   );
   assert.match(
     textOf({ ok: false, reasons: result.reasons, check: result.check }),
-    /Writes lost +none missing at the end, but a later write can hide a loss\nLinearizable +NO/,
+    /Writes lost +none of 120 checked, but a later write can hide a loss\nLinearizable +NO/,
   );
   const guarantees = GUARANTEE_NAMES.map(
     guarantee => ({ guarantee, status: 'broken', violations: 1, proofs: [] }) as const,
   );
   const failed = textOf({ ok: false, reasons: ['broken'], guarantees });
-  assert.match(failed, /Writes lost +YES.*Linearizable +NO.*17 others: 0 held, 17 broken/s);
+  assert.match(failed, /Writes lost +YES.*Linearizable +NO.*0 more held, 17 broken/s);
   for (const name of GUARANTEE_NAMES) assert.match(failed, name);
+});
+
+test('the screen names the command that tries the other guarantees', () => {
+  const { guarantees } = judgeHistory([]);
+  const textOf = (title: string): string =>
+    resultScreen({ ...description, title }, { ...passed, guarantees }, [], SIZE).join('\n');
+  assert.match(textOf('test static'), '17 not tried (raftkv concurrent-test tries them)');
+  assert.match(textOf('concurrent-test static'), '17 not tried (--workload all tries them)');
 });
 
 test('a failure ends with its shortest proof, and a long proof keeps its rule and its last call', () => {

@@ -49,6 +49,9 @@ export type GuaranteeName = keyof typeof TABLE;
 export const GUARANTEES: Readonly<Record<GuaranteeName, Guarantee>> = TABLE;
 export const GUARANTEE_NAMES = Object.keys(TABLE) as readonly GuaranteeName[];
 
+/** The reason for `not-tested` if the user has left the guarantee's workload out. */
+export const needsWorkload = (workload: string): string => `needs --workload ${workload}`;
+
 export type GuaranteeVerdict = { readonly guarantee: GuaranteeName } & (
   | { readonly status: 'held'; readonly evidence: number }
   /** `proofs` has the earliest of the violations, and the shortest. */

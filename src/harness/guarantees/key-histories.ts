@@ -5,77 +5,84 @@
  */
 import type { Violation } from '../check.js';
 import { type Operation, READS } from '../history/history.js';
+import type { Steps } from '../steps.js';
 import type { Findings } from './findings.js';
 import { acknowledgedBefore, type LostWrite, missingIn, WRITES } from './missing-writes.js';
 
 interface KeyHistory {
   readonly writes: Operation[];
-  /** Kept only for a key with a violation. */
-  readonly reads: Operation[];
   final: Operation | null;
 }
 
-const MAX_LOST = 1_000;
-/** Each read of such a key is compared with all its writes. Further keys count only against linearizability. */
-const MAX_EXAMINED_KEYS = 50;
+export const MAX_LOST = 1_000;
+/** A proof ends with its wrong reply. It has more reads only if the checker had no time to reduce it. */
+const LAST_READS = 4;
 /** These writes store a text that no other call has. */
 const UNIQUE_WRITES: ReadonlySet<string> = new Set(['put', 'cas', 'rpush', 'sadd', 'zadd', 'enqueue']);
 
 /** No later write hides the effect of these. */
 const LASTING_WRITES: ReadonlySet<string> = new Set(['incr', 'rpush', 'sadd', 'zadd', 'enqueue']);
 
+/** A final read shows only the last of these writes. */
+const OVERWRITES: ReadonlySet<string> = new Set(['put', 'cas', 'open', 'transfer']);
+
 export class KeyHistories {
   readonly #keys = new Map<string, KeyHistory>();
   readonly #violations: ReadonlyMap<string, Violation>;
 
   constructor(violations: readonly Violation[]) {
-    const examined = violations.toSorted((a, b) => (a.key < b.key ? -1 : 1));
-    const step = Math.ceil(examined.length / MAX_EXAMINED_KEYS);
-    this.#violations = new Map(examined.filter((_, at) => at % step === 0).map(each => [each.key, each]));
+    this.#violations = new Map(violations.map(each => [each.key, each]));
   }
 
   take(operation: Operation, isFinal: boolean): void {
     const { op, key, ok } = operation;
-    const history = this.#keys.get(key) ?? { writes: [], reads: [], final: null };
+    const history = this.#keys.get(key) ?? { writes: [], final: null };
     this.#keys.set(key, history);
     if (WRITES.has(op)) history.writes.push(operation);
-    if (!READS.has(op) || ok !== true) return;
-    if (isFinal) history.final = operation;
-    if (this.#violations.has(key)) history.reads.push(operation);
+    if (isFinal && READS.has(op) && ok === true) history.final = operation;
   }
 
   /** Returns at most 1000 lost writes. */
-  lostWrites(): readonly LostWrite[] {
-    return [...this.#keys.values()]
-      .flatMap(({ writes, final }) => (final === null ? [] : missingIn(final, writes)))
-      .slice(0, MAX_LOST);
-  }
-
-  judge(findings: Findings): void {
+  *judge(findings: Findings): Steps<{ readonly lost: readonly LostWrite[]; readonly checkedWrites: number }> {
+    const allLost: LostWrite[] = [];
+    let checkedWrites = 0;
     for (const [key, history] of this.#keys) {
       const violation = this.#violations.get(key);
       if (violation !== undefined) nameViolation(violation, history, findings);
       const { writes, final } = history;
       if (writes.some(({ ok }) => ok === true)) findings.confirm('refusals');
       if (final === null) continue;
-      findings.count('durability', acknowledgedBefore(final, writes).length);
       findings.count(
         'refusals',
         writes.filter(({ op, ok }) => ok === false && LASTING_WRITES.has(op)).length,
       );
-      const [lost] = missingIn(final, writes);
+      const missing = missingIn(final, writes);
+      const acknowledged = acknowledgedBefore(final, writes);
+      checkedWrites += OVERWRITES.has(acknowledged[0]?.op ?? '')
+        ? Math.max(1, missing.length)
+        : acknowledged.length;
+      allLost.push(...missing.slice(0, MAX_LOST - allLost.length));
+      const [lost] = missing;
       if (lost !== undefined)
         findings.accuse('durability', `An acknowledged write is lost: ${lost.text}.`, [
           lost.operation ?? final,
           final,
         ]);
+      yield;
     }
+    findings.count('durability', checkedWrites);
+    return { lost: allLost, checkedWrites };
   }
 }
 
-function nameViolation(violation: Violation, history: KeyHistory, findings: Findings): void {
-  if (hasForbiddenValue(history, findings)) return;
-  const { writes, reads } = history;
+/** Names the guarantee from the reads of the checker's proof, and from the final read. */
+function nameViolation(violation: Violation, { writes, final }: KeyHistory, findings: Findings): void {
+  const reads = violation.operations
+    .filter(({ op, ok }) => READS.has(op) && ok === true)
+    .sort((a, b) => (a.returnNs ?? 0) - (b.returnNs ?? 0))
+    .slice(-LAST_READS)
+    .concat(final ?? []);
+  if (hasForbiddenValue(writes, reads, findings)) return;
   if (writes.some(({ op }) => op === 'transfer')) {
     findings.add('isolation', violation);
     return;
@@ -96,7 +103,11 @@ function nameViolation(violation: Violation, history: KeyHistory, findings: Find
 }
 
 /** Looks for the value of a refused write, and for a value that a list has twice. */
-function hasForbiddenValue({ writes, reads }: KeyHistory, findings: Findings): boolean {
+function hasForbiddenValue(
+  writes: readonly Operation[],
+  reads: readonly Operation[],
+  findings: Findings,
+): boolean {
   const unique = writes.filter(({ op }) => UNIQUE_WRITES.has(op));
   const sources = new Map<unknown, Operation>(unique.map(write => [[write.value].flat().at(-1), write]));
   for (const read of reads) {

@@ -5,6 +5,7 @@
  */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { appendWhole } from '../../base/system/append-whole.js';
+import { runSteps, type Steps } from '../steps.js';
 import { formatOperation, type Operation, parseOperation } from './history.js';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -21,7 +22,9 @@ interface ByteReader {
 }
 
 /** Calls `onLine` for every line of the file, without its line ending. An error in `onLine` stops the reading. */
-export function readLineBytes(path: string, { onLine, onChunk }: ByteReader): void {
+export const readLineBytes = (path: string, reader: ByteReader): void => runSteps(readChunks(path, reader));
+
+function* readChunks(path: string, { onLine, onChunk }: ByteReader): Steps {
   const file = openSync(path, 'r');
   try {
     let bytes = Buffer.allocUnsafe(CHUNK_BYTES);
@@ -48,6 +51,7 @@ export function readLineBytes(path: string, { onLine, onChunk }: ByteReader): vo
       bytes.copyWithin(0, start, filled);
       left = filled - start;
       if (onChunk?.() === true) return;
+      yield;
     }
     if (left > 0) give(0, left);
   } finally {
@@ -60,14 +64,18 @@ type OnLine = (text: string, line: number) => void;
 
 /** Like `readLineBytes`, but passes each line as text. */
 export function readLines(path: string, { onLine }: { readonly onLine: OnLine }): void {
-  readLineBytes(path, {
+  runSteps(readLinesInSteps(path, { onLine }));
+}
+
+export function readLinesInSteps(path: string, { onLine }: { readonly onLine: OnLine }): Steps {
+  return readChunks(path, {
     onLine: (bytes, start, end, line) => onLine(bytes.toString('utf8', start, end), line),
   });
 }
 
 /** Reads a history that the harness has written. `isFinal` marks the reads after the load. */
-export function readOperations(path: string, take: (operation: Operation, isFinal: boolean) => void): void {
-  readLines(path, {
+export function readOperations(path: string, take: (operation: Operation, isFinal: boolean) => void): Steps {
+  return readLinesInSteps(path, {
     onLine: (text, line) => {
       if (text.trim() !== '') take(parseOperation(text, line), isFinal(text));
     },

@@ -187,7 +187,9 @@ export function parseOperation(
   }
   checkFields(raw, line);
   return {
-    ...(typeof client === 'string' ? clientNamed(client) : { client }),
+    // After a leading spread, Node.js 20 gives nearly each operation its own hidden class, which slows every later pass down.
+    client: Number(client),
+    ...(typeof client === 'string' && clientNamed(client)),
     op,
     key,
     ...(value === undefined ? {} : { value }),

@@ -12,9 +12,10 @@ export const RUN_KEY = 'run';
  * - `workloads`: the workloads that the test was to run.
  * - `skipped`: a workload that the store cannot run, or a guarantee that it does not give, and the reason.
  * - `clocks`: somebody has set the clocks of the nodes, so the length of a TTL proves nothing.
+ * - `unread`: the number of keys that the test has not read at the end.
  */
 export const runNote = (
-  name: 'begin' | 'end' | 'workloads' | 'skipped' | 'clocks',
+  name: 'begin' | 'end' | 'workloads' | 'skipped' | 'clocks' | 'unread',
   value: readonly string[],
 ): Operation => ({
   client: 0,

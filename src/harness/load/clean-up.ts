@@ -4,6 +4,7 @@
  * @module
  */
 import type { ClusterUnderTest } from '../cluster-under-test.js';
+import type { Deadline } from '../deadline.js';
 import { connectTo } from './socket-client.js';
 
 /** Keys that the store has not deleted for certain. Some of them may never have existed. */
@@ -25,18 +26,24 @@ export async function deleteKeys(
   { nodes, access }: ClusterUnderTest,
   keys: readonly string[],
   prefix: string,
+  deadline: Deadline,
 ): Promise<LeftKeys | null> {
   let deleted = 0;
   let error = 'the store accepts no connection';
   for (let turn = 0; turn < ROUNDS * nodes.length && deleted < keys.length; turn++) {
-    const connection = await connectTo(nodes[turn % nodes.length], { access, timeoutMs: TIMEOUT_MS });
+    const connection = await connectTo(nodes[turn % nodes.length], {
+      access,
+      timeoutMs: TIMEOUT_MS,
+      signal: deadline.working,
+    });
     while (connection !== null && deleted < keys.length) {
       const outcome = await connection.execute(['DEL', ...keys.slice(deleted, deleted + BATCH)]);
       if (outcome.kind !== 'ok') {
-        error = outcome.error.message;
+        error = deadline.working.aborted ? 'no reply in time' : outcome.error.message;
         break;
       }
       deleted += BATCH;
+      deadline.extend();
     }
     connection?.close();
   }

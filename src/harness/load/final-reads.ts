@@ -3,38 +3,58 @@
  *
  * @module
  */
+import type { Deadline } from '../deadline.js';
 import type { KeySpace } from '../workloads/key-space.js';
-import type { Workload, WorkloadCall } from '../workloads/workload.js';
+import type { Workload } from '../workloads/workload.js';
 import type { LoadClient } from './load-client.js';
+
+export interface KeyToRead {
+  readonly key: string;
+  readonly workload: Workload;
+}
 
 /** Each read has its own tries, because it may have to try every node if only the leader replies. */
 const TRIES_OF_A_READ = 20;
 
-async function succeeds(reader: LoadClient, read: WorkloadCall): Promise<boolean> {
-  for (let tries = 0; tries < TRIES_OF_A_READ; tries++)
-    if ((await reader.call(() => read)) === 'ok') return true;
-  return false;
+export const writtenKeysOf = (
+  sources: readonly { readonly keys: KeySpace; readonly workload: Workload }[],
+): readonly KeyToRead[] =>
+  sources.flatMap(({ keys, workload }) => keys.used().map(key => ({ key, workload })));
+
+async function readKey(
+  reader: LoadClient,
+  { key, workload }: KeyToRead,
+  deadline?: Deadline,
+): Promise<boolean> {
+  for (const read of [...(workload.moreFinalReads?.(key) ?? []), workload.finalRead(key)]) {
+    for (let tries = 0; ; tries++) {
+      if (deadline?.waiting.aborted ?? tries === TRIES_OF_A_READ) return false;
+      if ((await reader.call(() => read)) === 'ok') break;
+    }
+    deadline?.extend();
+  }
+  return true;
 }
 
-/** Closes the reader at the end. @returns the keys that could not be read; stops early when there are `maxUnread` of them */
+/**
+ * The readers share the keys. Each stops at the first key that it cannot read, and is closed at the end.
+ *
+ * @param deadline without one, each read has a fixed number of tries, as in a script whose faults are still active
+ * @returns the keys that were not read
+ */
 export async function readKeys(
-  reader: LoadClient,
-  sources: readonly { readonly keys: KeySpace; readonly workload: Workload }[],
-  maxUnread: number,
+  readers: readonly LoadClient[],
+  keys: readonly KeyToRead[],
+  deadline?: Deadline,
 ): Promise<readonly string[]> {
-  const used = sources.flatMap(({ keys, workload }) => keys.used().map(key => ({ key, workload })));
-  const unread: string[] = [];
-  try {
-    for (const { key, workload } of used) {
-      for (const read of [...(workload.moreFinalReads?.(key) ?? []), workload.finalRead(key)]) {
-        if (await succeeds(reader, read)) continue;
-        unread.push(key);
-        break;
-      }
-      if (unread.length >= maxUnread) break;
+  const unread = new Set(keys);
+  const queue = keys.values();
+  const readSome = async (reader: LoadClient): Promise<void> => {
+    for (const each of queue) {
+      if (!(await readKey(reader, each, deadline))) return;
+      unread.delete(each);
     }
-  } finally {
-    reader.close();
-  }
-  return unread;
+  };
+  await Promise.all(readers.map(reader => readSome(reader).finally(() => reader.close())));
+  return [...unread].map(({ key }) => key);
 }

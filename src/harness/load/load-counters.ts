@@ -17,7 +17,8 @@ const CELL = { ok: 1, failed: 2, unknown: 3 } as const;
 const STARTED_CLIENTS = 4;
 const WRITES = 5;
 const ACKNOWLEDGED_WRITES = 6;
-const CELLS = 7;
+const ABANDONED = 7;
+const CELLS = 8;
 
 export class LoadCounters {
   readonly memory: SharedArrayBuffer;
@@ -62,6 +63,15 @@ export class LoadCounters {
 
   stop(): void {
     Atomics.store(this.#cells, STOP, 1);
+  }
+
+  /** Whether the clients must also give up their open calls. */
+  get abandoned(): boolean {
+    return Atomics.load(this.#cells, ABANDONED) === 1;
+  }
+
+  abandon(): void {
+    Atomics.store(this.#cells, ABANDONED, 1);
   }
 
   resume(): void {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { setMaxListeners } from 'node:events';
 import type { NodeAddress } from '../../base/client/index.js';
 import { LoadRandom } from '../../base/load-random.js';
 import type { Access } from '../../contract/faults/controls.js';
@@ -16,7 +17,7 @@ import { WORKLOADS } from '../workloads/workloads.js';
 import { type LoadClient, outcomeOf } from './load-client.js';
 import { LoadCounters } from './load-counters.js';
 import { type Backlog, runOpenLoop } from './open-loop.js';
-import { type RecordedOperation, socketClient } from './socket-client.js';
+import { type RecordedOperation, type SocketClientOptions, socketClient } from './socket-client.js';
 
 /** Plain data, because it is sent to a thread. */
 export interface LoadTask {
@@ -54,18 +55,29 @@ export interface LoadTask {
 
 /** Outside an open loop, a client that falls behind its rate catches up by at most this much. */
 const MAX_BACKLOG_MS = 1_000;
+const ABANDON_POLL_MS = 100;
 
 /** @param connect default: the clients open sockets */
 export async function runLoad(task: LoadTask, connect?: ConnectInThread): Promise<readonly Backlog[]> {
   const writer = new HistoryWriter(task.historyPath);
   const counters = new LoadCounters(task.counters);
+  const abandoning = new AbortController();
+  const { signal } = abandoning;
+  setMaxListeners(0, signal);
+  const timer =
+    connect === undefined
+      ? setInterval(() => counters.abandoned && abandoning.abort(), ABANDON_POLL_MS)
+      : undefined;
   try {
-    const clients = task.clientNumbers.map(number => openClient(number, task, writer, counters, connect));
+    const clients = task.clientNumbers.map(number =>
+      openClient(number, task, writer, counters, { connect, signal }),
+    );
     if (task.isOpenLoop && task.ratePerClient !== null)
       return await runOnSchedule(clients, task.ratePerClient * clients.length, task, counters);
     await Promise.all(clients.map(client => runAlone(client, task, counters)));
     return [];
   } finally {
+    clearInterval(timer);
     writer.close();
   }
 }
@@ -82,7 +94,7 @@ function openClient(
   task: LoadTask,
   writer: HistoryWriter,
   counters: LoadCounters,
-  connect: ConnectInThread | undefined,
+  { connect, signal }: Pick<SocketClientOptions, 'connect' | 'signal'>,
 ): TaskClient {
   const { zeroNs, clients, nodes, timeoutMs, phase, access, stale } = task;
   let hasFailed = false;
@@ -94,6 +106,7 @@ function openClient(
     clientNodes: task.clientNodes,
     alwaysMoves: task.allMove,
     connect,
+    signal,
     timeoutMs,
     phase,
     access,

@@ -4,15 +4,19 @@
  * @module
  */
 
+import { setMaxListeners } from 'node:events';
 import type { Piscina } from 'piscina';
 import type { NodeAddress } from '../../base/client/index.js';
 import type { Access } from '../../contract/faults/controls.js';
 import type { ConnectInThread } from '../cluster-under-test.js';
+import type { Deadline } from '../deadline.js';
 import { HistoryWriter } from '../history/history-file.js';
+import { pause } from '../pause.js';
 import { openThreadPool } from '../thread-pool.js';
 import { accountKeysOf } from '../workloads/bank.js';
 import { listKeysOf } from '../workloads/blocking-queue.js';
 import { type KeyDistribution, KeySpace } from '../workloads/key-space.js';
+import { RegisterWorkload } from '../workloads/register.js';
 import type { Draw, Workload } from '../workloads/workload.js';
 import {
   type AnyWorkloadName,
@@ -21,12 +25,14 @@ import {
   type WorkloadName,
 } from '../workloads/workload-names.js';
 import { WORKLOADS } from '../workloads/workloads.js';
-import { readKeys } from './final-reads.js';
+import { readKeys, writtenKeysOf } from './final-reads.js';
 import type { Evidence } from './history-verdict.js';
+import type { LoadClient } from './load-client.js';
 import { LoadCounters, type LoadCounts } from './load-counters.js';
 import { keySpaceOf, type LoadTask, runLoad } from './load-task.js';
+import { MARKER_INTERVAL_MS, MARKER_PHASE, Markers } from './markers.js';
 import type { Backlog } from './open-loop.js';
-import { socketClient } from './socket-client.js';
+import { type RecordedOperation, socketClient } from './socket-client.js';
 
 export interface LoadOptions {
   readonly nodes: readonly NodeAddress[];
@@ -75,6 +81,10 @@ const OPEN_LOOP_RATE_PER_THREAD = 2_000;
 const MAX_PHASES_AT_ONCE = 4;
 /** Client numbers grow by this step after an unknown outcome. It is larger than the client numbers of all phases. */
 const CLIENT_STEP = 1_000_000;
+/** The writer of the markers takes no number from the load's clients, because their numbers decide their nodes and their calls. */
+const MARKER_CLIENT = CLIENT_STEP - 1;
+const MAX_READERS = 8;
+const SERVICE_POLL_MS = 1_000;
 
 function openPool({
   threads = DEFAULT_THREADS,
@@ -107,10 +117,15 @@ export class Load {
   readonly #counters = new LoadCounters();
   /** Number of client numbers used so far. Each phase gets new ones. */
   #numbers = 0;
+  readonly #abandoning = new AbortController();
+  readonly #markers: Markers;
+  #marking: { readonly ending: AbortController; readonly done: Promise<void> } | null = null;
 
   constructor(options: LoadOptions) {
     this.#options = options;
     this.prefix = `t${Date.now().toString(36)}${(options.seed >>> 0).toString(36)}`;
+    this.#markers = new Markers(`${this.prefix}:marker:`);
+    setMaxListeners(0, this.#abandoning.signal);
     this.#writes = Object.fromEntries(
       WORKLOAD_NAMES.map(name => [WORKLOADS[name].family, KeySpace.memory(WORKLOADS[name].keys)]),
     );
@@ -143,6 +158,14 @@ export class Load {
   /** Stops the load. Clients finish their current call and make no more. */
   stop(): void {
     this.#counters.stop();
+    this.#marking?.ending.abort();
+  }
+
+  /** Stops the load for good. All open calls end at once, with an unknown outcome. */
+  abandon(): void {
+    this.stop();
+    this.#counters.abandon();
+    this.#abandoning.abort();
   }
 
   get isStopped(): boolean {
@@ -200,29 +223,57 @@ export class Load {
     return backlogs.flat();
   }
 
+  /** Writes markers until `stop` or `stopMarkers`. Has no effect if it writes them already. */
+  startMarkers(intervalMs = MARKER_INTERVAL_MS): void {
+    if (this.#marking !== null || this.isStopped) return;
+    const writer = new HistoryWriter(this.#options.historyPath);
+    // The history of a marker ends with its final read, so it lacks the deletion.
+    const client = this.#openClient(MARKER_CLIENT, operation => {
+      const phase = operation.op === 'put' ? MARKER_PHASE : operation.phase;
+      const named: RecordedOperation = { ...operation, phase };
+      if (operation.op !== 'del') writer.write(named);
+    });
+    const ending = new AbortController();
+    const done = this.#markers.write(client, intervalMs, ending.signal).finally(() => writer.close());
+    // `stopMarkers` reports the error.
+    done.catch(() => undefined);
+    this.#marking = { ending, done };
+  }
+
+  /** Resolves when the history has all markers. */
+  async stopMarkers(): Promise<void> {
+    const marking = this.#marking;
+    marking?.ending.abort();
+    await marking?.done;
+    if (this.#marking === marking) this.#marking = null;
+  }
+
+  /** Reads a key every second until the signal is aborted, and reports each reply. These reads enter no history. */
+  async watchService(onReply: () => void, signal: AbortSignal): Promise<void> {
+    const client = this.#openClient(0, () => {});
+    const read = new RegisterWorkload().read(`${this.prefix}:absent`);
+    await pause(SERVICE_POLL_MS, signal);
+    while (!signal.aborted) {
+      if ((await client.call(() => read)) !== 'ok') continue;
+      onReply();
+      await pause(SERVICE_POLL_MS, signal);
+    }
+    client.close();
+  }
+
   /**
    * Reads every written key once, after all other calls. The result shows whether acknowledged writes were lost.
    *
-   * @returns the keys that could not be read; stops early when there are `maxUnread` of them
+   * @returns the keys that were not read
    */
-  async readAll(
-    workloads: readonly WorkloadName[],
-    { maxUnread = Number.POSITIVE_INFINITY } = {},
-  ): Promise<readonly string[]> {
+  async readAll(workloads: readonly WorkloadName[], deadline?: Deadline): Promise<readonly string[]> {
     const writer = new HistoryWriter(this.#options.historyPath);
-    const reader = socketClient({
-      client: this.#numbers++,
-      clients: CLIENT_STEP,
-      nodes: this.#options.nodes,
-      timeoutMs: this.#options.timeoutMs,
-      phase: 'final',
-      connect: this.#options.connect,
-      access: this.#options.access,
-      nowNs: () => this.nowNs(),
-      record: operation => writer.write(operation),
-    });
+    const readers = Array.from({ length: Math.min(MAX_READERS, this.#options.clients) }, () =>
+      this.#openClient(this.#numbers++, operation => writer.write(operation)),
+    );
+    const keys = [...this.#markers.toRead, ...writtenKeysOf(this.#keySpaces(workloads))];
     try {
-      return await readKeys(reader, this.#keySpaces(workloads), maxUnread);
+      return await readKeys(readers, keys, deadline);
     } finally {
       writer.close();
     }
@@ -230,14 +281,28 @@ export class Load {
 
   /** Returns every key that the run may have created in the store. */
   storeKeys(workloads: readonly WorkloadName[]): readonly string[] {
-    return this.#keySpaces(workloads).flatMap(({ keys, family }) =>
+    const ofClients = this.#keySpaces(workloads).flatMap(({ keys, family }) =>
       keys.touched().flatMap(key => storedKeysOf(family, key)),
     );
+    return [...ofClients, ...this.#markers.storeKeys];
   }
 
   async close(): Promise<void> {
-    this.stop();
+    this.abandon();
     if (this.#options.keptThreads === undefined) await this.#pool?.destroy();
+  }
+
+  /** Opens a client in this thread. Its calls have the phase `final`. */
+  #openClient(client: number, record: (operation: RecordedOperation) => void): LoadClient {
+    const { nodes, timeoutMs, connect, access } = this.#options;
+    return socketClient({
+      ...{ client, nodes, timeoutMs, connect, access, record },
+      clients: CLIENT_STEP,
+      phase: 'final',
+      alwaysMoves: true,
+      signal: this.#abandoning.signal,
+      nowNs: () => this.nowNs(),
+    });
   }
 
   #keySpaces(

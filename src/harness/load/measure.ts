@@ -4,7 +4,9 @@
  * @module
  */
 import { isProbeCall, type OperationOutcome, READS } from '../history/history.js';
-import { readLines } from '../history/history-file.js';
+import { readLinesInSteps } from '../history/history-file.js';
+import { runSteps, runStepsUntil, type Steps } from '../steps.js';
+import { MARKER_PHASE } from './markers.js';
 import type { RecordedOperation } from './socket-client.js';
 
 type OutcomeName = 'ok' | 'failed' | 'unknown';
@@ -120,7 +122,7 @@ const NAMES: Readonly<Record<string, OutcomeName>> = { true: 'ok', false: 'faile
 const outcomeName = (ok: OperationOutcome): OutcomeName => NAMES[String(ok)] ?? 'unknown';
 
 /** Returns a quantile. `values` must be sorted. */
-export function quantile(values: readonly number[], share: number): number {
+export function quantile(values: ArrayLike<number>, share: number): number {
   return values[Math.min(values.length - 1, Math.floor(values.length * share))] ?? 0;
 }
 
@@ -142,7 +144,7 @@ class Tally {
   }
 
   summary(): Speed {
-    const sorted = this.latenciesMs.sort((a, b) => a - b);
+    const sorted = new Float64Array(this.latenciesMs).sort();
     const { ok, failed, unknown } = this;
     return {
       ok,
@@ -173,8 +175,24 @@ export interface MeasureOptions {
 export function measureHistory(path: string, untilMs: number, options: MeasureOptions = {}): Measurements {
   const collector = new Collector(untilMs, options);
   readCalls(path, call => collector.take(call));
-  const speed = collector.speedIn(options.speedPhases ?? []);
-  return { ...collector.result(), ...(speed !== null && { speed }) };
+  return collector.result();
+}
+
+/** Like `measureHistory`. If the signal ends the reading, the figures end with the last call that was read. */
+export async function measureHistoryUntil(
+  signal: AbortSignal,
+  path: string,
+  untilMs: number,
+  options: MeasureOptions,
+): Promise<Measurements> {
+  const collector = new Collector(untilMs, options);
+  const isStopped =
+    (await runStepsUntil(
+      readCallsInSteps(path, call => collector.take(call)),
+      signal,
+    )) === null;
+  if (isStopped) collector.endEarly();
+  return collector.result();
 }
 
 type RecordedLine = Pick<
@@ -197,8 +215,12 @@ export interface TimedCall extends Pick<RecordedOperation, 'op' | 'key' | 'node'
   readonly latencyMs: number;
 }
 
-/** Reads the calls that are measured: all except the warm-up, the probes and the final reads. */
+/** Reads the calls that are measured: all except the warm-up, the probes, the markers and the final reads. */
 export function readCalls(path: string, take: (call: TimedCall) => void): void {
+  runSteps(readCallsInSteps(path, take));
+}
+
+function readCallsInSteps(path: string, take: (call: TimedCall) => void): Steps {
   const onLine = (text: string): void => {
     if (text === '') return;
     const line = JSON.parse(text) as RecordedLine;
@@ -212,7 +234,7 @@ export function readCalls(path: string, take: (call: TimedCall) => void): void {
       waited_ms: waitedMs = 0,
       late_ms: lateMs = 0,
     } = line;
-    if (phase === 'final' || phase === WARM_UP_PHASE || isProbeCall(op)) return;
+    if (phase === 'final' || phase === WARM_UP_PHASE || phase === MARKER_PHASE || isProbeCall(op)) return;
     const callMs = line.call_ns / 1e6;
     const returnMs = line.return_ns === null ? callMs + waitedMs : line.return_ns / 1e6;
     const latencyMs = lateMs + returnMs - callMs;
@@ -229,7 +251,7 @@ export function readCalls(path: string, take: (call: TimedCall) => void): void {
       latencyMs,
     });
   };
-  readLines(path, { onLine });
+  return readLinesInSteps(path, { onLine });
 }
 
 interface PhaseTally {
@@ -239,7 +261,8 @@ interface PhaseTally {
 }
 
 class Collector {
-  readonly #untilMs: number;
+  #untilMs: number;
+  readonly #speedPhases: readonly string[];
   readonly #offsetMs: number;
   readonly #idle: readonly Gap[];
   readonly #windowMs: number;
@@ -258,7 +281,8 @@ class Collector {
   #seen = 0;
   #fromMs = Number.POSITIVE_INFINITY;
 
-  constructor(untilMs: number, { offsetMs = 0, idle = [] }: MeasureOptions) {
+  constructor(untilMs: number, { offsetMs = 0, idle = [], speedPhases = [] }: MeasureOptions) {
+    this.#speedPhases = speedPhases;
     this.#untilMs = untilMs;
     this.#offsetMs = offsetMs;
     this.#idle = idle;
@@ -291,7 +315,12 @@ class Collector {
     this.#sample({ atMs: callMs, latencyMs, op, outcome });
   }
 
+  endEarly(): void {
+    this.#untilMs = Math.max(0, ...[...this.#byPhase.values()].map(({ toMs }) => toMs));
+  }
+
   result(): Measurements {
+    const speed = this.#speedIn(this.#speedPhases);
     const { ok, failed, unknown, ...latency } = this.#total.summary();
     const fromMs = Number.isFinite(this.#fromMs) ? this.#fromMs : 0;
     const gaps = this.#gaps(fromMs);
@@ -325,10 +354,11 @@ class Collector {
       gaps: gaps.filter(gap => lengthOf(gap) >= GAP_MS),
       points: this.#points.sort((a, b) => a.atMs - b.atMs),
       readsByKey: this.#readsByKey,
+      ...(speed !== null && { speed }),
     };
   }
 
-  speedIn(phases: readonly string[]): SpeedAlone | null {
+  #speedIn(phases: readonly string[]): SpeedAlone | null {
     const parts = phases.flatMap(phase => this.#byPhase.get(phase) ?? []);
     if (parts.length === 0) return null;
     const [reads, writes, byOperation] = [new Tally(), new Tally(), new Map<string, Tally>()];

@@ -14,7 +14,7 @@ import { KeySpace } from '../workloads/key-space.js';
 import type { Workload, WorkloadCall } from '../workloads/workload.js';
 import { type AnyWorkloadName, loadWorkloadsIn, type WorkloadName } from '../workloads/workload-names.js';
 import { WORKLOADS } from '../workloads/workloads.js';
-import { readKeys } from './final-reads.js';
+import { readKeys, writtenKeysOf } from './final-reads.js';
 import { LoadClient, type LoadClientOptions, staysWithNode } from './load-client.js';
 
 export interface MemoryOperation extends Operation {
@@ -113,7 +113,7 @@ export class MemoryLoad {
   /** Reads every written key. Call this after `stop`. @returns a key that could not be read, or null */
   async readAll(): Promise<string | null> {
     const reader = this.#open(0, { isFinal: true });
-    const [unread = null] = await readKeys(reader, [...this.#sources.values()], 1);
+    const [unread = null] = await readKeys([reader], writtenKeysOf([...this.#sources.values()]));
     return unread;
   }
 

@@ -34,6 +34,8 @@ export interface SocketClientOptions {
   readonly access: Access;
   /** Set if the client reads from its own node without contacting the leader. Such reads may be stale. */
   readonly stale?: boolean;
+  /** Closes the client's sockets. An open call then has an unknown outcome. */
+  readonly signal?: AbortSignal | undefined;
   /** Returns nanoseconds since the run began. */
   readonly nowNs: () => number;
   readonly record: (operation: RecordedOperation) => void;
@@ -48,7 +50,7 @@ export function socketClient(options: SocketClientOptions): LoadClient {
     nextNumber: current => current + clients,
     nodes: allowed.length,
     node: client % allowed.length,
-    stays: phase !== 'final' && options.alwaysMoves !== true && staysWithNode(client, allowed.length),
+    stays: options.alwaysMoves !== true && staysWithNode(client, allowed.length),
     connect: place => connectTo(nodes[nodeAt(place)], options),
     sleep: pause,
     nowNs,
@@ -65,14 +67,15 @@ export async function connectTo(
     access,
     stale = false,
     connect: connectInThread,
-  }: Pick<SocketClientOptions, 'timeoutMs' | 'access' | 'stale' | 'connect'>,
+    signal,
+  }: Pick<SocketClientOptions, 'timeoutMs' | 'access' | 'stale' | 'connect' | 'signal'>,
 ): Promise<ClientConnection | null> {
-  if (node === undefined) return null;
+  if (node === undefined || signal?.aborted === true) return null;
   let connection: ClientConnection | null = null;
   try {
     connection =
       connectInThread === undefined
-        ? await connect({ ...access, ...node, timeoutMs })
+        ? await connect({ ...access, ...node, timeoutMs, ...(signal && { signal }) })
         : await connectInThread(node, timeoutMs);
     if (stale) await connection?.command(['READONLY']);
     return connection;

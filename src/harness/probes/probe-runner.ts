@@ -34,6 +34,7 @@ const DEFAULT_PAUSE_MS = 100;
 const MIN_TIMEOUT_MS = 6_000;
 /** Time for the last probes to finish. Their connections then close. */
 const GRACE_MS = 2_000;
+const GRACE_AFTER_INTERRUPT_MS = 300;
 const STEP_MS = 50;
 const UNPACED_PROBES = 3;
 /** Keeps the random numbers apart from those of the load's clients. */
@@ -115,7 +116,9 @@ export class ProbeRunner {
   async stop(graceMs = GRACE_MS, signal?: AbortSignal): Promise<void> {
     const { sleep, pool } = this.#site;
     this.#isStopping = true;
-    for (let ms = 0; ms < graceMs && this.#running > 0; ms += STEP_MS) await sleep(STEP_MS);
+    const limitMs = (): number =>
+      signal?.aborted === true ? Math.min(graceMs, GRACE_AFTER_INTERRUPT_MS) : graceMs;
+    for (let ms = 0; ms < limitMs() && this.#running > 0; ms += STEP_MS) await sleep(STEP_MS);
     this.#isOverdue = true;
     // Only its timeout tells a command that hangs from one that the end of the test has cut off.
     const isAwaited = (): boolean =>

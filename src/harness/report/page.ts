@@ -103,12 +103,17 @@ const VERDICTS = { linearizable: 'yes', 'not-linearizable': 'no', undecided: 'un
 
 const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
-function tilesOf({ check, measurements, lost, faults }: TestResult): readonly Tile[] {
+function tilesOf({ check, measurements, lost, checkedWrites, faults }: TestResult): readonly Tile[] {
+  const ofChecked = checkedWrites === undefined ? '' : `, of ${grouped(checkedWrites)} checked`;
   const reads = readCounts(check, measurements);
   const isLinearizable = check.verdict === 'linearizable';
   return [
     { name: 'linearizable', value: VERDICTS[check.verdict], tone: isLinearizable ? 'good' : 'bad' },
-    { name: 'acknowledged writes lost', value: lost.length, tone: lost.length === 0 ? 'good' : 'bad' },
+    {
+      name: `acknowledged writes lost${ofChecked}`,
+      value: lost.length,
+      tone: lost.length === 0 ? 'good' : 'bad',
+    },
     readsTile(reads),
     { name: 'operations', value: measurements.operations },
     {

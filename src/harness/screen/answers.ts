@@ -6,9 +6,21 @@
  */
 import { count, grouped } from '../../base/text/count.js';
 import { isConversation } from '../conversations/recording.js';
-import type { GuaranteeName, GuaranteeVerdict } from '../guarantees/guarantees.js';
+import {
+  GUARANTEES,
+  type GuaranteeName,
+  type GuaranteeVerdict,
+  needsWorkload,
+} from '../guarantees/guarantees.js';
 import { lengthOf, type Speed } from '../load/measure.js';
-import { commonestErrors, electionsOf, harmTexts, lackTexts, unsentText } from '../summary.js';
+import {
+  commonestErrors,
+  electionsOf,
+  harmTexts,
+  lackTexts,
+  lostWritesText,
+  unsentText,
+} from '../summary.js';
 import type { TestResult } from '../test-run.js';
 
 /** A label and its text. A list is cut after `maxLines` if the screen is tight. */
@@ -72,15 +84,15 @@ const notTested = (verdict: GuaranteeVerdict | undefined): string =>
 function lostText(result: TestResult): string {
   const { lost, unreadKeys } = result;
   const durability = verdictOn(result, 'durability');
-  if (lost.length > 0) return `${count(lost.length, 'acknowledged write')}, missing at the end`;
+  if (lost.length > 0) return lostWritesText(result);
   if (durability?.status === 'broken') return 'YES: an acknowledged write was missing later';
   if (unreadKeys.length > 0)
     return `unknown: ${count(unreadKeys.length, 'key')} could not be read at the end`;
   if (durability?.status !== 'held') return notTested(durability);
   // If the store drops `put a` and then stores `put b`, the final read is right. Only a read between the two shows the loss.
   return result.check.violations.every(isConversation)
-    ? 'none that was acknowledged'
-    : 'none missing at the end, but a later write can hide a loss';
+    ? lostWritesText(result, 'none')
+    : `${lostWritesText(result, 'none')}, but a later write can hide a loss`;
 }
 
 function linearizableText(result: TestResult): string {
@@ -93,13 +105,28 @@ function linearizableText(result: TestResult): string {
   return guarantee?.status === 'held' ? 'yes: all replies fit a single server' : notTested(guarantee);
 }
 
-function othersText({ guarantees }: TestResult, hasDetails: boolean): string {
+/** Says how to learn more. */
+interface Advice {
+  /** The command or the option that runs all workloads. */
+  readonly fullTest: string;
+  /** Whether the test has the option `--details`. */
+  readonly hasDetails: boolean;
+}
+
+const lacksWorkload = (verdict: GuaranteeVerdict): boolean =>
+  verdict.status === 'not-tested' &&
+  verdict.reason === needsWorkload(GUARANTEES[verdict.guarantee].workload ?? '');
+
+function othersText({ guarantees }: TestResult, { fullTest, hasDetails }: Advice): string {
   const others = guarantees.filter(({ guarantee }) => !ANSWERED.includes(guarantee));
   const countOf = (wanted: GuaranteeVerdict['status']): number =>
     others.filter(({ status }) => status === wanted).length;
   const broken = countOf('broken') === 0 ? '' : `, ${countOf('broken')} broken`;
-  const counts = `${others.length} others: ${countOf('held')} held${broken}, ${countOf('not-tested')} had no evidence`;
-  return hasDetails ? `${counts} (see --details)` : counts;
+  const tested = `${countOf('held')} more held${broken}`;
+  const untested = countOf('not-tested');
+  if (untested === 0) return tested;
+  if (others.some(lacksWorkload)) return `${tested}; ${untested} not tried (${fullTest} tries them)`;
+  return `${tested}; ${untested} not tested${hasDetails ? ' (--details says why)' : ''}`;
 }
 
 /** What may explain why a test has not passed. */
@@ -117,11 +144,8 @@ function troubleFacts(result: TestResult): readonly Fact[] {
   ];
 }
 
-/**
- * @param extras facts of the caller, such as the files that the test has written
- * @param hasDetails whether the test has the option `--details`
- */
-export function answersOf(result: TestResult, extras: readonly Fact[], hasDetails: boolean): readonly Fact[] {
+/** @param extras facts of the caller, such as the files that the test has written */
+export function answersOf(result: TestResult, extras: readonly Fact[], advice: Advice): readonly Fact[] {
   const stallMs = lengthOf(result.measurements.longestGap);
   const rest: readonly Fact[] = [
     ['Calls', callsText(result)],
@@ -129,7 +153,7 @@ export function answersOf(result: TestResult, extras: readonly Fact[], hasDetail
     ['Longest stall', `${millisecondsOf(stallMs)} without success`],
     ['Writes lost', lostText(result)],
     ['Linearizable', linearizableText(result)],
-    ['Guarantees', othersText(result, hasDetails)],
+    ['Guarantees', othersText(result, advice)],
     ...(result.ok ? [] : troubleFacts(result)),
     ['Not reset', (result.unrestoredFaults ?? []).join('; '), 1],
     ['Not sent', unsentText(result) ?? ''],

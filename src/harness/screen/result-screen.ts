@@ -97,7 +97,10 @@ function summaryLines(
   columns: number,
   layout: Layout,
 ): readonly string[] {
-  const answers = answersOf(result, files, description.lacksDetails !== true);
+  const hasDetails = description.lacksDetails !== true;
+  const otherCommand = hasDetails ? 'raftkv concurrent-test' : ':concurrent-test';
+  const fullTest = description.title.startsWith('concurrent-test') ? '--workload all' : otherCommand;
+  const answers = answersOf(result, files, { fullTest, hasDetails });
   const chart = { margin: MARGIN, columns: columns - MARGIN - 1, barRows: layout.barRows };
   const sections = [
     hanging(`${titleLine(description)}, seed ${description.seed}`, columns),

@@ -129,6 +129,7 @@ export async function runCell(
     signal,
     cleanUp: false,
     mayOverload: true,
+    hasMarkers: false,
     loadThreads,
     onLoadEnd: () => time.finish(),
     check: { isInThisThread: cluster.connect !== undefined },

@@ -43,6 +43,7 @@ export class TargetGuard {
   /** Whether the test must stay below `maxmemory`, because the server has keys of others. */
   #protects = false;
   #freeConnections = Number.POSITIVE_INFINITY;
+  #evictedKeys = 0;
   #start: ServerMemory | null = null;
 
   constructor(server: TargetServer, options: GuardOptions) {
@@ -75,9 +76,13 @@ export class TargetGuard {
     run.probes.maxConversations = Math.min(run.probes.maxConversations, this.#roomForConversations());
     const ended = new AbortController();
     const watching = this.#stopBeforeLimit(run, ended.signal);
+    run.afterFinalReads = async () => {
+      ended.abort();
+      await watching;
+      await this.#look();
+    };
     const result = await experiment().finally(() => ended.abort());
-    await watching;
-    const evictedKeys = this.#evictedIn(await this.#server.memory());
+    const evictedKeys = this.#evictedKeys;
     if (evictedKeys <= 0) return result;
     if (result.ok) return { ...result, evictedKeys };
     // The checker cannot tell an evicted key from a lost write.
@@ -92,9 +97,11 @@ export class TargetGuard {
     return Math.max(1, Math.floor(connections / 3 / CONNECTIONS_PER_CONVERSATION));
   }
 
-  #evictedIn({ evicted }: ServerMemory): number {
+  async #look(): Promise<ServerMemory> {
+    const memory = await this.#server.memory();
     const before = this.#start?.evicted ?? null;
-    return before === null || evicted === null ? 0 : evicted - before;
+    if (before !== null && memory.evicted !== null) this.#evictedKeys = memory.evicted - before;
+    return memory;
   }
 
   async #harm(survey: ServerSurvey, key: string): Promise<string | null> {
@@ -126,9 +133,9 @@ export class TargetGuard {
 
   async #stopBeforeLimit(run: TestRun, ended: AbortSignal): Promise<void> {
     while (this.#protects && !ended.aborted) {
-      const memory = await this.#server.memory();
+      const memory = await this.#look();
       const shortage =
-        this.#evictedIn(memory) > 0
+        this.#evictedKeys > 0
           ? 'the server began to evict keys'
           : shortageOf(memory, reserveOf(this.#options));
       if (shortage !== null) {

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 20_000;
 export class TargetServer {
   readonly #options: Omit<ConnectOptions, 'timeoutMs'>;
   #connection: ClientConnection | null = null;
-  #isClosed = false;
+  readonly #closing = new AbortController();
 
   constructor(options: Omit<ConnectOptions, 'timeoutMs'>) {
     this.#options = options;
@@ -43,7 +43,7 @@ export class TargetServer {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.#connection?.close();
   }
 
@@ -54,10 +54,11 @@ export class TargetServer {
   }
 
   async #send(words: readonly string[]): Promise<CommandOutcome> {
+    const { signal } = this.#closing;
     try {
-      if (this.#connection === null || (this.#connection.closed && !this.#isClosed))
-        this.#connection = await connect({ ...this.#options, timeoutMs: TIMEOUT_MS });
-      if (this.#isClosed) this.#connection.close();
+      if (this.#connection === null || (this.#connection.closed && !signal.aborted))
+        this.#connection = await connect({ ...this.#options, timeoutMs: TIMEOUT_MS, signal });
+      if (signal.aborted) this.#connection.close();
       return await this.#connection.execute(words);
     } catch (error) {
       if (error instanceof ClientError) return { kind: 'failed', error };

@@ -54,7 +54,7 @@ export class RegisterWorkload implements Workload {
     };
   }
 
-  write(key: string, { token, valueBytes }: Draw): WorkloadCall {
+  write(key: string, { token, valueBytes }: Pick<Draw, 'token' | 'valueBytes'>): WorkloadCall {
     return {
       op: 'put',
       key,

@@ -38,7 +38,7 @@ interface StoreLoad {
   readonly history: { readonly path: string; readonly zeroMs: number } | null;
   start(settings: Settings): Promise<void>;
   stop(): Promise<Counts>;
-  checkLinearizable(): Promise<Finding>;
+  checkLinearizable(nowMs?: number): Promise<Finding>;
   checkNothingLost(): Promise<Finding>;
   close(): Promise<void>;
 }
@@ -133,8 +133,8 @@ export class ScriptWorkloads {
     return { ok: count('ok'), failed: count('failed'), unknown: count('unknown'), verdict };
   }
 
-  async checkLinearizable(): Promise<Finding> {
-    return (await this.#storeLoad?.checkLinearizable()) ?? ONLY_WHEN_STOPPED;
+  async checkLinearizable(nowMs?: number): Promise<Finding> {
+    return (await this.#storeLoad?.checkLinearizable(nowMs)) ?? ONLY_WHEN_STOPPED;
   }
 
   async checkNothingLost(): Promise<Finding> {

@@ -63,8 +63,8 @@ export interface WorkloadRunner {
   start(settings: WorkloadSettings): Promise<void>;
   /** Resolves when all calls have ended. */
   stop(): Promise<WorkloadCounts>;
-  /** Stops all calls, checks the history so far, and restarts the clients if they were running. */
-  checkLinearizable(): Promise<HistoryFinding>;
+  /** Stops all calls, checks the history so far, and restarts the clients if they were running. A proof calls the present time `nowMs`. */
+  checkLinearizable(nowMs?: number): Promise<HistoryFinding>;
   /** Like `checkLinearizable`, but first reads every key that was written. */
   checkNothingLost(): Promise<HistoryFinding>;
   /** Checks the key commands of the session itself. */

@@ -25,6 +25,7 @@ export class AttachedControls implements TestControls {
   /** The control ports of the servers come first, because they outlive the nodes. */
   readonly #addresses: readonly NodeAddress[];
   readonly #access: Access;
+  readonly #closing = new AbortController();
   #current = 0;
   #watcher: ClientConnection | null = null;
   /** Set while the watcher connects, so that calls at the same time share one connection. */
@@ -65,8 +66,9 @@ export class AttachedControls implements TestControls {
     return null;
   }
 
+  /** Also ends the open calls. */
   close(): void {
-    this.#watcher?.close();
+    this.#closing.abort();
   }
 
   /** Returns null if the node does not reply. The line was not sent then. */
@@ -96,9 +98,10 @@ export class AttachedControls implements TestControls {
 
   async #connect(timeoutMs: number): Promise<ClientConnection | null> {
     const node = this.#addresses[this.#current];
-    if (node === undefined) return null;
+    const { signal } = this.#closing;
+    if (node === undefined || signal.aborted) return null;
     try {
-      return await connect({ ...this.#access, ...node, timeoutMs });
+      return await connect({ ...this.#access, ...node, timeoutMs, signal });
     } catch {
       return null;
     }

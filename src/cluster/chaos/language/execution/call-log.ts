@@ -35,6 +35,10 @@ export class CallLog {
     this.#startsEmpty = startsEmpty;
   }
 
+  get elapsedMs(): number {
+    return this.#now() - this.#zeroMs;
+  }
+
   get isEmpty(): boolean {
     return this.#calls.length === 0;
   }
@@ -87,7 +91,7 @@ export class CallLog {
 
   /** No two times are equal, because the checker would take two lines at one virtual moment for concurrent. */
   #nextNs(): number {
-    this.#lastNs = Math.max(this.#lastNs + 1, Math.round((this.#now() - this.#zeroMs) * 1e6));
+    this.#lastNs = Math.max(this.#lastNs + 1, Math.round(this.elapsedMs * 1e6));
     return this.#lastNs;
   }
 }

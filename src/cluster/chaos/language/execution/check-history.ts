@@ -27,7 +27,7 @@ export async function checkHistory(
   if (own !== null && (own.isRefuted === true || !context.hasWorkload)) return observationOf(own);
   const workload = await context.existingWorkload();
   const found = await (question === 'linearizable'
-    ? workload.checkLinearizable()
+    ? workload.checkLinearizable(log?.elapsedMs)
     : workload.checkNothingLost());
   if (found.isRefuted === true && log?.flush != null) {
     const cause = `the script's own ${log.flush} may have deleted the keys of the workload`;

@@ -1,0 +1,108 @@
+/** A store stops serving in some phase of a test. All times are virtual. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { pause } from '../../src/harness/pause.js';
+import { runStepsUntil, type Steps } from '../../src/harness/steps.js';
+import { verdictLine } from '../../src/harness/summary.js';
+import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.js';
+import type { Tamper, Wire } from './guarantees/breaking-proxy.js';
+import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.js';
+
+const FAILURES = {
+  dies: ({ hangUp }: Wire) => hangUp(),
+  freezes: () => {},
+  'only sends errors': ({ toClient }: Wire) => toClient('-TIMEOUT no majority\r\n'),
+};
+const KIND = { ...CONCURRENT, clients: 2, workloads: ['register', 'transactions'] } as const;
+
+/** While the store is down, its controls do not answer either. */
+function withOutage(
+  fail: (wire: Wire) => void,
+  use: (store: ProxiedStore, state: { isDown: boolean }) => Promise<void>,
+) {
+  const state = { isDown: false };
+  const tamper: Tamper = wire => ({ reply: frame => (state.isDown ? fail(wire) : wire.toClient(frame)) });
+  const whenUp = async <Result>(call: () => Promise<Result>): Promise<Result> => {
+    while (state.isDown) await pause(1_000);
+    return call();
+  };
+  return withProxiedStore(tamper, store => {
+    const real = store.controls;
+    assert.ok(real);
+    const controls = {
+      ...real,
+      execute: (line: string) => whenUp(() => real.execute(line)),
+      status: () => whenUp(() => real.status()),
+    };
+    return use({ ...store, controls }, state);
+  });
+}
+
+for (const [failure, fail] of Object.entries(FAILURES)) {
+  for (const phase of phasesOf(KIND))
+    test(`a store that ${failure} in the phase ${phase} fails in time, and has lost no write`, () =>
+      withOutage(fail, async (store, state) => {
+        let lastPhaseMs = 0;
+        const onPhase = (name: string): void => {
+          state.isDown ||= name === phase;
+          lastPhaseMs = performance.now();
+        };
+        const result = await runVirtualTest(store, KIND, { experiment: 'dynamic', onPhase });
+        assert.ok(performance.now() - lastPhaseMs < 27_000);
+        assert.match(verdictLine(result), /^FAIL: \d+ keys? could not be read at the end/);
+        assert.equal([result.lost, result.guarantees[1]?.status], [[], 'not-tested']);
+        assert.ok(result.leftKeys);
+      }));
+
+  for (const atMs of [300, 10_000])
+    test(`Ctrl-C after ${atMs} ms ends the test of a store that ${failure}, and accuses nobody`, () =>
+      withOutage(fail, async (store, state) => {
+        const interrupt = new AbortController();
+        const startMs = performance.now();
+        setTimeout(() => Object.assign(state, { isDown: true }), 200);
+        setTimeout(() => interrupt.abort(), atMs);
+        const result = await runVirtualTest(store, KIND, { signal: interrupt.signal });
+        assert.ok(performance.now() - startMs < atMs + 4_000);
+        assert.is(verdictLine(result), 'UNDECIDED: the test was interrupted');
+      }));
+
+  test(`a store that ${failure} after the load, and returns after 15 s, passes`, () =>
+    withOutage(fail, async (store, state) => {
+      const onLoadEnd = async (): Promise<void> => {
+        state.isDown = true;
+        setTimeout(() => Object.assign(state, { isDown: false }), 15_000);
+      };
+      assert.is(
+        verdictLine(await runVirtualTest({ ...store, controls: null }, SEQUENTIAL, { onLoadEnd })),
+        'PASS',
+      );
+      assert.is(await store.ask('DBSIZE'), 0);
+    }));
+}
+
+test('a slow store gets more than 30 s for its final reads', () =>
+  withProxiedStore(
+    ({ toClient }) => ({ reply: frame => void setTimeout(() => toClient(frame), 500) }),
+    async store => {
+      const result = await runVirtualTest(store, SEQUENTIAL, { durationMs: 40_000, rate: 1 });
+      assert.is(verdictLine(result), 'PASS');
+      assert.ok(Number(result.checkedWrites) > 60);
+    },
+  ));
+
+test('after Ctrl-C, the test still checks and deletes its keys', () =>
+  withOutage(FAILURES.freezes, async store => {
+    const interrupt = new AbortController();
+    setTimeout(() => interrupt.abort(), 300);
+    const { guarantees } = await runVirtualTest(store, CONCURRENT, { signal: interrupt.signal });
+    assert.equal([guarantees[1]?.status, await store.ask('DBSIZE')], ['held', 0]);
+  }));
+
+test('a signal ends an endless computation', async () => {
+  function* endless(): Steps<number> {
+    for (;;) yield;
+  }
+  assert.is(await runStepsUntil(endless(), AbortSignal.timeout(1)), null);
+});
+
+test.run();
