@@ -32,6 +32,9 @@ interface TestProbeOptions {
   readonly abandoned: AbortSignal;
 }
 
+/** Of two rivals, a correct store lets one commit. It may abort both now and then, but not this many transactions without one commit. */
+const MANY_ABORTS = 12;
+
 export class TestProbes {
   /** The workloads that the store cannot run, with the reasons. */
   skipped: Survey['skipped'] = new Map();
@@ -44,6 +47,7 @@ export class TestProbes {
   #writer: HistoryWriter | null = null;
   #plan: ProbeOptions | null = null;
   #runner: ProbeRunner | null = null;
+  readonly #watched = { aborted: 0, committed: 0 };
   #wanted: readonly AnyWorkloadName[] = [];
   #surveyed: Promise<void> | null = null;
 
@@ -125,14 +129,19 @@ export class TestProbes {
       nowNs: () => this.#load.nowNs(),
       record: operation => {
         writer.write(operation);
+        if (operation.op === 'probe/watch/exec' && operation.ok === true)
+          this.#watched[operation.output === null ? 'aborted' : 'committed']++;
         const ending = endingOf(operation);
         if (ending !== null) this.endings.push(ending);
       },
     };
   }
 
-  /** Returns a doubt if none of the chosen workloads has tested anything, otherwise null. */
+  /** Returns a doubt if none of the chosen workloads has tested anything, or if no watched transaction commits. */
   doubtAbout(verdicts: readonly GuaranteeVerdict[]): string | null {
+    const { aborted, committed } = this.#watched;
+    if (committed === 0 && aborted >= MANY_ABORTS)
+      return `the store aborted all ${aborted} watched transactions of a probe, although their keys had not changed`;
     const tested = verdicts
       .filter(({ status }) => status !== 'not-tested')
       .map(({ guarantee }) => GUARANTEES[guarantee].workload);

@@ -5,6 +5,7 @@ import { pause } from '../../src/harness/pause.js';
 import { runStepsUntil, type Steps } from '../../src/harness/steps.js';
 import { verdictLine } from '../../src/harness/summary.js';
 import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.js';
+import { isLong } from '../helpers/long-form.js';
 import type { Tamper, Wire } from './guarantees/breaking-proxy.js';
 import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.js';
 
@@ -38,8 +39,8 @@ function withOutage(
   });
 }
 
-for (const [failure, fail] of Object.entries(FAILURES)) {
-  for (const phase of phasesOf(KIND))
+for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
+  for (const phase of phasesOf(KIND).filter((_, at) => isLong || at % 3 === turn))
     test(`a store that ${failure} in the phase ${phase} fails in time, and has lost no write`, () =>
       withOutage(fail, async (store, state) => {
         let lastPhaseMs = 0;

@@ -39,22 +39,22 @@ function withLoss<Result>(
   );
 }
 
-/** The short form has the same phases with fewer probes. */
+/** The short form has the same phases with fewer probes, and lets the two losses take turns. */
 const KINDS = [
   SEQUENTIAL,
   isLong ? CONCURRENT : ({ ...CONCURRENT, workloads: ['register', 'transactions'] } as const),
 ];
 const isMarker = ({ key }: { readonly key: string }): boolean => key.includes(':marker:');
 
-for (const loss of LOSSES) {
+for (const [turn, loss] of LOSSES.entries()) {
   for (const kind of KINDS)
-    for (const experiment of ['static', 'dynamic'] as const)
-      for (const phase of phasesOf(kind))
+    for (const [place, experiment] of (['static', 'dynamic'] as const).entries())
+      for (const phase of phasesOf(kind).filter((_, at) => isLong || (at + place) % 2 === turn))
         test(`${kind.command} ${experiment} counts lost writes after ${loss} in the phase ${phase}`, async () => {
           const result = await withLoss(loss, (store, lose) =>
             runVirtualTest(store, kind, {
-              ...{ experiment, durationMs: 3_000, rate: 20 },
-              onPhase: name => void (name === phase && pause(100).then(lose)),
+              ...{ experiment, durationMs: 1_500, rate: 20 },
+              onPhase: name => void (name === phase && pause(50).then(lose)),
             }),
           );
           assert.match(verdictLine(result), /^FAIL: .*durability/);

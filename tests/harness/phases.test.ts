@@ -117,6 +117,25 @@ test('an error inside the reply of EXEC acknowledges nothing, and a full store l
   assert.equal(lackTexts(result), []);
 });
 
+test('a store that aborts every watched transaction does not pass', async () => {
+  const aborting: Tamper = ({ toStore, toClient }) => {
+    const isAborted: boolean[] = [];
+    let watches = false;
+    return {
+      request: words => {
+        watches ||= words[0] === 'WATCH' && words[1]?.includes(':conversation:') === false;
+        isAborted.push(watches && words[0] === 'EXEC');
+        toStore(isAborted.at(-1) ? ['DISCARD'] : words);
+        watches &&= words[0] !== 'EXEC';
+      },
+      reply: frame => toClient(isAborted.shift() ? '*-1\r\n' : frame),
+    };
+  };
+  const result = await runTest('static', aborting);
+  assert.match(verdictLine(result), /^UNDECIDED: the store aborted all \d+ watched transactions/);
+  assert.is(result.guarantees.find(({ guarantee }) => guarantee === 'isolation')?.status, 'not-tested');
+});
+
 test('the verdict calls a wrong reply a wrong reply', async () => {
   assert.match(
     verdictLine(await runTest('static', answering(/^(LRANGE|HGETALL|SMEMBERS) /, ':7\r\n'))),

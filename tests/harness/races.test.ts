@@ -13,7 +13,7 @@ import { ConnectionPool } from '../../src/harness/probes/connection-pool.js';
 import { Probe } from '../../src/harness/probes/probe.js';
 import { RACE_SCENE } from '../../src/harness/probes/races/check-race.js';
 import { playRace } from '../../src/harness/probes/races/play-race.js';
-import { RACES, type Race } from '../../src/harness/probes/races/race-table.js';
+import { RACE_FAMILIES, RACES, type Race } from '../../src/harness/probes/races/race-table.js';
 import { RAFTKV } from '../../src/harness/probes/store-traits.js';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
@@ -52,7 +52,10 @@ function verdictsOn(
       await probe.end();
       pool.close();
       const saved = parseHistory([...notes, ...probe.operations].map(formatOperation).join('\n'));
-      verdicts.push(...judgeHistory(saved).guarantees.filter(each => each.guarantee === 'linearizability'));
+      const { guarantees } = judgeHistory(saved);
+      verdicts.push(
+        guarantees.find(({ status }) => status === 'broken') ?? (guarantees[0] as GuaranteeVerdict),
+      );
     }
     return verdicts;
   });
@@ -127,7 +130,9 @@ const WINNERS = [
 ];
 
 test('two winners of one command break linearizability', () => {
-  const races = RACES.filter(race => WINNERS.includes(nameOf(race)));
+  // Both clients of these rows may get the same reply.
+  const ties = /%|^ZADD k (\$ z|\$5|GT)/;
+  const races = RACES.filter(race => WINNERS.includes(nameOf(race)) && !ties.test(race.command));
   assert.is(new Set(races.map(nameOf)).size, WINNERS.length);
   return assertAll('broken', races, withoutLock);
 });
@@ -160,11 +165,106 @@ function dropping(race: Race): Tamper {
   };
 }
 
+/** Leaves out transactions, reads, and the opposite moves, which undo each other. */
+const isSingleWrite = ({ command }: Race): boolean =>
+  !/^(MULTI,|LMOVE k\$|.?SCAN|GETRANGE|LINDEX|HGETALL|SINTER|ZRANGEBYSCORE|XREAD) /.test(command);
+
 test('every race notices a write that the store acknowledges and drops', () =>
-  assertAll('broken', RACES, dropping));
+  assertAll('broken', RACES.filter(isSingleWrite), dropping));
+
+const familyOf = (name: string): readonly Race[] => RACE_FAMILIES[name] ?? [];
+
+type Ask = (...words: Words) => Promise<string>;
+
+/** A store that handles the commands of a connection one after the other. `handle` returns the frame of the reply. */
+const serving =
+  (open: () => (words: Words, ask: Ask) => Promise<string>) =>
+  (): Tamper =>
+  ({ toStore, toClient }) => {
+    const handle = open();
+    let turn = Promise.resolve();
+    let answer = (_frame: string): void => {};
+    const ask: Ask = (...words) =>
+      new Promise(resolve => {
+        answer = resolve;
+        toStore(words);
+      });
+    return {
+      request: words => {
+        turn = turn.then(async () => toClient(await handle(words, ask)));
+      },
+      reply: frame => answer(frame),
+    };
+  };
+
+test('every transaction notices an EXEC that runs in steps', () =>
+  assertAll(
+    'broken',
+    familyOf('transactions'),
+    serving(() => {
+      let queued: Words[] | null = null;
+      return async (words, ask) => {
+        if (words[0] === 'MULTI') queued = [];
+        if (queued === null) return ask(...words);
+        if (words[0] !== 'EXEC') return queued.push(words) === 1 ? '+OK\r\n' : '+QUEUED\r\n';
+        let frame = `*${queued.length - 1}\r\n`;
+        for (const command of queued.slice(1)) frame += await pause(2).then(() => ask(...command));
+        queued = null;
+        return frame;
+      };
+    }),
+  ));
+
+test('opposite moves notice an LMOVE that runs in steps', () =>
+  assertAll(
+    'broken',
+    RACES.filter(({ command }) => command.startsWith('LMOVE k$')),
+    serving(() => async (words, ask) => {
+      const [name, from = '', to = '', out = '', into = ''] = words;
+      if (name !== 'LMOVE') return ask(...words);
+      const frame = await ask(`${out[0]}POP`, from);
+      await pause(2);
+      await ask(`${into[0]}PUSH`, to, frame.split('\r\n')[1] ?? '');
+      return frame;
+    }),
+  ));
+
+test('every race that sets a TTL notices a short one, in one set of keys or in all', async () => {
+  for (const keySet of ['}:1:', '}:'])
+    await assertAll(
+      'broken',
+      RACES.filter(({ command }) => / 600/.test(command)),
+      () =>
+        ({ toStore }) => ({
+          request: words =>
+            toStore(words[1]?.includes(keySet) ? words.map(word => word.replace(/^600/, '540')) : words),
+        }),
+    );
+});
+
+const scanning =
+  (change: (words: Words) => Words) =>
+  (): Tamper =>
+  ({ toStore }) => ({
+    request: words => toStore(words[0]?.endsWith('SCAN') ? change(words) : words),
+  });
+
+test('a scan may take many pages, but must skip nothing', async () => {
+  await assertAll(
+    'held',
+    familyOf('scans'),
+    scanning(words => [...words, 'COUNT', '5']),
+  );
+  const patternOf = ([name, , , pattern]: Words): string => (name === 'SCAN' ? `${pattern}[^9]` : '[^x]');
+  await assertAll(
+    'broken',
+    familyOf('scans'),
+    scanning(words => [...words, 'MATCH', patternOf(words)]),
+  );
+});
 
 test('a race with a TTL proves nothing after the user has set the clocks', async () => {
-  const races = RACES.filter(race => ['DEL', 'PERSIST'].includes(nameOf(race))).slice(-2);
+  const races = ['DEL k j', 'PERSIST k'].flatMap(command => RACES.filter(race => race.command === command));
   const verdicts = await verdictsOn(races, withoutLock, [runNote('clocks', [])]);
   assert.equal(
     verdicts.map(({ status }) => status),

@@ -41,8 +41,8 @@ const UNPACED_PROBES = 3;
 const FIRST_STREAM = 0x4000_0000;
 const FIRST_CROWD_STREAM = 0x5000_0000;
 const FIRST_RACE_STREAM = 0x6000_0000;
-/** A race needs connections and time too, so one large race runs for every 16 conversations that may run at once. */
-const CONVERSATIONS_PER_RACE = 16;
+/** A race needs connections and time too, so one large race runs for every 8 conversations that may run at once. */
+const CONVERSATIONS_PER_RACE = 8;
 /** Pause after a failure. Without it, a short outage would fail more conversations than a healthy store completes in several seconds. */
 const REST_AFTER_FAILURE_MS = 500;
 const CROWD_STEP_MS = 10;

@@ -8,10 +8,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
+import { LoadRandom } from '../../../src/base/load-random.js';
+import { brokenIn } from '../../../src/harness/guarantees/verdict-text.js';
 import type { Operation } from '../../../src/harness/history/history.js';
 import { judgeHistory } from '../../../src/harness/judge.js';
+import { ConnectionPool } from '../../../src/harness/probes/connection-pool.js';
 import { MAX_CONVERSATIONS } from '../../../src/harness/probes/crowd.js';
+import { Probe } from '../../../src/harness/probes/probe.js';
 import { ProbeRunner } from '../../../src/harness/probes/probe-runner.js';
+import { LargeRaces } from '../../../src/harness/probes/races/race-scenes.js';
+import { RACE_FAMILIES, RACES, type Race } from '../../../src/harness/probes/races/race-table.js';
 import { RAFTKV as TRAITS } from '../../../src/harness/probes/store-traits.js';
 import type { TestResult } from '../../../src/harness/test-run.js';
 import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
@@ -129,6 +135,40 @@ test('large races grow until they meet a wrong reply that comes once in hundreds
   assert.is(proofs.length, 1);
   assert.match(proofs[0] ?? '', /at once: INCR k → (-1|0);/);
   assert.ok(widest > 2);
+});
+
+test('two passes of the large races check hundreds of calls of each family', async () => {
+  const history: Operation[] = [];
+  const pool = new ConnectionPool(reach, HANG_MS);
+  const site = {
+    nodes: 1,
+    store: TRAITS,
+    workloads: [],
+    pool,
+    sleep,
+    nowNs: () => 0,
+    isStopping: () => false,
+  };
+  const races = new LargeRaces();
+  const calls = new Map<Race, number>();
+  for (const race of [...RACES, ...RACES]) {
+    const probe = new Probe('race', `even${races.started}`, site, new LoadRandom(1));
+    await races.next().play(probe);
+    races.ended(0);
+    assert.ok(
+      probe.operations.some(({ op }) => op.endsWith('at-once')),
+      race.command,
+    );
+    history.push(...probe.operations);
+    // Each set of keys gets the command from two clients in two rounds.
+    const keySets = new Set([...probe.storeKeys].map(key => key.split(':')[1]));
+    calls.set(race, (calls.get(race) ?? 0) + 4 * (keySets.size - 2));
+    await probe.end();
+  }
+  pool.close();
+  assert.equal(brokenIn(judgeHistory(history).guarantees), []);
+  for (const [name, family] of Object.entries(RACE_FAMILIES))
+    assert.ok(family.reduce((sum, race) => sum + (calls.get(race) ?? 0), 0) >= 700, name);
 });
 
 if (hasProgram('redis-server')) test.run();

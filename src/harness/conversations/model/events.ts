@@ -156,9 +156,8 @@ function endTransaction(client: Client): void {
 }
 
 function execute(step: Step, speaker: Speaker, actual: Reply | undefined): void {
-  const { hasQueueError, hasMisplacedCommand, conflict, watched } = speaker.client;
+  const { hasQueueError, hasMisplacedCommand, conflict } = speaker.client;
   const queued = speaker.client.queued ?? [];
-  step.world.hasCommittedWatch ||= watched.size > 0 && isList(actual);
   endTransaction(speaker.client);
   const contradiction = (rule: string, expected: Expected): Contradiction =>
     new Contradiction({

@@ -44,10 +44,6 @@ export class Referee {
     return [...(this.#worlds[0]?.evidence.keys() ?? [])].map(name => [name, leastOf(name)]);
   }
 
-  get hasCommittedWatch(): boolean {
-    return this.#worlds.every(world => world.hasCommittedWatch);
-  }
-
   /** Returns the clients that lack a reply or a push, in the world in which fewest do. */
   awaited(): readonly number[] {
     if (this.state !== 'open') return [];

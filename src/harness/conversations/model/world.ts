@@ -69,8 +69,6 @@ export interface World {
   /** For each key that has been written, the guarantee that a wrong reply about it breaks. */
   readonly subjects: Map<string, GuaranteeName>;
   readonly evidence: Map<GuaranteeName, number>;
-  /** Whether a transaction with a watched key has committed. */
-  hasCommittedWatch: boolean;
 }
 
 export const emptyWorld = (): World => ({
@@ -82,7 +80,6 @@ export const emptyWorld = (): World => ({
   published: [],
   subjects: new Map(),
   evidence: new Map(),
-  hasCommittedWatch: false,
 });
 
 export const newClient = (node: number): Client => ({

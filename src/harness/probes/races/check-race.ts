@@ -6,9 +6,11 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Findings } from '../../guarantees/findings.js';
+import type { GuaranteeName } from '../../guarantees/guarantees.js';
 import { type Operation, stepOf } from '../../history/history.js';
 import { endNs, listOf, type ProbeCalls } from '../scene.js';
-import { TTL_MS } from './race-table.js';
+import { TTL_SECONDS } from './race-table.js';
+import { replyText, TTL_STEP_SECONDS } from './reply-text.js';
 
 export const RACE_SCENE = 'race';
 
@@ -52,16 +54,46 @@ function proofLine(operation: Operation): string {
 export const isRace = ({ operations }: { readonly operations: readonly Operation[] }): boolean =>
   operations[0]?.op.startsWith(`probe/${RACE_SCENE}/`) === true;
 
-function mayHaveExpired({ all, trustsClocks }: ProbeCalls): boolean {
-  const hasTtl = listOf(all[0]?.value).some(line => line.startsWith('TTL '));
+/** A TTL is rounded to another value after half a step. The rest of that time allows for the store's clock. */
+const MAX_TTL_RACE_NS = (TTL_STEP_SECONDS / 3) * 1e9;
+
+function mayTtlHaveFallen({ all, trustsClocks }: ProbeCalls): boolean {
+  const hasTtl = listOf(all[0]?.value).some(line => /^(TTL|EXPIRE) /.test(line));
   const startNs = all[0]?.callNs ?? 0;
-  return hasTtl && (!trustsClocks || all.some(call => endNs(call) - startNs > (TTL_MS / 2) * 1e6));
+  return hasTtl && (!trustsClocks || all.some(call => endNs(call) - startNs > MAX_TTL_RACE_NS));
+}
+
+function accuse(
+  findings: Findings,
+  guarantee: GuaranteeName,
+  rule: string,
+  calls: readonly Operation[],
+): void {
+  const operations = calls.filter(({ value }) => listOf(value).length > 0);
+  const key = operations[0]?.key ?? '';
+  const explanation = [`key ${JSON.stringify(key)}: ${rule}`, ...operations.map(proofLine)].join('\n');
+  findings.add(guarantee, { key, operations, explanation });
+}
+
+/** Finds a TTL or a scan that is wrong in turn too. Returns whether it has accused the store. */
+function accusesInTurn(inTurn: Operation, calls: ProbeCalls, findings: Findings): boolean {
+  const [scan, expected] = listOf(calls.sent('expected')[0]?.value);
+  const replies = listOf(inTurn.output);
+  return listOf(inTurn.value).some((line, at) => {
+    const reply = replies[at] ?? '';
+    if (reply.startsWith('"about ') && reply !== replyText(line, TTL_SECONDS))
+      accuse(findings, 'expiry', `A key with a TTL of ${TTL_SECONDS} s had another deadline.`, [inTurn]);
+    else if (line === scan && reply !== expected)
+      accuse(findings, 'linearizability', `A whole scan must find ${expected}.`, [inTurn]);
+    else return false;
+    return true;
+  });
 }
 
 export function checkRace(calls: ProbeCalls, findings: Findings): void {
   const [forward, backward] = calls.answered('in-turn');
   if (forward === undefined || backward === undefined) return;
-  if (mayHaveExpired(calls)) return;
+  if (mayTtlHaveFallen(calls) || [forward, backward].some(run => accusesInTurn(run, calls, findings))) return;
   const [firsts = [], seconds = []] = [1, 2].map(number =>
     calls.answered('at-once').filter(({ client }) => client === number),
   );
@@ -72,12 +104,7 @@ export function checkRace(calls: ProbeCalls, findings: Findings): void {
       findings.count('linearizability');
       continue;
     }
-    const { key } = setUp;
-    const operations = [forward, backward, setUp, first, second].filter(
-      ({ value }) => listOf(value).length > 0,
-    );
-    const explanation = [`key ${JSON.stringify(key)}: ${RULE}`, ...operations.map(proofLine)].join('\n');
-    findings.add('linearizability', { key, operations, explanation });
+    accuse(findings, 'linearizability', RULE, [forward, backward, setUp, first, second]);
     return;
   }
 }

@@ -4,18 +4,19 @@
  *
  * @module
  */
-import type { CommandOutcome } from '../../../base/client/connection.js';
-import { plain } from '../../../base/client/reply.js';
 import type { Operation } from '../../history/history.js';
 import type { Probe } from '../probe.js';
 import type { ProbeClient } from '../probe-client.js';
+import type { StoreTraits } from '../store-traits.js';
 import { RACE_SCENE } from './check-race.js';
-import { KEY_WORD, type Race } from './race-table.js';
+import { KEY_PATTERN, KEY_WORD, type Race } from './race-table.js';
+import { replyText } from './reply-text.js';
+import { sendLines } from './send-lines.js';
 
 /** Each round uses the same keys again, so a write that the store repeats later disturbs the next round. */
-const ROUNDS = 4;
-/** The only error that a race may cause: the loser of `RENAME` gets it. */
-const LOSER_ERROR = /no such key/i;
+const ROUNDS = 2;
+/** Each `SCAN` walks through all keys of the store, and takes many calls. */
+const MAX_SCAN_WIDTH = 4;
 
 /** What one client sends in one pipeline. */
 interface Part {
@@ -37,39 +38,30 @@ interface Answers {
   readonly returnNs: number;
 }
 
-/** Returns the reply as JSON, with the key names of the table. Returns null for a failure, which says nothing about the race. */
-function replyText(outcome: CommandOutcome, line: string, keySet: string): string | null {
-  if (outcome.kind === 'unknown') return null;
-  if (outcome.kind === 'failed') return LOSER_ERROR.test(outcome.error.message) ? '"no such key"' : null;
-  const reply = plain(outcome.reply);
-  // A TTL falls as time passes, so only its presence counts.
-  if (line.startsWith('TTL ') && Number(reply) > 0) return '"a TTL"';
-  return JSON.stringify(reply).replaceAll(keySet, '');
-}
-
 /** Returns a function that sends the part. That function resolves with null if a command fails. */
 function senderOf(probe: Probe, part: Part): () => Promise<Answers | null> {
   const { client, lines, keySets } = part;
-  const forms = lines.map(line => line.split(' '));
+  const forms = lines.map(text => ({ text, commands: text.split(', ').map(command => command.split(' ')) }));
   const wordIn = (keySet: string, word: string): string => {
+    if (word === KEY_PATTERN) return keySet + word;
     if (!KEY_WORD.test(word)) return word;
     probe.storeKeys.add(keySet + word);
     return keySet + word;
   };
-  const commands = keySets.flatMap(keySet => forms.map(words => words.map(word => wordIn(keySet, word))));
+  const sent = keySets.flatMap(keySet =>
+    forms.map(({ text, commands }) => ({
+      text,
+      commands: commands.map(words => words.map(word => wordIn(keySet, word))),
+    })),
+  );
   return async () => {
     const callNs = probe.nowNs();
-    const outcomes = await client.pipeline(commands);
+    const all = await sendLines(probe, client, sent);
     const returnNs = probe.nowNs();
-    if (outcomes === null) return null;
-    probe.mayWriteLate ||= outcomes.some(({ kind }) => kind === 'unknown');
-    const replies: string[][] = [];
-    for (const [place, keySet] of keySets.entries()) {
-      const own = outcomes.slice(place * lines.length, (place + 1) * lines.length);
-      const texts = own.map((outcome, at) => replyText(outcome, lines[at] ?? '', keySet));
-      if (!texts.every(text => text !== null)) return null;
-      replies.push(texts);
-    }
+    if (all === null) return null;
+    const replies = keySets.map((keySet, place) =>
+      lines.map((line, at) => replyText(line, all[place * lines.length + at] ?? null).replaceAll(keySet, '')),
+    );
     return { part, replies, callNs, returnNs };
   };
 }
@@ -89,23 +81,31 @@ function lineOf(probe: Probe, { part, replies, callNs, returnNs }: Answers, plac
 }
 
 const linesOf = ({ command, reads }: Race, number: number): readonly string[] => [
-  command.replaceAll('$', String(number)),
+  command.replaceAll('$', String(number)).replaceAll('%', String(3 - number)),
   ...reads,
 ];
 
 /** Resolves with whether both orders have run. */
 async function playInTurn(probe: Probe, race: Race, client: ProbeClient): Promise<boolean> {
-  for (const order of [
-    [1, 2],
-    [2, 1],
-  ]) {
-    const lines = [...race.setUp, ...order.flatMap(number => linesOf(race, number))];
-    const keySets = [`${probe.keyPrefix}turn${order[0]}:`];
-    const answers = await senderOf(probe, { client, number: 1, step: 'in-turn', lines, keySets })();
-    if (answers === null) return false;
-    probe.operations.push(lineOf(probe, answers, 0));
-  }
+  const runs = await Promise.all(
+    [1, 2].map(first => {
+      const lines = [...race.setUp, ...linesOf(race, first), ...linesOf(race, 3 - first)];
+      const keySets = [`${probe.keyPrefix}turn${first}:`];
+      return senderOf(probe, { client, number: 1, step: 'in-turn', lines, keySets })();
+    }),
+  );
+  if (!runs.every(answers => answers !== null)) return false;
+  probe.operations.push(...runs.map(answers => lineOf(probe, answers, 0)));
+  if (race.finds !== undefined)
+    client.note('expected', [race.command, replyText(race.command, [...race.finds])]);
   return true;
+}
+
+/** A store without TTLs still races for the other commands. */
+function fittedTo({ lacks = [] }: StoreTraits, race: Race): Race {
+  const has = (line: string): boolean =>
+    !['TTL', 'EXPIRE'].some(name => lacks.includes(name) && line.startsWith(`${name} `));
+  return { ...race, setUp: race.setUp.filter(has), reads: race.reads.filter(has) };
 }
 
 /**
@@ -113,10 +113,12 @@ async function playInTurn(probe: Probe, race: Race, client: ProbeClient): Promis
  *
  * @param width the number of times that each client sends its command in one pipeline
  */
-export async function playRace(probe: Probe, race: Race, width: number): Promise<void> {
+export async function playRace(probe: Probe, row: Race, width: number): Promise<void> {
+  const race = fittedTo(probe.site.store, row);
+  const length = race.command.startsWith('SCAN ') ? Math.min(width, MAX_SCAN_WIDTH) : width;
   const [first, second] = await Promise.all([probe.open(), probe.open()]);
   if (!(await playInTurn(probe, race, first))) return;
-  const keySets = Array.from({ length: width }, (_, place) => `${probe.keyPrefix}${place}:`);
+  const keySets = Array.from({ length }, (_, place) => `${probe.keyPrefix}${place}:`);
   const setUp = senderOf(probe, { client: first, number: 1, step: 'set-up', lines: race.setUp, keySets });
   const racers = [first, second].map((client, at) =>
     senderOf(probe, { client, number: at + 1, step: 'at-once', lines: linesOf(race, at + 1), keySets }),

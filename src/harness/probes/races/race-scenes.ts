@@ -7,33 +7,31 @@
 import type { Scene } from '../scene.js';
 import { checkRace } from './check-race.js';
 import { playRace } from './play-race.js';
-import { COMMON_RACES, RACES, type Race } from './race-table.js';
+import { RACES, type Race } from './race-table.js';
 
 const MIN_WIDTH = 2;
+const FIRST_WIDTH = 16;
 const MAX_WIDTH = 64;
-/** Races become wider while they take less time than this. So they do not crowd out the conversations on a slow store. */
-const PROMPT_MS = 800;
-/** The common commands get three times as many calls as the others. */
-const ORDER: readonly Race[] = [...RACES, ...COMMON_RACES, ...COMMON_RACES];
+/** Races become wider while they take less time than this. So a slow store still plays every row, and has time for the conversations. */
+const PROMPT_MS = 700;
 
 export const SMALL_RACE: Scene = {
   play: probe => playRace(probe, probe.random.any(RACES) as Race, MIN_WIDTH),
   check: checkRace,
 };
 
-/** Goes through the table again and again. The first pass stays narrow, so that a short test plays every row. */
+/** Goes through the table again and again, so that each row gets about the same number of calls. */
 export class LargeRaces {
   started = 0;
-  #width = MIN_WIDTH;
+  #width = FIRST_WIDTH;
 
   next(): Scene {
-    const race = ORDER[this.started++ % ORDER.length] as Race;
-    return { play: probe => playRace(probe, race, this.#width), check: checkRace };
+    const race = RACES[this.started++ % RACES.length] as Race;
+    return { play: probe => playRace(probe, race, Math.round(this.#width)), check: checkRace };
   }
 
   ended(durationMs: number): void {
-    if (this.started <= RACES.length) return;
-    const width = Math.round(this.#width * (durationMs < PROMPT_MS ? 1.3 : 0.7));
+    const width = this.#width * (durationMs < PROMPT_MS ? 1.1 : 0.9);
     this.#width = Math.max(MIN_WIDTH, Math.min(MAX_WIDTH, width));
   }
 }

@@ -149,7 +149,6 @@ function check(calls: ProbeCalls, findings: Findings): void {
   const events = eventsIn(calls);
   for (const event of events.keys()) referee.take(event);
   for (const [guarantee, count] of referee.evidence) findings.count(guarantee, count);
-  if (referee.hasCommittedWatch) findings.confirm('isolation');
   const { finding } = referee;
   if (finding === null) return;
   const proof = [...events.keys()].slice(0, referee.taken);

@@ -1,0 +1,92 @@
+/**
+ * Sends lines of the table of races in one pipeline, and gets one reply for each line.
+ *
+ * @module
+ */
+import type { CommandOutcome } from '../../../base/client/connection.js';
+import { type PlainReply, plain } from '../../../base/client/reply.js';
+import type { Probe } from '../probe.js';
+import type { ProbeClient } from '../probe-client.js';
+import { isScan } from './reply-text.js';
+
+export interface Line {
+  readonly text: string;
+  /** One command, or those of a transaction. */
+  readonly commands: readonly (readonly string[])[];
+}
+
+/** The only error that a race may cause: the loser of `RENAME` gets it. */
+const LOSER_ERROR = /no such key/i;
+/** `SCAN` walks through the keys of other programs too. On a server with more of them, its race ends without a verdict. */
+const MAX_PAGES = 200;
+
+/** Returns undefined for a failure, which says nothing about the race. */
+function replyOf(outcome: CommandOutcome, name: string | undefined): PlainReply | undefined {
+  if (outcome.kind === 'unknown') return undefined;
+  if (outcome.kind === 'failed') return LOSER_ERROR.test(outcome.error.message) ? 'no such key' : undefined;
+  const { reply } = outcome;
+  const hasFailed =
+    name === 'EXEC' && (reply.kind !== 'array' || reply.items.some(({ kind }) => kind === 'error'));
+  return hasFailed ? undefined : plain(reply);
+}
+
+async function send(
+  probe: Probe,
+  client: ProbeClient,
+  commands: Line['commands'],
+): Promise<readonly PlainReply[] | null> {
+  const outcomes = await client.pipeline(commands);
+  if (outcomes === null) return null;
+  probe.mayWriteLate ||= outcomes.some(({ kind }) => kind === 'unknown');
+  const replies = outcomes.map((outcome, at) => replyOf(outcome, commands[at]?.[0]));
+  if (replies.every(reply => reply !== undefined)) return replies;
+  // The connection may still be inside its transaction.
+  if (commands.some(([name]) => name === 'MULTI')) client.dedicate();
+  return null;
+}
+
+/** Follows the cursor to its end. Resolves with the items of all pages, or with null. */
+async function finishScan(
+  probe: Probe,
+  client: ProbeClient,
+  words: readonly string[],
+  firstPage: PlainReply,
+): Promise<PlainReply[] | null> {
+  const items: PlainReply[] = [];
+  let page: PlainReply | undefined = firstPage;
+  for (let pages = 1; Array.isArray(page); pages++) {
+    const [cursor, found]: readonly PlainReply[] = page;
+    if (Array.isArray(found)) items.push(...found);
+    if (String(cursor) === '0') return items;
+    if (pages === MAX_PAGES || probe.site.isStopping()) break;
+    page = (await send(probe, client, [words.with(words.indexOf('0'), String(cursor))]))?.[0];
+  }
+  return null;
+}
+
+/** Resolves with null if a command fails. The reply of a transaction is that of its `EXEC`. */
+export async function sendLines(
+  probe: Probe,
+  client: ProbeClient,
+  lines: readonly Line[],
+): Promise<readonly PlainReply[] | null> {
+  const all = await send(
+    probe,
+    client,
+    lines.flatMap(({ commands }) => commands),
+  );
+  if (all === null) return null;
+  let sent = 0;
+  const replies = lines.map(({ commands }) => {
+    sent += commands.length;
+    return all[sent - 1] ?? null;
+  });
+  const finish = async ({ commands: [words = []] }: Line, at: number): Promise<boolean> => {
+    replies[at] = await finishScan(probe, client, words, replies[at] ?? null);
+    return replies[at] !== null;
+  };
+  const finished = await Promise.all(
+    lines.flatMap((line, at) => (isScan(line.text) ? finish(line, at) : [])),
+  );
+  return finished.includes(false) ? null : replies;
+}
