@@ -5,13 +5,14 @@
  * @module
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises';
 import { PortTaken } from '../src/base/client/index.js';
 import { messageOf } from '../src/base/text/errors.js';
 import { internalErrorText } from '../src/base/text/internal-error.js';
 import { textFor } from '../src/base/text/printable.js';
 import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import { runLine } from './actions/prompt-input.js';
+import { LETTER_WAIT_MS } from './actions/typed-word.js';
 import type { Activities } from './activities/activities.js';
 import { MessageWatch } from './activities/message-watch.js';
 import { plays } from './activities/plays.js';
@@ -275,9 +276,19 @@ export class UiSession {
   }
 
   #apply({ state, effects }: Transition, cause: Cause): void {
+    if (state.word !== this.#store.state.word && state.word?.waiting) void this.#awaitLetter(state.word);
     this.#store.set(state, cause);
     if (this.#cluster?.player == null) this.#past.add(state);
     for (const effect of effects) this.#perform(effect);
+  }
+
+  async #awaitLetter(word: State['word']): Promise<void> {
+    await delay(LETTER_WAIT_MS, undefined, { ref: false });
+    // On a busy machine, the next letter may have arrived but not be read yet.
+    await turn();
+    await turn();
+    if (this.#store.state.word === word && !this.#isEnding)
+      this.#happen({ kind: 'typing-paused', nowMs: Date.now() }, 'input');
   }
 
   #perform(effect: Effect): void {

@@ -32,8 +32,8 @@ import {
   withRefusalTold,
 } from './actions/prompt-input.js';
 import { ignoreKey } from './actions/questions.js';
-import { endWord, strayLetter } from './actions/stray-words.js';
 import { sendWaitingStep } from './actions/time-actions.js';
+import { endWait, endWord, typeKey } from './actions/typed-word.js';
 import { explainEntry } from './explain/explain-entry.js';
 import { bindingOf } from './keys/keys.js';
 import { RESULT_LINE_ROWS } from './layout/bands.js';
@@ -67,7 +67,7 @@ import type { CommandLanguage } from './state/prompt/command-language.js';
 import { setLine } from './state/prompt/line-editor.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { Activities, Phase, State, Toast } from './state/state.js';
-import { only, type Surroundings, type Transition } from './state/step.js';
+import { andThen, only, type Surroundings, type Transition } from './state/step.js';
 import { newStep, type StepMessages, withMessages } from './state/step-messages.js';
 import { forgetFailed } from './state/undo.js';
 import { withFates } from './state/write-fates.js';
@@ -120,11 +120,8 @@ function keyPressed(state: State, key: KeyPress, around: Surroundings): Transiti
     case 'help':
       return helpKey(state, state.mode, key) ?? boundKey(state, key, around);
     case 'panels':
-      return withoutOldAnswer(
-        state,
-        at =>
-          strayLetter(at, key, around) ??
-          askIfAttached(at, ownKey(at, key, around) ?? boundKey(at, key, around)),
+      return withoutOldAnswer(state, at =>
+        askIfAttached(at, ownKey(at, key, around) ?? boundKey(at, key, around)),
       );
     case 'confirm':
     case 'offer':
@@ -164,8 +161,10 @@ function leaveTour(state: State, key: KeyPress): State {
   return state.isAfterTour && !TOUR_KEYS.has(key.name) ? { ...state, isAfterTour: false } : state;
 }
 
-const press = (state: State, key: KeyPress, around: Surroundings): Transition =>
-  actNow(leaveTour(endWord(state, key), key), at => keyPressed(at, key, around));
+const pressIn =
+  (around: Surroundings) =>
+  (state: State, key: KeyPress): Transition =>
+    actNow(leaveTour(state, key), at => keyPressed(at, key, around));
 
 /**
  * Input directly after a line that counts as key presses, not as the next command: one character, or keys such as `K` and `.` that spell no
@@ -179,11 +178,9 @@ function afterQuiet(state: State, wasPasted: boolean, language: CommandLanguage)
   if (nowMs === null) return only(state);
   const quiet = withRefusalTold({ ...state, ranLineMs: null }, nowMs);
   if (wasPasted || mode.kind !== 'prompt' || !KEYS_AHEAD.test(line.text)) return only(quiet);
+  const press = pressIn({ language, nowMs });
   return [...line.text].reduce(
-    (step, name) => {
-      const next = press(step.state, keyNamed(name === ' ' ? 'space' : name), { language, nowMs });
-      return { state: next.state, effects: [...step.effects, ...next.effects] };
-    },
+    (step, name) => andThen(step, at => typeKey(at, keyNamed(name === ' ' ? 'space' : name), nowMs, press)),
     only({ ...quiet, mode: { kind: 'panels' }, line: setLine(line, '') }),
   );
 }
@@ -451,14 +448,21 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
     case 'input': {
       const around: Surroundings = { language, nowMs: sessionEvent.nowMs };
       const { event } = sessionEvent;
-      if (event.kind === 'paste') return actNow(state, at => pasteText(at, event.text, around));
       if (event.kind === 'answer') return only(takeBackground(state, event));
-      return press(state, event, around);
+      if (event.kind === 'key') return typeKey(state, event, around.nowMs, pressIn(around));
+      return andThen(endWord(state, pressIn(around)), ended =>
+        actNow(ended, at => pasteText(at, event.text, around)),
+      );
     }
+    case 'typing-paused':
+      return endWait(state, pressIn({ language, nowMs: sessionEvent.nowMs }));
     case 'mouse': {
       const around: Surroundings = { language, nowMs: sessionEvent.nowMs };
-      const clicked = mouseInput(state, sessionEvent.button, sessionEvent.pointed, around);
-      return 'press' in clicked ? press(state, keyNamed(clicked.press), around) : clicked;
+      const press = pressIn(around);
+      return andThen(endWord(state, press), at => {
+        const clicked = mouseInput(at, sessionEvent.button, sessionEvent.pointed, around);
+        return 'press' in clicked ? press(at, keyNamed(clicked.press)) : clicked;
+      });
     }
     case 'status':
       return only(takeStatus(state, sessionEvent.status));

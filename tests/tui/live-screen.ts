@@ -66,6 +66,7 @@ export class LiveScreen {
   press(name: string): void {
     const event = { kind: 'key', name, text: name.length === 1 ? name : '' } as const;
     this.#happen({ kind: 'input', event, nowMs: Date.now() });
+    this.#happen({ kind: 'typing-paused', nowMs: Date.now() });
   }
 
   run(line: string): void {

@@ -79,6 +79,7 @@ export class PromptSession {
 
   #press(name: string, text: string): void {
     this.#happen({ kind: 'input', event: { kind: 'key', name, text }, nowMs: Date.now() });
+    this.#happen({ kind: 'typing-paused', nowMs: Date.now() });
   }
 
   #answered(answer: Answer): void {

@@ -76,6 +76,7 @@ class Session {
       event: { kind: 'key', name, text: name.length === 1 ? name : '' },
       nowMs: Date.now(),
     });
+    this.happen({ kind: 'typing-paused', nowMs: Date.now() });
   }
 
   paste(text: string): void {

@@ -41,7 +41,7 @@ export class User {
       const text = name === 'space' ? ' ' : [...name].length === 1 ? name : '';
       this.#happen({ kind: 'input', event: { kind: 'key', name, text }, nowMs: this.#pressedMs });
     }
-    return this;
+    return this.#happen({ kind: 'typing-paused', nowMs: this.#pressedMs });
   }
 
   type(text: string): this {

@@ -1,5 +1,5 @@
 /**
- * Protects a running cluster from stray keys. A word that is typed without the colon reaches the panels as single keys, so an attached
+ * Protects a running cluster from stray keys. A word that is no command can reach the panels as single keys, so an attached
  * program asks before a key disturbs the cluster, and no letter answers that question with yes.
  *
  * @module

@@ -13,7 +13,7 @@ import { TextInput } from './text-input.js';
 /** The row for input. If nothing is typed, a small screen uses it for the last reply. */
 export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
   const state = useAppState();
-  const { mode, focus, line, toast, columns } = state;
+  const { mode, focus, line, toast, columns, word } = state;
   switch (mode.kind) {
     case 'prompt':
       return <CommandLine hasResultLine={hasResultLine} />;
@@ -44,6 +44,14 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
     case 'calls':
     case 'help':
     case 'text':
+      if (word?.waiting) {
+        return (
+          <Line>
+            <Styled as="accent">{` ${word.text} `}</Styled>
+            <Styled as="dim">{' keep typing for a command, or wait for the key to act'}</Styled>
+          </Line>
+        );
+      }
       if (!hasResultLine && toast !== null) return <ResultLine width={columns} />;
       return <PanelNames />;
   }

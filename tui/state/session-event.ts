@@ -73,6 +73,8 @@ export type SessionEvent =
     }
   /** Typed or pasted input has ended. */
   | { readonly kind: 'quiet'; readonly wasPasted?: boolean }
+  /** No further letter has followed the waiting ones. */
+  | { readonly kind: 'typing-paused'; readonly nowMs: number }
   | { readonly kind: 'tick'; readonly nowMs: number }
   /** A job reports its progress, and the time that it is meant to take. */
   | { readonly kind: 'progress'; readonly id: number; readonly progress: string; readonly takesMs: number }

@@ -173,6 +173,18 @@ export interface Toast {
   readonly shortText?: string;
 }
 
+/** The letters that the user has typed in quick succession outside the command line. */
+export interface TypedWord {
+  readonly text: string;
+  /** The last letters of the text, which have not acted as keys yet. */
+  readonly waiting: string;
+  /** Whether one of the letters is no key. */
+  readonly hasStrayLetter: boolean;
+  /** The former values of what the other letters have changed in the view. */
+  readonly before: Partial<State>;
+  readonly lastMs: number;
+}
+
 interface Completing {
   readonly start: number;
   readonly words: readonly string[];
@@ -319,8 +331,7 @@ export interface State extends Picture, Activities {
   readonly refusedLines: number;
   /** When the user pressed `0` in the links panel, which may be the beginning of `0.6`. */
   readonly zeroKeyMs: number | null;
-  /** When the user last typed a letter of a word in the panels; null: no word is being typed. */
-  readonly strayWordMs: number | null;
+  readonly word: TypedWord | null;
   /** Steps whose keys were pressed before the previous step had finished, oldest first. */
   readonly waitingSteps: readonly StepKind[];
   readonly toast: Toast | null;
@@ -409,7 +420,7 @@ export function initialState({
     ranLineMs: null,
     refusedLines: 0,
     zeroKeyMs: null,
-    strayWordMs: null,
+    word: null,
     waitingSteps: [],
     toast: null,
     jobs: [],

@@ -82,6 +82,12 @@ export function only(state: State): Transition {
   return { state, effects: [] };
 }
 
+/** Continues a transition with another one. */
+export function andThen(first: Transition, next: (state: State) => Transition): Transition {
+  const { state, effects } = next(first.state);
+  return { state, effects: [...first.effects, ...effects] };
+}
+
 export function withEffect(state: State, effect: Effect): Transition {
   return { state, effects: [effect] };
 }

@@ -9,6 +9,7 @@ import { ScriptSession } from '../../../tui/activities/script-session.js';
 import { CHAOS_LANGUAGE } from '../../../tui/prompt/chaos-language.js';
 import { parseLocal } from '../../../tui/prompt/local-commands.js';
 import type { State } from '../../../tui/state/state.js';
+import { andThen } from '../../../tui/state/step.js';
 import { update } from '../../../tui/update.js';
 import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
 import { screenLines } from '../screen-lines.js';
@@ -17,7 +18,10 @@ const test = suite('activities');
 
 function press(state: State, name: string) {
   const event = { kind: 'key', name, text: name } as const;
-  return update(state, { kind: 'input', event, nowMs: NOW_MS }, SMALL_LANGUAGE);
+  return andThen(
+    update({ ...state, word: null }, { kind: 'input', event, nowMs: NOW_MS }, SMALL_LANGUAGE),
+    at => update(at, { kind: 'typing-paused', nowMs: NOW_MS }, SMALL_LANGUAGE),
+  );
 }
 
 const SCENE: TourView = {

@@ -74,6 +74,7 @@ class Program {
       const text = name === 'space' ? ' ' : name.length === 1 ? name : '';
       this.happen({ kind: 'input', event: { kind: 'key', name, text }, nowMs: this.#nowMs });
     }
+    this.happen({ kind: 'typing-paused', nowMs: this.#nowMs });
   }
 
   get screen(): string {

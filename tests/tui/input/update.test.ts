@@ -4,7 +4,7 @@ import { MAX_EVENT_LINES, selectLines } from '../../../tui/state/event-lines.js'
 import { selectedEvent } from '../../../tui/state/lists/selection.js';
 import { ACTIVITIES, MAX_SAMPLES } from '../../../tui/state/samples.js';
 import type { State } from '../../../tui/state/state.js';
-import type { Effect } from '../../../tui/state/step.js';
+import { andThen, type Effect } from '../../../tui/state/step.js';
 import { update } from '../../../tui/update.js';
 import {
   eventsOf,
@@ -29,7 +29,10 @@ function press(start: State, ...names: readonly string[]): Pressed {
   const effects: Effect[] = [];
   for (const name of names) {
     const event = { kind: 'key', name, text: name.length === 1 ? name : '' } as const;
-    const step = update(state, { kind: 'input', event, nowMs: NOW_MS }, SMALL_LANGUAGE);
+    const step = andThen(
+      update({ ...state, word: null }, { kind: 'input', event, nowMs: NOW_MS }, SMALL_LANGUAGE),
+      at => update(at, { kind: 'typing-paused', nowMs: NOW_MS }, SMALL_LANGUAGE),
+    );
     state = step.state;
     effects.push(...step.effects);
   }

@@ -1,0 +1,121 @@
+/**
+ * Decides whether quick letters are keys, or a command that is typed without the colon.
+ *
+ * For example, the `k` of `kill` moves the selection at once. The `i` would isolate a node, so it waits, and the first `l` waits behind it.
+ * The second `l` completes the name: the selection moves back, and the command line opens with `kill`.
+ *
+ * @module
+ */
+import { COMMAND_NAMES } from '../../src/cluster/chaos/language/command-table.js';
+import { bindingOf } from '../keys/keys.js';
+import { LOCAL_NAMES } from '../prompt/local-commands.js';
+import { setLine } from '../state/prompt/line-editor.js';
+import { REDIS_NAMES } from '../state/prompt/redis-lines.js';
+import type { State, TypedWord } from '../state/state.js';
+import { andThen, only, type Transition } from '../state/step.js';
+import type { KeyPress } from '../terminal/input.js';
+import { isTypedAhead } from './prompt-input.js';
+
+/** The waiting letters act as keys after this pause. */
+export const LETTER_WAIT_MS = 480;
+/** A letter after a longer pause begins a new word. */
+const WORD_GAP_MS = 700;
+/** A held key makes an endless word, of which only the end is kept. */
+const MAX_LETTERS = 30;
+
+const NAMES: readonly string[] = [...COMMAND_NAMES, ...LOCAL_NAMES, ...REDIS_NAMES, 'exit'];
+const NO_WORD: TypedWord = { text: '', waiting: '', hasStrayLetter: false, before: {}, lastMs: 0 };
+
+/** Performs the action of a key. */
+type Press = (state: State, key: KeyPress) => Transition;
+
+const takesWords = ({ mode }: State): boolean =>
+  mode.kind === 'panels' || mode.kind === 'calls' || (mode.kind === 'text' && !mode.fromPrompt);
+
+const isKey = (state: State, letter: string): boolean =>
+  bindingOf(letter, { ...state, mode: { kind: 'panels' } }) !== null || Object.hasOwn(state.ownKeys, letter);
+
+/** Returns the longest end of the text that begins a name. Capitals count only in the whole text, so that `P` after `K` does not wait. */
+function nameStartIn(text: string): string {
+  const ends = Array.from(text, (_, at) => (at === 0 ? text.toLowerCase() : text.slice(at)));
+  return ends.find(end => NAMES.some(name => name.startsWith(end))) ?? '';
+}
+
+/** Several waiting letters are an unfinished or misspelled name. Only `xr`, which kills and revives a node, is a usual pair of keys. */
+const isUnfinishedName = ({ waiting }: TypedWord): boolean => /^[a-z]{2,}$/.test(waiting) && waiting !== 'xr';
+
+const changesOnlyView = ({ state, effects }: Transition): boolean =>
+  takesWords(state) && effects.every(({ kind }) => kind === 'read-calls' || kind === 'replay');
+
+const changedFields = (before: State, after: State): Partial<State> =>
+  Object.fromEntries(
+    Object.entries(before).filter(([field, value]) => after[field as keyof State] !== value),
+  );
+
+const openLine = (state: State, { text, before }: TypedWord): State => ({
+  ...state,
+  ...before,
+  word: null,
+  mode: { kind: 'prompt' },
+  line: setLine(state.line, text),
+});
+
+/** A reply may have opened its window during the wait. That window must not swallow the keys. */
+function pressAll(state: State, letters: string, press: Press): Transition {
+  const isCovered = letters !== '' && state.mode.kind === 'text';
+  return [...letters].reduce(
+    (step, name) => andThen(step, at => press(at, { kind: 'key', name, text: name })),
+    only(isCovered ? { ...state, mode: { kind: 'panels' } } : state),
+  );
+}
+
+/** Ends the wait of the letters, because the user has paused. A slow typist can still continue the word. */
+export function endWait(state: State, press: Press): Transition {
+  const { word } = state;
+  if (word === null || word.waiting === '') return only(state);
+  if (isUnfinishedName(word)) return only(openLine(state, word));
+  return pressAll({ ...state, word: { ...word, waiting: '', before: {} } }, word.waiting, press);
+}
+
+/** Call this before any input that is no letter. */
+export const endWord = (state: State, press: Press): Transition =>
+  state.word === null ? only(state) : andThen(endWait(state, press), at => only({ ...at, word: null }));
+
+/** Adds a letter to a word in which no letter waits. */
+function pressOrWait(state: State, word: TypedWord, key: KeyPress, press: Press): Transition {
+  if (!takesWords(state)) return press({ ...state, word: null }, key);
+  const pressed = press(state, key);
+  const isUndoable = changesOnlyView(pressed);
+  if (!isUndoable && key.name !== 'K' && nameStartIn(word.text) !== '')
+    return only({ ...state, word: { ...word, waiting: key.text } });
+  const before = isUndoable ? { ...changedFields(state, pressed.state), ...word.before } : {};
+  return { ...pressed, state: { ...pressed.state, word: { ...word, waiting: '', before } } };
+}
+
+function typeLetter(state: State, word: TypedWord, key: KeyPress, press: Press): Transition {
+  const asKeys = pressAll(state, word.waiting, press);
+  const text = (word.text + key.text).slice(-MAX_LETTERS);
+  const hasStrayLetter = word.hasStrayLetter || !isKey(asKeys.state, key.text);
+  const longer = { ...word, text, hasStrayLetter };
+  const nameStart = nameStartIn(text);
+  // One repeated letter is no word, such as an `n` too many at the end of the tour.
+  if (NAMES.includes(nameStart) || (hasStrayLetter && new Set(text).size > 1))
+    return only(openLine(state, longer));
+  if (word.waiting === '') return pressOrWait(state, longer, key, press);
+  if (nameStart.length > word.waiting.length && key.name !== 'K')
+    return only({ ...state, word: { ...longer, waiting: word.waiting + key.text } });
+  if (isUnfinishedName(word)) return only(openLine(state, longer));
+  return andThen(asKeys, at => pressOrWait(at, { ...longer, before: {} }, key, press));
+}
+
+/** Handles a key from the keyboard. */
+export function typeKey(state: State, key: KeyPress, nowMs: number, press: Press): Transition {
+  const known = state.word ?? NO_WORD;
+  const word = known.waiting !== '' || nowMs - known.lastMs < WORD_GAP_MS ? known : NO_WORD;
+  if (takesWords(state) && !isTypedAhead(state, key)) {
+    if (/^[a-z]$/i.test(key.text)) return typeLetter(state, { ...word, lastMs: nowMs }, key, press);
+    // As in `n2> get a`.
+    if (word.hasStrayLetter && /^[^:?]/.test(key.text)) return press(openLine(state, word), key);
+  }
+  return andThen(endWord(state, press), at => press(at, key));
+}
