@@ -11,12 +11,13 @@ import { messageOf } from '../src/base/text/errors.js';
 import { internalErrorText } from '../src/base/text/internal-error.js';
 import { textFor } from '../src/base/text/printable.js';
 import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
+import { wantedDetails } from './actions/open-explanation.js';
 import { runLine } from './actions/prompt-input.js';
 import { LETTER_WAIT_MS } from './actions/typed-word.js';
 import type { Activities } from './activities/activities.js';
 import { MessageWatch } from './activities/message-watch.js';
 import { plays } from './activities/plays.js';
-import { type ReadEffect, readDetails } from './activities/read-details.js';
+import { readDetails } from './activities/read-details.js';
 import { LivePast } from './activities/timeline/live-past.js';
 import { loadApp } from './app/load-app.js';
 import type { MountedApp } from './app/mount.js';
@@ -37,7 +38,7 @@ import { tickGapMs } from './state/motion.js';
 import { send } from './state/send.js';
 import type { SessionEvent } from './state/session-event.js';
 import { initialState, type Mode, type Phase, type State, type Toast } from './state/state.js';
-import type { Effect, Transition } from './state/step.js';
+import type { Effect, ReadEffect, Transition } from './state/step.js';
 import { type Cause, StateStore } from './state/store.js';
 import { copyOut, pageOut, screenOut } from './take-out.js';
 import { ASK_BACKGROUND } from './terminal/answers.js';
@@ -47,6 +48,8 @@ import { update } from './update.js';
 
 /** Maximum delay of the first frame while the terminal reports its background colour. Most terminals reply within a few milliseconds. */
 const FIRST_FRAME_WAIT_MS = 40;
+/** Time between two requests for the details of an open window. */
+const DETAILS_GAP_MS = 500;
 
 export class UiSession {
   readonly #options: SessionOptions;
@@ -78,6 +81,11 @@ export class UiSession {
     () => tickGapMs(this.#store.state),
     () => this.#happen({ kind: 'tick', nowMs: Date.now() }, 'motion'),
   );
+  readonly #detailsTimer = setInterval(() => {
+    const request = this.#openReads === 0 ? wantedDetails(this.#store.state) : null;
+    if (request !== null) void this.#read(request, 'status');
+  }, DETAILS_GAP_MS).unref();
+  #openReads = 0;
   #end: (exitCode: number) => void = () => {};
   #isEnding = false;
 
@@ -321,7 +329,7 @@ export class UiSession {
       case 'read-key':
       case 'read-calls':
       case 'read-life':
-        void this.#read(effect);
+        void this.#read(effect, 'input');
         break;
       case 'local':
         this.#performLocal(effect.command);
@@ -349,13 +357,21 @@ export class UiSession {
     }
   }
 
-  async #read(request: ReadEffect): Promise<void> {
-    const answer = await readDetails(
-      request,
-      await this.#shownCluster(),
-      this.#live?.activities.store ?? null,
-    );
-    if (answer !== null) this.#happen(answer, 'input');
+  async #read(request: ReadEffect, cause: Cause): Promise<void> {
+    this.#openReads++;
+    try {
+      const answer = await readDetails(
+        request,
+        await this.#shownCluster(),
+        this.#live?.activities.store ?? null,
+      );
+      if (answer !== null) this.#happen(answer, cause);
+    } catch (error) {
+      // The cluster can stop, or its connection can break, while a window is open.
+      this.#toast({ kind: 'bad', line: '', text: messageOf(error) });
+    } finally {
+      this.#openReads--;
+    }
   }
 
   #performLocal(command: LocalCommand): void {
@@ -398,6 +414,7 @@ export class UiSession {
   async #shutDown(): Promise<readonly string[]> {
     this.#messages?.stop();
     this.#ticker.stop();
+    clearInterval(this.#detailsTimer);
     const activitiesEnd = this.#commands.stop().then(() => this.#live?.stop());
     const state: State = { ...this.#store.state, ...this.#live?.home };
     this.#store.close();

@@ -13,7 +13,6 @@ import type { CommandResult } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
 import { replyOnScreen } from '../src/explain/texts/reply-on-screen.js';
 import type { TourView } from '../src/explain/view/activity-views.js';
-import type { EntryAt } from '../src/explain/view/selected.js';
 import { leaderKills } from '../src/explain/view/status-facts.js';
 import { ACTIONS } from './actions/actions.js';
 import { askIfAttached } from './actions/attached-keys.js';
@@ -22,7 +21,7 @@ import { filterKey } from './actions/filter-input.js';
 import { helpKey } from './actions/help-input.js';
 import { menuKey } from './actions/menu-input.js';
 import { mouseInput } from './actions/mouse-input.js';
-import { withFreshExplanation } from './actions/open-explanation.js';
+import { takeDetails, withFreshExplanation } from './actions/open-explanation.js';
 import {
   isTypedAhead,
   pasteText,
@@ -34,12 +33,10 @@ import {
 import { ignoreKey } from './actions/questions.js';
 import { sendWaitingStep } from './actions/time-actions.js';
 import { endWait, endWord, typeKey } from './actions/typed-word.js';
-import { explainEntry } from './explain/explain-entry.js';
 import { bindingOf } from './keys/keys.js';
 import { RESULT_LINE_ROWS } from './layout/bands.js';
 import { tourPanel, windowRoom } from './layout/screen-layout.js';
 import { parseTest } from './prompt/test-command.js';
-import type { EntryKnowledge } from './state/entry-content.js';
 import {
   addClusterEvents,
   addCommand,
@@ -290,6 +287,7 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
     lines,
     scroll: 0,
     fromPrompt: kind === 'prompt',
+    asOfMs: (events.lines.find(one => one.id === id)?.atMs ?? state.nowMs) + Math.round(elapsedMs),
   } as const;
   if (parseTest(line) === null || lines.length === 1) return { ...answered, mode };
   // The first line of a test is its short reply. The result ends with the verdict, so the window shows its end.
@@ -333,28 +331,6 @@ function takeFates(state: State, { polled, nowMs }: Extract<SessionEvent, { kind
   if (events === state.events) return state;
   const added = selectLines(events.lines, state.query).filter(({ id }) => id >= state.events.nextId).length;
   return { ...state, events, eventScroll: state.eventScroll === 0 ? 0 : state.eventScroll + added };
-}
-
-/** Adds the details of an entry to the window that requested them. The window may have been closed or replaced in the meantime. */
-function takeEntry(state: State, at: EntryAt, knowledge: EntryKnowledge): State {
-  const { mode, status } = state;
-  if (mode.kind !== 'text' || status === null) return state;
-  if (mode.entry?.node !== at.node || mode.entry.index !== at.index) return state;
-  const text = explainEntry(at, status, knowledge);
-  return text === null ? state : { ...state, mode: { ...mode, ...text } };
-}
-
-function takeKey(state: State, key: string, lines: readonly string[]): State {
-  const { mode } = state;
-  return mode.kind === 'text' && mode.key === key ? { ...state, mode: { ...mode, lines } } : state;
-}
-
-/** Adds the life of a call to its window. For a call, it replaces the previous text. For an entry, it is added below the explanation. */
-function takeLife(state: State, life: string, lines: readonly string[]): State {
-  const { mode } = state;
-  if (mode.kind !== 'text' || mode.life !== life) return state;
-  const before = life.startsWith('call:') ? [] : [...mode.lines, ''];
-  return { ...state, mode: { ...mode, lines: [...before, ...lines] } };
 }
 
 /**
@@ -441,8 +417,12 @@ const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set([
 ]);
 
 export function update(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
+  return andThen(takeEvent(state, sessionEvent, language), next => only(withFreshExplanation(next)));
+}
+
+function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
   if (state.present !== null && OF_THE_CLUSTER.has(sessionEvent.kind)) {
-    return takeMeanwhile(state, present => update(present, sessionEvent, language));
+    return takeMeanwhile(state, present => takeEvent(present, sessionEvent, language));
   }
   switch (sessionEvent.kind) {
     case 'input': {
@@ -467,11 +447,11 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
     case 'status':
       return only(takeStatus(state, sessionEvent.status));
     case 'answer':
-      return withFreshExplanation(state, takeReply(state, sessionEvent));
+      return takeReply(state, sessionEvent);
     case 'late-reply':
-      return withFreshExplanation(state, only(takeLateReply(state, sessionEvent)));
+      return only(takeLateReply(state, sessionEvent));
     case 'fates':
-      return withFreshExplanation(state, only(takeFates(state, sessionEvent)));
+      return only(takeFates(state, sessionEvent));
     case 'size':
       return only({
         ...state,
@@ -506,17 +486,15 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
       return only(showPresent(state));
     case 'activity':
       return only(takeActivity(state, sessionEvent.changed));
-    case 'key':
-      return only(takeKey(state, sessionEvent.key, sessionEvent.lines));
     case 'calls':
       return only(takeCalls(state, sessionEvent));
-    case 'life':
-      return only(takeLife(state, sessionEvent.life, sessionEvent.lines));
     case 'text': {
       const { title, lines } = sessionEvent;
       return only({ ...state, mode: { kind: 'text', title, lines, scroll: 0, fromPrompt: false } });
     }
     case 'entry':
-      return only(takeEntry(state, sessionEvent.at, sessionEvent.knowledge));
+    case 'key':
+    case 'life':
+      return only(takeDetails(state, sessionEvent));
   }
 }

@@ -65,12 +65,12 @@ test('a finding leads to the life of its calls as data and in the report, but no
   const call = JSON.parse(recorded[Number(line) - 1] ?? '');
   assert.equal([call.args[0], call.index, call.told], ['incr', Number(entry), null]);
   const life = findings[0].calls[0].life.join('\n');
-  assert.match(life, new RegExp(`^It is entry ${entry} of the log; n0 led\\.$`, 'm'));
+  assert.match(life, new RegExp(`^Committed as entry ${entry} of term .*\\nn0 led\\.`, 'm'));
   assert.match(life, /^Committed by \d\.\d{3} s \(\+\d+ ms\)\.$/m);
   assert.match(life, new RegExp(`^Retried at \\d\\.\\d{3} s on n0: call ${next}, \\d+ ms\\.$`, 'm'));
   const page = readFileSync(join(report, 'report.html'), 'utf8');
   assert.match(page, '<code>INCR &quot;Zähler &lt;1&gt;&quot;</code>');
-  assert.match(page, `<p>It is entry ${entry} of`);
+  assert.match(page, `<p>Committed as entry ${entry} of`);
 });
 
 test('its mended twin does well under the same faults', () => {

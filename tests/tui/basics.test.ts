@@ -209,6 +209,13 @@ test('L lists the calls of the user first, and their commit is never later than 
     kind: 'done',
     text: 'OK',
     data: { index: 7, elapsedMs: 3 },
+    fate: {
+      id: '1',
+      origin: 0,
+      outcome: { kind: 'committed', entry: { index: 7, term: 1 } },
+      copies: [],
+      silent: [],
+    },
   });
   run(user, 'heal').answered({ kind: 'done', text: 'healed' });
   assert.match(user.press('L').screen(), /command.*\n.* you .* done +set a 1.*\n.*reading/);
@@ -218,6 +225,7 @@ test('L lists the calls of the user first, and their commit is never later than 
   const { sinceMs, repliedAtMs = null } = effect;
   const late = {
     index: 7,
+    term: 1,
     leader: 0,
     stored: [{ node: 0, atMs: sinceMs + 90 }],
     committedAtMs: sinceMs + 100,

@@ -3,14 +3,18 @@ import '../helpers/virtual/clock.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect } from '../../src/base/client/index.js';
 import { withSettings } from '../../src/base/config/with-settings.js';
 import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import { wantedDetails } from '../../tui/actions/open-explanation.js';
 import { readFates } from '../../tui/activities/fate-watch.js';
+import { readDetails } from '../../tui/activities/read-details.js';
 import { wantedFatesOf } from '../../tui/interests.js';
 import { RunningCommands } from '../../tui/running-commands.js';
 import { NO_EVENTS } from '../../tui/state/event-lines.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 import { User } from './user.js';
 
@@ -31,7 +35,10 @@ class Student {
 
   /** Types a line, and does not wait for its reply. */
   send(line: string): Promise<unknown> {
-    const effects = this.user.press(':').type(line).press('enter').press().effects();
+    const effects = this.user
+      .learns({ kind: 'input', event: { kind: 'paste', text: `${line}\n` }, nowMs: Date.now() })
+      .press()
+      .effects();
     const sent = effects.filter(effect => effect.kind === 'execute');
     return Promise.all(sent.map(effect => this.#commands.execute(effect.id, effect.line)));
   }
@@ -52,6 +59,31 @@ class Student {
       if (wanted === null) continue;
       this.user.learns({ kind: 'fates', polled: await readFates(this.#cluster, wanted), nowMs: Date.now() });
     }
+  }
+
+  /** Reads what the open window needs. */
+  async readDetails(): Promise<void> {
+    const request = wantedDetails(this.user.state);
+    const details = request && (await readDetails(request, this.#cluster, null));
+    if (details !== null) this.user.learns(details);
+  }
+
+  /** Opens the list of calls, and returns its rows. */
+  async calls(): Promise<readonly string[]> {
+    this.user.press('escape', 'L');
+    await this.readDetails();
+    return this.user.rows();
+  }
+
+  /** Returns the window of the newest call of another client with this key. */
+  async callWith(key: string): Promise<string> {
+    await this.calls();
+    const { mode } = this.user.state;
+    assert.ok(mode.kind === 'calls');
+    const at = mode.calls?.findIndex(({ args }) => args[1] === key) ?? -1;
+    this.user.press(...new Array<string>(at).fill('down'), 'enter');
+    await this.readDetails();
+    return this.explained();
   }
 
   fateOf(line: string): WriteFate | undefined {
@@ -90,6 +122,7 @@ class Student {
 }
 
 interface Scene {
+  readonly cluster: Cluster;
   readonly student: Student;
   readonly leader: number;
   readonly follower: number;
@@ -107,7 +140,7 @@ const inClass = (work: (scene: Scene) => Promise<void>) => () =>
       await student.run('wait until converged');
       return (await cluster.get('city')).value;
     };
-    await work({ student, leader, follower: (leader + 1) % 3, third: (leader + 2) % 3, city });
+    await work({ cluster, student, leader, follower: (leader + 1) % 3, third: (leader + 2) % 3, city });
   });
 
 /** Longer than the timeout of a request. */
@@ -289,6 +322,112 @@ test(
     student.told('as bob start set river Douro', 'committed');
     await student.checkEntry('as ann exec', 'Porto');
     assert.is(await city(), 'Porto');
+  }),
+);
+
+/** Each command has a key of its own, whose value is `old` at first. */
+const COMMANDS = [
+  { line: 'set k0 new', row: '✓ committed: OK', window: 'Its result is OK.', value: 'new' },
+  { line: 'cas k1 old new', row: '✓ committed: OK', window: 'Its result is OK.', value: 'new' },
+  { line: 'cas k2 other new', row: '- committed: (nil)', window: 'has changed nothing', value: 'old' },
+  { line: 'incr k3', row: '✗ committed: (error)', window: 'The command has failed', value: 'old' },
+  { line: 'append k4 er', row: '✓ committed: (integer) 5', window: 'is (integer) 5.', value: 'older' },
+  { line: 'getset k5 new', row: '? committed: result unknown', window: 'result is unknown', value: 'new' },
+] as const;
+
+const DELAYS: Readonly<Record<string, (scene: Scene) => string>> = {
+  'a filter': () => 'filter leader * AppendEntries',
+  'a clogged link': ({ follower, leader }) => `clog ${follower} ${leader}`,
+  'a paused node': ({ follower }) => `pause ${follower}`,
+};
+
+for (const [delay, faultOf] of Object.entries(DELAYS))
+  for (const client of ['via N', 'as ann via N', 'as ann via N start']) {
+    // A paused node refuses a client without a name, and an open call waits for its reply.
+    if (delay === 'a paused node' && client !== 'as ann via N') continue;
+    test(
+      `behind ${delay}, "${client}" learns the result that the data confirms`,
+      inClass(async scene => {
+        const { cluster, student, follower } = scene;
+        for (const [at, { line, row, window, value }] of COMMANDS.entries()) {
+          const typed = `${client.replace('N', String(follower))} ${line}`;
+          await student.run(`put k${at} old`, 'wait until converged', faultOf(scene));
+          void student.send(typed);
+          await student.watch(2 * TIMEOUT_MS);
+          assert.is(student.fateOf(typed)?.outcome.kind, 'unknown', typed);
+          await student.run('heal', 'resume all');
+          await student.watch(2_000);
+          await student.checkEntry(typed, `k${at}`);
+          assert.is((await cluster.get(`k${at}`)).value, value);
+          assert.match(student.user.press('3', 'z').screen(), `${line}  ${row}`);
+          await student.calls();
+          const { mode } = student.user.state;
+          assert.ok(mode.kind === 'calls' && mode.calls?.length === 0, 'no write is listed twice');
+          assert.match(student.explained(student.user.press('enter')), window);
+          student.user.press('escape', 'escape');
+        }
+      }),
+    );
+  }
+
+for (const isRecorded of [false, true])
+  test(
+    `each open call of one client gets its own fate, ${isRecorded ? 'with' : 'without'} a record of the calls`,
+    inClass(async ({ student }) => {
+      if (isRecorded) await student.run('debug calls');
+      await student.run('filter leader * AppendEntries');
+      for (const line of ['set a first', 'ping', 'set b second']) {
+        await student.send(`as ann start ${line}`);
+        await student.watch(200);
+      }
+      await student.watch(2 * TIMEOUT_MS);
+      await student.run('heal');
+      await student.watch(1_000);
+      await student.checkEntry('as ann start set a first', 'first');
+      await student.checkEntry('as ann start set b second', 'second');
+      assert.is(student.fateOf('as ann start ping'), undefined);
+    }),
+  );
+
+test(
+  'an aborted transaction and a malformed write get no success and no invented reason',
+  inClass(async ({ student, city }) => {
+    await student.send('set onlykey');
+    assert.not.match(student.explained(student.user.press('L', 'enter')), /leader|Committed/);
+    for (const line of ['as ann watch city', 'as ann multi', `as ann ${WRITE}`, 'set city Faro'])
+      await student.send(line);
+    await student.run('filter leader * AppendEntries');
+    await student.send('as ann exec');
+    await student.run('heal');
+    await student.watch(1_000);
+    assert.match(student.told('as ann exec', 'committed'), 'Its result is (nil)');
+    assert.is(await city(), 'Faro');
+  }),
+);
+
+test(
+  'the call of a Redis client names only the logs that have its entry, its result, and no guess',
+  inClass(async ({ cluster, student, leader, follower, third }) => {
+    const { nodes } = await cluster.status();
+    const send = async (node: number, ...words: string[]): Promise<void> => {
+      const { host = '', port = 0 } = nodes[node] ?? {};
+      const client = await connect({ host, port, timeoutMs: HANG_MS });
+      await client.execute(words);
+      client.close();
+    };
+    await student.run('debug calls', `isolate ${leader}`);
+    await Promise.all([0, 20, 40, 60].map(ms => sleep(ms).then(() => send(leader, 'SET', 'lost', '1'))));
+    await send(follower, 'INCR', 'city');
+    const popped = send(follower, 'BLPOP', 'jobs', '0');
+    await student.watch(600);
+    const text = await student.callWith('city');
+    assert.match(text, /Committed as entry \d+ of term [2-9]\. The command has failed.*Stored by 2 nodes/s);
+    assert.not.match(text, `n${leader}`);
+    assert.not.match(await student.callWith('lost'), /Committed|because/);
+    assert.not.match(await student.callWith('jobs'), 'majority');
+    await Promise.all([send(third, 'RPUSH', 'jobs', 'paint'), popped]);
+    await student.readDetails();
+    assert.match(student.explained(), /It was executed\.\nThe client got the reply.*paint/s);
   }),
 );
 

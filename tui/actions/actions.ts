@@ -7,7 +7,7 @@
 
 import type { ShownClient } from '../../src/explain/view/activity-views.js';
 import { isForeign } from '../../src/explain/view/status-facts.js';
-import { explainSelection } from '../explain/explain.js';
+import { selectedSubject } from '../explain/explain.js';
 import type { ActionName } from '../keys/keys.js';
 import { layoutFor } from '../layout/screen-layout.js';
 import { EVENT_FILTERS, shownLine } from '../state/event-lines.js';
@@ -156,11 +156,6 @@ const switchView: ActionHandler = state => {
 const freeze: ActionHandler = state =>
   only(state.frozen ? { ...state, ...state.live, frozen: false } : { ...state, frozen: true });
 
-const explain: ActionHandler = state => {
-  const text = explainSelection(state);
-  return text === null ? only(state) : openExplanation(state, text);
-};
-
 function replayMove(move: ReplayMove): ActionHandler {
   return state => withEffect(state, { kind: 'replay', move });
 }
@@ -199,7 +194,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   view: switchView,
   zoom: state => only({ ...state, zoomed: !state.zoomed }),
   back,
-  explain,
+  explain: state => openExplanation(state, selectedSubject(state)),
   freeze,
   up: move(-1, 0),
   down: move(1, 0),

@@ -6,7 +6,6 @@
 import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.js';
 import { UNNAMED } from '../../src/cluster/chaos/language/execution/session-clients.js';
 import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.js';
-import { explainEvent } from '../explain/explain-event.js';
 import type { EventLine } from '../state/event-lines.js';
 import { actionOf, isKeyCommand } from '../state/jobs.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
@@ -33,20 +32,36 @@ function isOnKeys(line: string): boolean {
   return (isCommandName(name) && COMMANDS[name].group === 'KV') || isKeyCommand(actionOf(line));
 }
 
-/** The cluster also lists the typed commands, as calls of its own clients. It lists the outcome that the client saw, and not the fate. */
-function isTyped({ clientName, atMs }: RecentCall, line: EventLine): boolean {
-  const action = actionOf(line.text);
-  const name = (action?.kind === 'call' ? action.client : null) ?? UNNAMED;
-  const endMs = line.atMs + (line.reply?.elapsedMs ?? Number.POSITIVE_INFINITY) + START_MARGIN_MS;
-  return clientName === name && atMs >= line.atMs && atMs <= endMs;
+function clientOf({ text }: EventLine): string {
+  const action = actionOf(text);
+  return (action?.kind === 'call' ? action.client : null) ?? UNNAMED;
 }
 
-/** Adds the calls of the other clients to the open window. */
+/** The cluster also lists the typed commands, as calls of its own clients. It lists the outcome that the client saw, and not the fate. */
+function isTyped(call: RecentCall, { atMs, reply, fate }: EventLine, name: string): boolean {
+  if (call.clientName !== name || call.atMs < atMs) return false;
+  if (call.atMs <= atMs + (reply?.elapsedMs ?? Number.POSITIVE_INFINITY) + START_MARGIN_MS) return true;
+  // A node reads a call late if the node was paused, or if an earlier call of the client was open.
+  if (name === UNNAMED || fate?.origin !== call.node) return false;
+  return (
+    call.outcome === 'unknown' ||
+    (fate.outcome.kind === 'committed' && fate.outcome.entry.index === call.index)
+  );
+}
+
+/** Renews the open list. Below the first row, the selection stays on its call, and that call stays listed. */
 export function takeCalls(state: State, { calls, problem }: Extract<SessionEvent, { kind: 'calls' }>): State {
   const { mode } = state;
   if (mode.kind !== 'calls') return state;
-  const others = calls.filter(call => !mode.own?.some(line => isTyped(call, line)));
-  return { ...state, mode: { ...mode, calls: others, problem } };
+  const own = ownCalls(state);
+  const typed = own.map(line => ({ line, name: clientOf(line) }));
+  const others = calls.filter(call => !typed.some(({ line, name }) => isTyped(call, line, name)));
+  const selected = mode.at === 0 ? undefined : [...(mode.own ?? []), ...(mode.calls ?? [])][mode.at];
+  const isSelected = ({ id }: EventLine | RecentCall): boolean => id === selected?.id;
+  const isOfOther = selected !== undefined && 'args' in selected;
+  if (isOfOther && !others.some(isSelected)) others.push(selected);
+  const at = isOfOther ? own.length + others.findIndex(isSelected) : Math.max(0, own.findIndex(isSelected));
+  return { ...state, mode: { ...mode, own, calls: others, problem, at } };
 }
 
 export const openCalls: ActionHandler = state => ({
@@ -61,21 +76,12 @@ export function callsKey(state: State, key: KeyPress): Transition {
   const { own = [] } = mode;
   const at = movedBy(key, mode.at, own.length + calls.length);
   if (at !== null) return only({ ...state, mode: { ...mode, at } });
-  const typed = state.events.lines.find(({ id }) => id === own[mode.at]?.id);
-  if (key.name === 'enter' && typed !== undefined && state.status !== null)
-    return openExplanation(state, explainEvent(typed, state.status));
+  const typed = own[mode.at];
   const call = calls[mode.at - own.length];
-  if (key.name === 'enter' && call !== undefined) {
-    const life = `call:${call.id}`;
-    const lines = ['reading …'];
-    return {
-      state: {
-        ...state,
-        mode: { kind: 'text', title: `Call ${call.id}`, lines, scroll: 0, fromPrompt: false, life },
-      },
-      effects: [{ kind: 'read-life', life, sinceMs: call.atMs }],
-    };
-  }
+  if (key.name === 'enter' && typed !== undefined)
+    return openExplanation(state, { kind: 'event', id: typed.id });
+  if (key.name === 'enter' && call !== undefined)
+    return openExplanation(state, { kind: 'call', id: call.id });
   return only(
     ['escape', 'q', 'L', 'ctrl-c'].includes(key.name) ? { ...state, mode: { kind: 'panels' } } : state,
   );

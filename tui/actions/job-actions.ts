@@ -25,5 +25,8 @@ export function listJobs(state: State, nowMs: number): Transition {
       `${at + 1}  ${line}  ${duration(nowMs - startedMs)}  ${progress}`,
   );
   const title = 'Jobs: :cancel NUMBER ends one';
-  return only({ ...state, mode: { kind: 'text', title, lines, scroll: 0, fromPrompt: false } });
+  return only({
+    ...state,
+    mode: { kind: 'text', title, lines, scroll: 0, fromPrompt: false, asOfMs: nowMs },
+  });
 }

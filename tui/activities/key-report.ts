@@ -95,13 +95,28 @@ function expiryText(leftMs: number): string {
   return leftMs < 0 ? 'it does not expire' : `it expires in ${duration(leftMs)}`;
 }
 
+export interface KeyReport {
+  readonly lines: readonly string[];
+  /** Whether the lines name the remaining time, which changes although the key does not. */
+  readonly expires: boolean;
+}
+
 /** @throws ClientError if the node does not reply */
-export async function keyReport(connection: ClientConnection, key: string): Promise<readonly string[]> {
+export async function keyReport(connection: ClientConnection, key: string): Promise<KeyReport> {
   const ask: Ask = async (...args) => plain(await connection.command(args));
   const type = String(await ask('TYPE', key));
   const read = READERS[type];
-  if (read === undefined) return [type === 'none' ? 'The key no longer exists.' : `It is a ${type}.`];
+  if (read === undefined)
+    return { lines: [type === 'none' ? 'The key no longer exists.' : `It is a ${type}.`], expires: false };
   const { size, lines, more } = await read(ask, key);
   const leftMs = Number(await ask('PTTL', key));
-  return [`${type}, ${size}; ${expiryText(leftMs)}`, '', ...lines, ...(more === '' ? [] : [`… and ${more}`])];
+  return {
+    lines: [
+      `${type}, ${size}; ${expiryText(leftMs)}`,
+      '',
+      ...lines,
+      ...(more === '' ? [] : [`… and ${more}`]),
+    ],
+    expires: leftMs >= 0,
+  };
 }

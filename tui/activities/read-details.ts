@@ -1,5 +1,5 @@
 /**
- * Reads the details that an open window still lacks: a log entry, a key, the latest calls, or the life of one call.
+ * Reads the details of an open window: a log entry, a key, the latest calls, or the life of one call.
  *
  * @module
  */
@@ -11,14 +11,12 @@ import { debugValueOf } from '../../src/cluster/control/old-texts.js';
 import type { EntryTimes } from '../../src/cluster/control/status/log-times.js';
 import { readEntry } from '../explain/read-entry.js';
 import type { SessionEvent } from '../state/session-event.js';
-import type { Effect } from '../state/step.js';
+import type { ReadEffect } from '../state/step.js';
 import type { StoreWatch } from './store-watch.js';
 
 type Handle = Pick<ClusterHandle, 'execute'> | null;
 
 const NO_CLUSTER = 'The cluster is not up yet.';
-
-export type ReadEffect = Extract<Effect, { kind: `read-${string}` }>;
 
 /** Returns the answer for the state, or null if there is nothing to show. `handle` and `store` are null until the cluster is up. */
 export async function readDetails(
@@ -40,7 +38,7 @@ export async function readDetails(
         : { kind: 'calls', calls };
     }
     case 'read-life':
-      return { kind: 'life', life: request.life, lines: await lifeOf(handle, request) };
+      return { kind: 'life', life: request.life, ...(await lifeOf(handle, request)) };
   }
 }
 
@@ -56,11 +54,13 @@ async function callsOf(handle: Handle): Promise<readonly RecentCall[] | string> 
 async function lifeOf(
   handle: Handle,
   { life, sinceMs, repliedAtMs }: Extract<ReadEffect, { kind: 'read-life' }>,
-): Promise<readonly string[]> {
-  if (handle === null) return [NO_CLUSTER];
+): Promise<{ readonly lines: readonly string[]; readonly hasFailed?: true }> {
+  if (handle === null) return { lines: [NO_CLUSTER] };
   const result = await handle.execute(`debug ${life}`, 'tui');
-  if (result.kind !== 'done') return [result.text];
+  if (result.kind !== 'done') return { lines: [result.text], hasFailed: true };
   const known = debugValueOf(result) as CallLife | EntryTimes | null;
-  if (known === null) return ['The nodes that store it are unknown here.'];
-  return 'call' in known ? lifeLines(known) : timesLines(committedBy(known, repliedAtMs ?? null), sinceMs);
+  if (known === null) return { lines: ['The nodes that store it are unknown here.'] };
+  return {
+    lines: 'call' in known ? lifeLines(known) : timesLines(committedBy(known, repliedAtMs ?? null), sinceMs),
+  };
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isDeepStrictEqual } from 'node:util';
 import { nodeNames } from '../../src/base/display/format.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
@@ -11,7 +12,7 @@ import type { KeyFilter } from '../../src/store/node/status/key-sample.js';
 import { type Replicas, type ReplicatedKey, type Standing, standingOf } from '../state/replicas.js';
 import { keyReport } from './key-report.js';
 import { KeySearch } from './key-search.js';
-import type { KeySources, ReadValues } from './key-sources.js';
+import type { KeySources, ReadValues, Replica } from './key-sources.js';
 
 /** Maximum number of keys that stay listed because only some replicas have them. */
 const MAX_LAGGING_KEYS = 50;
@@ -83,6 +84,12 @@ export class StoreBrowser {
   /** The key that is shown on all replicas, one below the other. */
   watched: string | null = null;
   readonly #sources: KeySources;
+  /** A report is read through a node's port, where it can use up a client fault. So an open window reads it again only if it has changed. */
+  #lastReport: {
+    readonly digest: string;
+    readonly lines: readonly string[];
+    readonly isConfirmed: boolean;
+  } | null = null;
   #database = 0;
   #search = new KeySearch({ prefix: '', contained: '' });
 
@@ -163,11 +170,24 @@ export class StoreBrowser {
     const node = replicas.reference ?? listedNode(status);
     const [compared] = replicas.keys;
     if (node === null || compared === undefined) return ['No node is up.'];
-    const report = await this.#sources
-      .connection({ status, node, database })
-      .then(connection => keyReport(connection, key))
-      .catch(error => [messageOf(error)]);
+    const value = compared.values[node];
+    const digest = value === null ? 'no such key' : value?.digest;
+    const report = await this.#report(
+      { status, node, database },
+      key,
+      digest == null ? null : `${digest} ${key}`,
+    ).catch(error => [messageOf(error)]);
     return [...report, '', `Read from n${node}. ${comparisonText(status, replicas, compared)}`];
+  }
+
+  async #report(replica: Replica, key: string, digest: string | null): Promise<readonly string[]> {
+    const last = this.#lastReport?.digest === digest ? this.#lastReport : null;
+    if (last?.isConfirmed) return last.lines;
+    const { lines, expires } = await keyReport(await this.#sources.connection(replica), key);
+    // The key may have changed between its digest and its report.
+    const isConfirmed = isDeepStrictEqual(lines, last?.lines);
+    this.#lastReport = digest === null || expires ? null : { digest, lines, isConfirmed };
+    return lines;
   }
 
   /** Reads the values on all running nodes. A node that does not reply keeps its last values. */

@@ -161,7 +161,7 @@ function alarmText({ detail }: EventLine): string {
 function faultText({ detail, node }: EventLine): string {
   const name = who(node);
   if (detail?.code === 'killed')
-    return `The thread of ${name} was ended at once, as in a crash. Its connections are closed, and unsynced data is lost. Press r to restart the node.`;
+    return `The thread of ${name} was ended at once, as in a crash. Its connections are closed. It keeps its files, including writes that were not yet synced. Press r to restart the node.`;
   if (detail?.code === 'paused')
     return `The thread of ${name} is paused, like a stopped process. The node does not reply, but keeps its memory and its role.`;
   if (detail?.code === 'resumed')
@@ -176,30 +176,17 @@ function writeLines({ isWrite, outcome, fate }: EventLine, status: ClusterStatus
   if (!isWrite || outcome === 'done') return [];
   if (outcome === null) return ['The write waits for its reply.'];
   if (outcome === 'failed')
-    return [
-      'Failed for certain: unlike a write without a reply, this one cannot take effect later.',
-      'A node refuses a write before any log has it, for example while the node knows no leader. A leader that is cut off from the majority steps down after an election timeout, and then refuses writes too.',
-    ];
+    return ['Failed for certain: unlike a write without a reply, this one cannot take effect later.'];
   return [
     'Still unknown: the write may or may not take effect. Its node has not said how to find it in the logs. Read the key to learn more.',
   ];
 }
 
-/** Returns the variable that says when the nodes have stored the entry of a write; null: no entry is known. */
-function timesVariable({ isWrite, fate, reply }: EventLine): string | null {
-  const entry = fate?.outcome.kind === 'committed' ? fate.outcome.entry : null;
-  if (entry !== null) return `times:${entry.index}:${entry.term}`;
-  // An older server reports no fate. The index of a read is that of an earlier write.
-  return reply?.index != null && isWrite ? `times:${reply.index}` : null;
-}
-
 function explainCommand(line: EventLine, status: ClusterStatus): Explanation {
-  const { id, text, atMs, sentAtMs = atMs, outcome, answer, reply } = line;
+  const { text, atMs, outcome, answer, reply } = line;
   const answered = outcome === 'unknown' ? `The client was told: ${answer}` : `${outcome}: ${answer}`;
   const whole = reply !== undefined && reply.lines.length > 1 ? ['', ...reply.lines] : [];
   const ofWrite = writeLines(line, status);
-  const life = timesVariable(line);
-  const isReplied = reply?.index != null;
   return {
     title: `${clockTime(atMs)} ${kindName(line.kind)}`,
     lines: [
@@ -209,9 +196,6 @@ function explainCommand(line: EventLine, status: ClusterStatus): Explanation {
       '',
       ...(ofWrite.length === 0 ? [meaning(line, status)] : ofWrite),
     ],
-    command: id,
-    ...(life === null ? {} : { life, sinceMs: sentAtMs }),
-    ...(life !== null && isReplied ? { repliedAtMs: atMs + Math.floor(reply.elapsedMs) } : {}),
   };
 }
 

@@ -3,13 +3,12 @@
  *
  * @module
  */
+import { printable } from '../../src/base/display/text.js';
+import { commitText, entryText } from '../../src/cluster/common/actions/commit-text.js';
 import type { WriteCopy } from '../../src/cluster/common/actions/followed.js';
-import type { Doubt, WriteFate } from '../../src/cluster/common/actions/write-fate.js';
+import type { CommittedWrite, Doubt, WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { votingOf } from '../../src/explain/texts/voting.js';
-import type { EntryPosition } from '../../src/store/raft/types/decision.js';
-
-const entryText = ({ index, term }: EntryPosition): string => `entry ${index} of term ${term}`;
 
 const namesOf = (nodes: readonly number[]): string => nodes.map(node => `n${node}`).join(', ');
 
@@ -19,17 +18,26 @@ const logsOf = (nodes: readonly number[]): string =>
 const holdersOf = ({ copies }: WriteFate): readonly number[] =>
   [...new Set(copies.flatMap(({ storedBy }) => storedBy))].sort((a, b) => a - b);
 
+/** Returns the fate in the fewest words. A commit alone does not say whether the command has succeeded. */
+export function shortestFate({ outcome }: WriteFate): string {
+  return outcome.kind === 'committed'
+    ? `committed: ${printable(outcome.result?.text ?? 'result unknown')}`
+    : outcome.kind;
+}
+
 /** Returns the fate for one row. It begins with the word that the list of calls shows. */
 export function shortFate(fate: WriteFate): string {
   const { outcome, silent } = fate;
-  if (outcome.kind === 'committed') return `committed: ${entryText(outcome.entry)}`;
+  if (outcome.kind === 'committed') return `${shortestFate(fate)}, ${entryText(outcome.entry)}`;
   if (outcome.kind === 'replaced')
     return `replaced by ${outcome.by === null ? 'a later term' : entryText(outcome.by)}`;
   if (outcome.doubt === 'untracked' || outcome.doubt === 'forgotten' || outcome.doubt === 'deferred')
     return 'unknown: its trace is lost';
   const holders = holdersOf(fate);
   if (holders.length > 0) return `unknown: in ${logsOf(holders)}`;
-  return silent.length === 0 ? 'unknown: in no log' : 'unknown: seen in no log';
+  return silent.length === 0 && outcome.doubt !== 'origin-silent'
+    ? 'unknown: in no log'
+    : 'unknown: seen in no log';
 }
 
 function copyText({ entry, storedBy }: WriteCopy, { silent }: WriteFate): string {
@@ -65,7 +73,7 @@ function doubtText(doubt: Doubt, fate: WriteFate, status: ClusterStatus): string
     case 'resending':
       return `${origin} still has the write, and sends it to the next leader that it hears from.`;
     case 'origin-silent':
-      return `${origin} does not reply. When it continues, it may send the write again.`;
+      return `${origin} does not report on the write, and may still send it to a leader.`;
     case 'in-flight':
       return `A slow or clogged link from ${origin} still holds a message with the write. A leader that gets it will append it.`;
     case 'unconfirmed':
@@ -77,14 +85,16 @@ function doubtText(doubt: Doubt, fate: WriteFate, status: ClusterStatus): string
     case 'forgotten':
       return 'The running nodes no longer remember all entries that they have applied since the write.';
     case 'untracked':
-      return 'The cluster no longer tracks the write, because its server has restarted or many newer writes are open.';
+      return 'The cluster no longer tracks the write. Read the key to learn more.';
   }
 }
 
-function committedLines(entry: EntryPosition, { copies, origin }: WriteFate): readonly string[] {
-  const earlier = copies.filter(copy => copy.entry.term < entry.term).map(copy => entryText(copy.entry));
+function committedLines(commit: CommittedWrite, { copies, origin }: WriteFate): readonly string[] {
+  const earlier = copies
+    .filter(copy => copy.entry.term < commit.entry.term)
+    .map(copy => entryText(copy.entry));
   return [
-    `Committed as ${entryText(entry)}. The store has executed the write, exactly once.`,
+    commitText(commit),
     ...(earlier.length === 0
       ? []
       : [`At first, the write was ${earlier.join(' and ')}. Then n${origin} sent it again to a new leader.`]),
@@ -94,7 +104,7 @@ function committedLines(entry: EntryPosition, { copies, origin }: WriteFate): re
 /** Returns one paragraph for each item, the fate first. */
 export function fateLines(fate: WriteFate, status: ClusterStatus): readonly string[] {
   const { outcome, copies, origin, silent } = fate;
-  if (outcome.kind === 'committed') return committedLines(outcome.entry, fate);
+  if (outcome.kind === 'committed') return committedLines(outcome, fate);
   const where = copies.map(copy => copyText(copy, fate));
   if (outcome.kind === 'replaced') {
     const by = outcome.by === null ? 'entries of a later term' : entryText(outcome.by);

@@ -13,11 +13,11 @@ import { type Explanation, paceLines } from '../../src/explain/texts/explanation
 import { reachableVoters } from '../../src/explain/texts/quorum-effect.js';
 import { isRecorded, leaderOf, votingOf } from '../../src/explain/texts/voting.js';
 import type { EntryKnowledge } from '../state/entry-content.js';
-import { selectedClient } from '../state/lists/clients.js';
+import { isSameClient, selectedClient } from '../state/lists/clients.js';
 import { selectedKey } from '../state/lists/key-list.js';
 import { selectedMessage } from '../state/lists/message-list.js';
 import { entryCursor, selectedEvent } from '../state/lists/selection.js';
-import type { State } from '../state/state.js';
+import type { State, Subject } from '../state/state.js';
 import { explainClient } from './explain-client.js';
 import { entryHolders, explainEntry } from './explain-entry.js';
 import { explainEvent } from './explain-event.js';
@@ -43,19 +43,21 @@ function explainQuorum(status: ClusterStatus): Explanation {
   return { title: 'Cluster', lines };
 }
 
-function explainSelectedEntry(state: State, status: ClusterStatus): Explanation | null {
-  const at = entryCursor(state);
-  const node = status.nodes[state.node];
-  if (at === null || node === undefined) return node === undefined ? null : explainNode(node, status);
+function explainLogEntry(
+  { at, knowledge: read }: Extract<Subject, { kind: 'entry' }>,
+  { replay }: State,
+  status: ClusterStatus,
+): Explanation | null {
+  const node = status.nodes[at.node];
+  if (node === undefined) return null;
   const knowledge: EntryKnowledge =
-    state.replay === null
+    replay === null
       ? entryHolders(at, status).length > 0
-        ? { kind: 'asking' }
+        ? (read ?? { kind: 'asking' })
         : { kind: 'unknown', why: 'no running node has it' }
       : { kind: 'unknown', why: 'a recording does not contain the commands' };
-  const text = explainEntry(at, status, knowledge);
-  if (text !== null) return knowledge.kind === 'asking' ? { ...text, entry: at } : text;
-  return { title: `Entry ${at.index}, in the log of n${at.node}`, lines: [absenceText(node, at.index)] };
+  const title = `Entry ${at.index}, in the log of n${at.node}`;
+  return explainEntry(at, status, knowledge) ?? { title, lines: [absenceText(node, at.index)] };
 }
 
 /** Explains why an entry is unknown. */
@@ -67,42 +69,77 @@ function absenceText({ node, raft }: NodeStatus, index: number): string {
   return `n${node} does not report it: it reports only the end of its log, or nothing about its log.`;
 }
 
-/** Explains the selection of the focused panel. Returns null if nothing can be explained yet. */
-export function explainSelection(state: State): Explanation | null {
-  const { status, focus, link } = state;
-  if (status === null) return null;
+/** Returns the selection of the focused panel, or null if the panel is empty. */
+export function selectedSubject(state: State): Subject | null {
+  const { focus, link, node } = state;
   switch (focus) {
-    case 'links': {
-      const selected = status.links[link.from * status.nodes.length + link.to];
-      return selected === undefined ? null : explainLink(selected, status);
-    }
+    case 'links':
+      return { kind: 'link', link };
     case 'messages': {
       const message = selectedMessage(state);
-      return message === null || state.messages === null
-        ? null
-        : explainMessage(message, state.messages, status);
+      return message === null ? null : { kind: 'message', sequence: message.sequence };
     }
     case 'clients': {
       const client = selectedClient(state);
-      return client === null || state.clients === null ? null : explainClient(client, state.clients);
+      return client === null ? null : { kind: 'client', client };
     }
     case 'load':
-      return explainQuorum(status);
+      return { kind: 'cluster' };
     case 'events': {
       const event = selectedEvent(state);
-      return event === null ? null : explainEvent(event, status);
+      return event === null ? null : { kind: 'event', id: event.id };
     }
-    case 'log':
-      return explainSelectedEntry(state, status);
+    case 'log': {
+      const at = entryCursor(state);
+      return at === null ? { kind: 'node', node } : { kind: 'entry', at };
+    }
     case 'store': {
       const key = selectedKey(state)?.key;
-      return key === undefined ? null : { title: `Key ${storedText(key)}`, lines: ['reading …'], key };
+      return key === undefined ? null : { kind: 'key', key };
     }
     case 'nodes':
     case 'roles':
-    case 'session': {
-      const node = status.nodes[state.node];
+    case 'session':
+      return { kind: 'node', node };
+  }
+}
+
+const READING = ['reading …'];
+
+/** Returns null if the state does not have the subject. */
+export function explain(subject: Subject, state: State): Explanation | null {
+  const { status, messages, clients, events } = state;
+  if (status === null) return null;
+  switch (subject.kind) {
+    case 'cluster':
+      return explainQuorum(status);
+    case 'node': {
+      const node = status.nodes[subject.node];
       return node === undefined ? null : explainNode(node, status);
     }
+    case 'link': {
+      const link = status.links[subject.link.from * status.nodes.length + subject.link.to];
+      return link === undefined ? null : explainLink(link, status);
+    }
+    case 'message': {
+      const message = messages?.messages.find(({ sequence }) => sequence === subject.sequence);
+      return message === undefined || messages === null ? null : explainMessage(message, messages, status);
+    }
+    case 'client': {
+      const client = clients?.clients.find(one => isSameClient(one, subject.client));
+      return client === undefined || clients === null ? null : explainClient(client, clients);
+    }
+    case 'event': {
+      const line = events.lines.find(({ id }) => id === subject.id);
+      if (line === undefined) return null;
+      const { title, lines } = explainEvent(line, status);
+      return { title, lines: subject.details === undefined ? lines : [...lines, '', ...subject.details] };
+    }
+    case 'entry':
+      return explainLogEntry(subject, state, status);
+    case 'key':
+      return { title: `Key ${storedText(subject.key)}`, lines: subject.details ?? READING };
+    case 'call':
+      return { title: `Call ${subject.id}`, lines: subject.details ?? READING };
   }
 }

@@ -16,7 +16,6 @@ export function CallsWindow({ mode: { calls, own = [], at, problem }, area }: Ov
   const { events } = useAppState();
   const lines = [
     ...own.map(listed => {
-      // The rows stay in place while the window is open, but each shows the current outcome of its command.
       const line = events.lines.find(({ id }) => id === listed.id) ?? listed;
       const { atMs, reply, outcome, fate, text } = line;
       const node = fate === undefined ? '' : `n${fate.origin}`;

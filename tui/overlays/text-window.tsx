@@ -1,5 +1,6 @@
 import { useMemo } from 'react';
 import { textWidth } from '../../src/base/display/clusters.js';
+import { clockTime } from '../../src/base/display/format.js';
 import { verdictAtStart } from '../../src/base/display/result-lines.js';
 import { printable, wrap } from '../../src/base/display/text.js';
 import { useAppState } from '../hooks/use-app-state.js';
@@ -24,7 +25,9 @@ function resultRow(line: string): Row {
 const isTabular = (line: string): boolean => /\S {2,}\S/.test(line) || line.startsWith('  ');
 
 /** An explanation or a long reply. */
-export function TextWindow({ mode: { title, lines, scroll, isResult }, area }: OverlayProps<'text'>) {
+export function TextWindow({ mode, area }: OverlayProps<'text'>) {
+  const { lines, scroll, isResult, asOfMs } = mode;
+  const title = asOfMs === undefined || isResult ? mode.title : `${mode.title} (as of ${clockTime(asOfMs)})`;
   const room = windowRoom(useAppState()).columns;
   const rows = useMemo(
     () =>

@@ -3,13 +3,13 @@ import { memo } from 'react';
 import { clockTime } from '../../src/base/display/format.js';
 import { printable, wrap } from '../../src/base/display/text.js';
 import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
+import { NIL_TEXT, type WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import { Cell } from '../components/cell.js';
 import { Clickable } from '../components/clickable.js';
 import { Panel } from '../components/panel.js';
 import { Picture } from '../components/picture.js';
 import { SelectionMark } from '../components/selection-mark.js';
-import { shortFate } from '../explain/explain-write.js';
+import { shortestFate, shortFate } from '../explain/explain-write.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
 import { Spans } from '../ink-workarounds/spans.js';
@@ -48,16 +48,25 @@ const MARK_WIDTH = 4;
 /** More of a reply than this never fits into a row. */
 const MAX_ANSWER_LENGTH = 2_000;
 
-/** Returns the row of a write with its fate. In a short row, the fate shrinks to one word, and the command is cut to make room for it. */
+/** Nil is a failure for `cas`, but a success for `GETSET`. */
+function successOf({ outcome }: WriteFate): 'succeeded' | 'failed' | 'nil' | 'unknown' {
+  if (outcome.kind === 'replaced') return 'failed';
+  if (outcome.kind === 'unknown' || outcome.result === undefined) return 'unknown';
+  if (outcome.result.isError) return 'failed';
+  return outcome.result.text === NIL_TEXT ? 'nil' : 'succeeded';
+}
+
+/** Returns the row of a write with its fate. In a short row, the fate shrinks, and the command is cut to make room for it. */
 function fateRow(command: Span, fate: WriteFate, { ok, failed, unknown }: Glyphs, room: number): Row {
   const looks = {
-    committed: [ok, 'good'],
-    replaced: [failed, 'bad'],
+    succeeded: [ok, 'good'],
+    failed: [failed, 'bad'],
     unknown: [unknown, 'warning'],
+    nil: ['-', 'warning'],
   } as const;
-  const [mark, style] = looks[fate.outcome.kind];
+  const [mark, style] = looks[successOf(fate)];
   const fits = rowWidth([command]) + MARK_WIDTH + shortFate(fate).length <= room;
-  const told = span(`  ${mark} ${fits ? shortFate(fate) : fate.outcome.kind}`, style);
+  const told = span(`  ${mark} ${fits ? shortFate(fate) : shortestFate(fate)}`, style);
   return [...fitRow([command], Math.max(0, room - rowWidth([told]))), told];
 }
 

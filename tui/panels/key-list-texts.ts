@@ -28,6 +28,7 @@ export function listRemark(store: StoreView): string | null {
   if (!search.isDone) return `searched ${grouped(search.searched)} of ${grouped(total)}; esc cancels`;
   if (keys.length === 0 && search.matches === 0) return `no such key among ${count(search.searched, 'key')}`;
   if (search.matches <= keys.length) return null;
+  if (keys.length === 0) return `found ${count(search.matches, 'key')}; no values read yet`;
   const all = isFiltered(store) ? count(search.matches, 'match', 'matches') : count(total, 'key');
   return `lists ${grouped(keys.length)} of ${all}; / searches`;
 }

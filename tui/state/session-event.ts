@@ -54,7 +54,12 @@ export type SessionEvent =
   /** The last calls of clients have arrived. `problem`: why the cluster cannot list them. */
   | { readonly kind: 'calls'; readonly calls: readonly RecentCall[]; readonly problem?: string }
   /** The life of a call or an entry has arrived. */
-  | { readonly kind: 'life'; readonly life: string; readonly lines: readonly string[] }
+  | {
+      readonly kind: 'life';
+      readonly life: string;
+      readonly lines: readonly string[];
+      readonly hasFailed?: true;
+    }
   /** A text to show in a window. */
   | { readonly kind: 'text'; readonly title: string; readonly lines: readonly string[] }
   /** The content of an entry has arrived, or could not be read. */

@@ -14,11 +14,13 @@ import type {
   LiveView,
   ReplayView,
   ScriptView,
+  ShownClient,
   StoreView,
   TourView,
 } from '../../src/explain/view/activity-views.js';
 import type { LinkMessages, MessageFilter } from '../../src/explain/view/link-messages.js';
 import type { EntryAt, LinkAt } from '../../src/explain/view/selected.js';
+import type { EntryKnowledge } from './entry-content.js';
 import { type EventLine, type EventLines, type EventQuery, NO_EVENTS } from './event-lines.js';
 import type { Job } from './jobs.js';
 import type { Look } from './look.js';
@@ -102,6 +104,17 @@ export type Phase =
   | { readonly kind: 'stopping' }
   | { readonly kind: 'failed'; readonly reason: string };
 
+/** An item that a window explains, with the details that were last read about it from the cluster. */
+export type Subject =
+  | { readonly kind: 'cluster' }
+  | { readonly kind: 'node'; readonly node: number }
+  | { readonly kind: 'link'; readonly link: LinkAt }
+  | { readonly kind: 'message'; readonly sequence: number }
+  | { readonly kind: 'client'; readonly client: ShownClient }
+  | { readonly kind: 'entry'; readonly at: EntryAt; readonly knowledge?: EntryKnowledge }
+  | { readonly kind: 'key'; readonly key: string; readonly details?: readonly string[] }
+  | { readonly kind: 'event' | 'call'; readonly id: number; readonly details?: readonly string[] };
+
 /** Receiver of the next keys. */
 export type Mode =
   | { readonly kind: 'panels' }
@@ -151,17 +164,10 @@ export type Mode =
       readonly fromPrompt: boolean;
       /** Set for the result of a test, whose verdict has a colour. */
       readonly isResult?: true;
-      /** The id of the explained line of a command. The window follows its reply and its fate. */
-      readonly command?: number;
-      /** The explained entry. Its content is added when it arrives. */
-      readonly entry?: EntryAt;
-      /** The shown key. Its content is added when it arrives. */
-      readonly key?: string;
-      /** The call or entry whose life is added when it arrives, and its start time. */
-      readonly life?: string;
-      readonly sinceMs?: number;
-      /** Time of the reply, by which the entry was committed. */
-      readonly repliedAtMs?: number;
+      /** What the window explains. The title and the lines are derived from it after each event. */
+      readonly subject?: Subject;
+      /** Set if the text does not follow the cluster, like a reply: the time at which it was true. */
+      readonly asOfMs?: number;
     };
 
 export interface Toast {

@@ -45,6 +45,8 @@ export type Effect =
   | { readonly kind: 'script'; readonly move: ScriptMove }
   | { readonly kind: 'replay'; readonly move: ReplayMove };
 
+export type ReadEffect = Extract<Effect, { kind: `read-${string}` }>;
+
 export type ReplayMove =
   | 'play'
   | 'event-on'

@@ -5,7 +5,10 @@
  */
 import { READ_COMMANDS } from '../../base/command-names.js';
 import { count } from '../../base/text/count.js';
+import { entryOfCall } from '../../contract/calls/recorded-call.js';
 import { wordText } from '../../contract/calls/word-text.js';
+import { commitText } from '../common/actions/commit-text.js';
+import { type CommittedWrite, writeResult } from '../common/actions/write-fate.js';
 import type { CallLife, RecentCall } from '../control/clients/recent-calls.js';
 import type { EntryTimes } from '../control/status/log-times.js';
 
@@ -61,26 +64,32 @@ export const callLine = (call: RecentCall): string =>
 const OUTCOMES: Readonly<Record<RecentCall['outcome'], string>> = {
   done: 'It was executed.',
   refused: 'It was rejected and certainly not executed.',
-  unknown:
-    'The outcome is unknown, because the node was killed or a timeout ran out. The command may still be executed.',
+  unknown: 'The outcome is unknown: the command may or may not take effect.',
   'not-executed': 'It never reached the store.',
   queued: 'It is queued in a transaction. See the EXEC of the same client.',
 };
 
-function entryLines({ entry, call, leader }: CallLife, clock: Clock): readonly string[] {
-  if (entry === null) {
-    // Another server that has executed the call has no log that this program sees.
-    const isKnown = call.outcome === 'done' && call.protocol === undefined;
-    return isKnown
-      ? ['It has no entry in the log: a read, or a command that the node answers by itself.']
-      : [];
+const isRead = ({ args: [name = ''] }: RecentCall): boolean => READ_COMMANDS.includes(name.toLowerCase());
+
+/** Returns null if the call is not known to be a write in the log. */
+function commitOf(call: RecentCall): CommittedWrite | null {
+  const entry = entryOfCall(call);
+  if (entry === null || isRead(call)) return null;
+  const { told, reply, fault } = call;
+  // A client fault may have replaced the reply.
+  if (told === null || fault !== null) return { kind: 'committed', entry };
+  return { kind: 'committed', entry, result: writeResult(told, reply?.type === 'error') };
+}
+
+function outcomeLines({ entry, call }: CallLife, clock: Clock): readonly string[] {
+  if (call.isOpen) return ['It has no outcome yet.'];
+  const commit = commitOf(call);
+  if (entry === null) return [OUTCOMES[call.outcome]];
+  if (commit === null) {
+    const read = `It read the state after log entry ${entry.index}, or after a later one.`;
+    return [OUTCOMES[call.outcome], ...(isRead(call) ? [read] : [])];
   }
-  if (READ_COMMANDS.includes((call.args[0] ?? '').toLowerCase()))
-    return [`It read the state after log entry ${entry.index}, or after a later one.`];
-  const now = leader === null ? '' : `; n${leader} leads now`;
-  const led = entry.leader === null ? now : `; n${entry.leader} led`;
-  const times = committedBy(entry, call.outcome === 'done' ? call.toldAtMs : null);
-  return [`It is entry ${entry.index} of the log${led}.`, ...timesLines(times, call.atMs, clock)];
+  return [commitText(commit), ...timesLines(committedBy(entry, call.toldAtMs), call.atMs, clock)];
 }
 
 /** Status reports arrive late. The reply of a successful call can prove an earlier commit than the reports do. */
@@ -91,7 +100,7 @@ export function committedBy(entry: EntryTimes, repliedAtMs: number | null): Entr
 
 /** Describes which nodes store the entry, and when each node was first seen with it. @param sinceMs time of the call, from which the delays count */
 export function timesLines(
-  { stored, committedAtMs }: Pick<EntryTimes, 'stored' | 'committedAtMs'>,
+  { stored, committedAtMs, leader }: EntryTimes,
   sinceMs: number,
   clock: Clock = timeOf,
 ): readonly string[] {
@@ -99,7 +108,7 @@ export function timesLines(
     atMs === null ? '' : ` (+${Math.max(0, atMs - sinceMs)} ms)`;
   const who = stored.map(({ node, atMs }) => `n${node}${after(atMs)}`).join(', ');
   return [
-    `Stored by ${count(stored.length, 'node')}, first seen after: ${who || 'no report yet'}.`,
+    `${leader === null ? '' : `n${leader} led. `}Stored by ${count(stored.length, 'node')}, first seen after: ${who || 'no report yet'}.`,
     committedAtMs === null
       ? 'It is not known yet when it was committed.'
       : `Committed by ${clock(committedAtMs)}${after(committedAtMs)}.`,
@@ -134,8 +143,7 @@ export function lifeLines(life: CallLife, clock: Clock = timeOf): readonly strin
   return [
     callText(call),
     `${clock(call.atMs)}: ${client} sent it to n${call.node}.`,
-    call.isOpen ? 'It is still waiting for a majority, or for its node.' : OUTCOMES[call.outcome],
-    ...entryLines(life, clock),
+    ...outcomeLines(life, clock),
     answerText(call, clock),
     ...retries,
   ];
@@ -143,10 +151,9 @@ export function lifeLines(life: CallLife, clock: Clock = timeOf): readonly strin
 
 /** Returns the life of a call in one line, such as `n0, entry 14 of the log, stored by 3 nodes, no reply`. */
 export function shortLife({ call, entry }: CallLife): string {
-  const isWrite = !READ_COMMANDS.includes((call.args[0] ?? '').toLowerCase());
   return [
     `n${call.node}`,
-    ...(entry === null || !isWrite
+    ...(entry === null || commitOf(call) === null
       ? [call.outcome]
       : [`entry ${entry.index} of the log`, `stored by ${count(entry.stored.length, 'node')}`]),
     call.toldAtMs === null ? 'no reply' : `reply after ${call.toldAtMs - call.atMs} ms`,

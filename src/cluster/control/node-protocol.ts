@@ -135,8 +135,8 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   clocksWereSet(): void;
   /** Also sends a report, because the caller waits until the status shows this index. */
   appliedIndex(): number;
-  /** Returns the request of the last command of `kv` or `connection`; null: the command has not entered the node at once. */
-  operatorRequest(): OperatorRequest | null | Promise<OperatorRequest | null>;
+  /** Returns the request of the last command of `kv` or `connection`; null: the command has not entered the node in that time. */
+  operatorRequest(entered: 'at-once' | 'whenever'): OperatorRequest | null | Promise<OperatorRequest | null>;
   observe(query: ObservationQuery): Observation;
   setAddresses(addresses: readonly NodeAddress[]): void;
   /** Opens the port for direct links from other hosts. Null: the node needs none. */

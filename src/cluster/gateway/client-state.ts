@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import type { Outcome } from '../../store/engine/engine.js';
 import type { Place } from '../../store/engine/waiting/blocked-request.js';
+import type { Segment } from './batching/segment.js';
 import type { UserAccount } from './config/users.js';
 import type { TrackedClient } from './tracking/tracked-client.js';
 import type { Transaction } from './transaction.js';
@@ -15,8 +17,12 @@ export type ReplyMode = 'on' | 'off' | 'skip';
 
 /** Learns what the replies do not tell: when the commands of a client enter the node, and their place in the log. */
 export interface CallObserver {
-  sent(isWrite: boolean): void;
-  settled(outcome: Outcome): void;
+  /** The gateway has read the client's next command. */
+  parsed(): void;
+  /** That command is one for the store, and has joined the segment. */
+  queued(segment: Segment): void;
+  sent(segment: Segment): void;
+  settled(segment: Segment, outcome: Outcome): void;
 }
 
 export class ClientState {

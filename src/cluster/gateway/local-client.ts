@@ -15,12 +15,16 @@ import type { KvResult } from '../common/actions/action.js';
 import { unanswered } from '../common/actions/unanswered.js';
 import type { Socket } from '../common/memory-socket.js';
 import { replyText } from '../node-worker/reply-text.js';
+import type { Segment } from './batching/segment.js';
 import type { CallObserver } from './client-state.js';
+
+/** Called when the command of a call enters the node. */
+export type OnSent = (isWrite: boolean) => void;
 
 interface PendingCall {
   readonly name: string;
   readonly startedAtMs: number;
-  readonly onSent: CallObserver['sent'] | undefined;
+  readonly onSent: OnSent | undefined;
   readonly settle: (result: KvResult) => void;
   outcome: Outcome | null;
 }
@@ -33,6 +37,10 @@ const MAX_UNFETCHED = { messages: 100_000, bytes: 128 * 1024 * 1024 };
 export class LocalClient implements CallObserver {
   readonly #socket: Socket;
   readonly #pending: PendingCall[] = [];
+  readonly #unparsed: PendingCall[] = [];
+  #parsed: PendingCall | undefined;
+  /** The segments of the calls that wait for the store, in their order. A segment can leave after the connection has closed. */
+  readonly #segments = new Map<PendingCall, Segment>();
   readonly #messages: string[] = [];
   #messageBytes = 0;
   /** Whether messages arrive as plain arrays, as they do for a subscriber in RESP2. */
@@ -61,10 +69,12 @@ export class LocalClient implements CallObserver {
   }
 
   /** Resolves with the reply, or when the connection closes. */
-  call(args: readonly string[], onSent?: CallObserver['sent']): Promise<KvResult> {
+  call(args: readonly string[], onSent?: OnSent): Promise<KvResult> {
     return new Promise(settle => {
       const name = (args[0] ?? '').toLowerCase();
-      this.#pending.push({ name, startedAtMs: performance.now(), onSent, settle, outcome: null });
+      const call = { name, startedAtMs: performance.now(), onSent, settle, outcome: null };
+      this.#pending.push(call);
+      this.#unparsed.push(call);
       this.#socket.write(encodeRequest(args, 'latin1'));
     });
   }
@@ -83,17 +93,29 @@ export class LocalClient implements CallObserver {
     this.#socket.destroy();
   }
 
-  sent(isWrite: boolean): void {
-    this.#onlyCall?.onSent?.(isWrite);
+  parsed(): void {
+    this.#parsed = this.#unparsed.shift();
   }
 
-  settled(outcome: Outcome): void {
-    if (this.#onlyCall !== undefined) this.#onlyCall.outcome = outcome;
+  queued(segment: Segment): void {
+    if (this.#parsed !== undefined) this.#segments.set(this.#parsed, segment);
   }
 
-  /** The open call, if there is exactly one. The gateway reports outcomes per segment, so it is otherwise unclear which call one is for. */
-  get #onlyCall(): PendingCall | undefined {
-    return this.#pending.length === 1 ? this.#pending[0] : undefined;
+  sent(segment: Segment): void {
+    for (const call of this.#callsIn(segment)) call.onSent?.(segment.hasWrite);
+  }
+
+  settled(segment: Segment, outcome: Outcome): void {
+    for (const call of this.#callsIn(segment)) {
+      call.outcome = outcome;
+      this.#segments.delete(call);
+    }
+  }
+
+  /** Leaves out the calls that the store has deferred. */
+  #callsIn(segment: Segment): readonly PendingCall[] {
+    const calls = [...this.#segments.keys()].filter(call => this.#segments.get(call) === segment);
+    return calls.slice(0, segment.commands.length);
   }
 
   #receive(reply: Reply, isPush: boolean): void {
@@ -112,7 +134,9 @@ export class LocalClient implements CallObserver {
     } else if (isPush) return;
     if (awaited === 'reset') this.#isListening = false;
     const call = this.#pending.shift();
-    call?.settle(resultOf(reply, call));
+    if (call === undefined) return;
+    this.#segments.delete(call);
+    call.settle(resultOf(reply, call));
   }
 
   /** @param payload the text of a message, or the keys of an invalidation */

@@ -6,9 +6,8 @@
 
 import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
 import { MemorySocket } from '../common/memory-socket.js';
-import type { CallObserver } from './client-state.js';
 import type { Gateway } from './gateway.js';
-import { LocalClient } from './local-client.js';
+import { LocalClient, type OnSent } from './local-client.js';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -26,10 +25,7 @@ export class LocalClients {
   }
 
   /** @param onSent called when the command enters the node */
-  async perform(
-    { id, request }: ClusterAction<'connection'>,
-    onSent?: CallObserver['sent'],
-  ): Promise<ConnectionAnswer> {
+  async perform({ id, request }: ClusterAction<'connection'>, onSent?: OnSent): Promise<ConnectionAnswer> {
     const node = this.#node;
     if (request.kind === 'call' && request.opensAs !== null) this.#open(id, request.opensAs);
     const client = this.#clients.get(id);

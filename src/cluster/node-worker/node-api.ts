@@ -59,6 +59,10 @@ const RUNTIME_VARIABLES = [
 /** A command that has not left the gateway after this time is blocked or held, and cannot be followed. */
 const ENTRY_LIMIT_MS = 200;
 
+/** After a stall of the thread, the gateway's batch may be due in the same turn as this timer. */
+const afterEntryLimit = (): Promise<null> =>
+  new Promise(resolve => void setTimeout(() => setImmediate(() => resolve(null)), ENTRY_LIMIT_MS));
+
 export function nodeApi(parts: NodeApiParts): NodeApi {
   const { driver, loop, clock, disk, kv, clients, control, setAddresses, drain, stop } = parts;
   let operatorRequest: ReturnType<NodeApi['operatorRequest']> = null;
@@ -88,16 +92,16 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
       operatorRequest = new Promise(resolve => {
         identify = resolve;
       });
-      // After a stall of the thread, the gateway's batch may be due in the same turn as this timer.
-      const timer = setTimeout(() => setImmediate(() => identify(null)), ENTRY_LIMIT_MS);
       const onSent = (isWrite: boolean): void => {
         const { batch, readId } = driver.newestRequests;
         identify(requestBetween(before, isWrite ? { ...before, batch } : { ...before, readId }));
       };
-      return parts.connection(action, onSent).finally(() => {
-        clearTimeout(timer);
-        identify(null);
-      });
+      const answer = parts.connection(action, onSent);
+      // The gateway still submits a command that it has queued before the connection closed.
+      answer
+        .then(({ result }) => (result?.unknown === true ? afterEntryLimit() : null))
+        .then(identify, () => identify(null));
+      return answer;
     },
   };
   return {
@@ -115,7 +119,8 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
       parts.reportNow();
       return driver.appliedIndex;
     },
-    operatorRequest: () => operatorRequest,
+    operatorRequest: entered =>
+      entered === 'whenever' ? operatorRequest : Promise.race([operatorRequest, afterEntryLimit()]),
     observe: query => {
       const observation = driver.observe(query);
       const isIdle = observation.isIdle && !parts.hasWaitingFrames() && !loop.isTurnDue;

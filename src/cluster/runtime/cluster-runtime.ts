@@ -130,10 +130,7 @@ export class ClusterRuntime {
       seed: spec.seed,
       gateways: () => this.#gateways(),
       checkNode: node => void this.roster.get(node),
-      entryTimes: (index, term) => ({
-        leader: this.view.leader(),
-        entry: index === 0 ? null : this.#logTimes.of(index, term),
-      }),
+      logs: { times: this.#logTimes, leader: () => this.view.leader() },
       emit: (node, detail) => this.board.event(node, detail),
     });
     const forwarding = createForwardingTable();

@@ -134,10 +134,13 @@ export class RuntimeControl extends SupervisedControl {
       const answer = performIn(process, action, LONGEST_TIMER_MS);
       return answerInTime({ node, request, answer }, spec.config.rpcTimeoutMs, time.within.bind(time));
     };
-    if (paused !== null || request.kind !== 'call') return run();
+    if (request.kind !== 'call') return run();
     const { args, typedLine } = request;
-    const tracked = typedLine === undefined ? run : () => fates.command({ node, process }, typedLine, run);
-    return narrator === null ? tracked() : narrator.command(node, args, tracked, ({ result }) => result);
+    const tracked =
+      typedLine === undefined ? run : () => fates.command({ node, process }, { line: typedLine, args }, run);
+    return narrator === null || paused !== null
+      ? tracked()
+      : narrator.command(node, args, tracked, ({ result }) => result);
   }
 
   #narrator(): Narrator {

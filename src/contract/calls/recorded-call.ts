@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { EntryPosition } from '../../store/raft/types/decision.js';
 import type { RecordedReply } from './recorded-reply.js';
 
 /**
@@ -85,9 +86,15 @@ export interface RecordedCall extends OnConnection {
   readonly cachedScript?: string;
   /** Index of the log entry with which the command was executed. */
   readonly index?: number;
+  /** Term of that entry. Absent if the command has only read the state after the entry. */
+  readonly term?: number;
   /** Protocol in which another server has replied. Absent if this store has replied. */
   readonly protocol?: 2 | 3;
 }
+
+/** Returns the log entry that holds the call; null: none is known. */
+export const entryOfCall = ({ index = 0, term }: RecordedCall): EntryPosition | null =>
+  index === 0 || term === undefined ? null : { index, term };
 
 /** Equal for calls of one request on one connection. Without a hook, a connection counts as one request. */
 export const actorOf = ({ connection, request = '' }: RecordedCall): string => `${connection} ${request}`;

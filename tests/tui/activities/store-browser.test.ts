@@ -68,6 +68,10 @@ test('each type shows its size and some of its content', async () => {
     for (const [key, said] of Object.entries(SAID)) {
       assert.match((await browser.read(status, key)).join('\n'), said);
     }
+    for (const value of ['text', 'text', 'text', 'next']) {
+      await cluster.put('a', value);
+      assert.is((await browser.read(status, 'a'))[2], value, 'a repeated read shows the current value');
+    }
     browser.filter({ contained: 'b' });
     assert.equal(await listed(), ['b list 3 [1, 2, 3]']);
   } finally {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { explainNode } from '../../../src/explain/texts/explain-node.js';
-import { explainSelection } from '../../../tui/explain/explain.js';
+import { explain, selectedSubject } from '../../../tui/explain/explain.js';
 import { explainEntry } from '../../../tui/explain/explain-entry.js';
 import type { State } from '../../../tui/state/state.js';
 import { unsaidPieces } from '../../helpers/text-pieces.js';
@@ -25,8 +25,11 @@ import { has, said, say, withNode } from './said.js';
 import { SITUATIONS } from './situations.js';
 
 test('each panel explains what it has selected', () => {
-  const select = (change: Partial<State>, status = statusOf()): string =>
-    say(explainSelection({ ...stateWith([status]), ...change }));
+  const select = (change: Partial<State>, status = statusOf()): string => {
+    const state = { ...stateWith([status]), ...change };
+    const subject = selectedSubject(state);
+    return say(subject && explain(subject, state));
+  };
   has(select({ focus: 'load' }), 'n2 leads in term 7', 'A leader can reach 5 of 5 voters, including itself');
   has(
     select({ focus: 'load' }, statusOf({ leader: null, down: [0, 1, 2] })),

@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { SessionInput } from '../../../tui/session-input.js';
 import { MAX_LINE } from '../../../tui/state/prompt/line-editor.js';
 import { MAX_RUNNING } from '../../../tui/state/send.js';
+import type { SessionEvent } from '../../../tui/state/session-event.js';
 import { InputSplitter } from '../../../tui/terminal/input.js';
 import { update } from '../../../tui/update.js';
 import { SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
@@ -23,16 +24,13 @@ const PAUSE_MS = 40;
 function play(...bursts: readonly string[]) {
   const played = { state: stateWith([statusOf()]), sent: [] as string[], updates: 0 };
   let nowMs = 0;
-  const input = new SessionInput({
-    state: () => played.state,
-    now: () => nowMs,
-    happen: sessionEvent => {
+  const happen = (sessionEvent: SessionEvent): void => {
       const { state, effects } = update(played.state, sessionEvent, SMALL_LANGUAGE);
       played.state = state;
       played.updates++;
       played.sent.push(...effects.flatMap(effect => (effect.kind === 'execute' ? [effect.line] : [])));
-    },
-  });
+  };
+  const input = new SessionInput({ state: () => played.state, now: () => nowMs, happen });
   const app = runApp(played.state, { onKey: input.onKey });
   input.connect(app.keys, app);
   const splitter = new InputSplitter();
@@ -40,9 +38,14 @@ function play(...bursts: readonly string[]) {
     nowMs += PAUSE_MS;
     for (let at = 0; at < burst.length; at += PIECE) input.take(splitter.push(burst.slice(at, at + PIECE)));
   }
+  happen({ kind: 'typing-paused', nowMs });
   app.unmount();
   return { ...played };
 }
+
+test('lines without the colon run, also if the terminal does not mark the paste', () => {
+  assert.equal(play('put 3 2\rget 3\r', 'kill 1\r').sent, ['put 3 2', 'get 3', 'kill 1']);
+});
 
 test('a key that is pressed right after Enter goes to the panels', () => {
   assert.is(play(':put a 1', '\r', '2').state.focus, 'links');

@@ -11,7 +11,7 @@ import type { State } from '../state.js';
 /** Command that returns the clients as JSON. */
 export const CLIENTS_QUERY = 'debug clients';
 
-const isSame = (one: ConnectedClient, other: ConnectedClient): boolean =>
+export const isSameClient = (one: ConnectedClient, other: ConnectedClient): boolean =>
   one.node === other.node && one.id === other.id && one.connectedAtMs === other.connectedAtMs;
 
 /**
@@ -23,7 +23,7 @@ export function readClients(text: string, before: ClientsView | null, nowMs: num
   const seconds = before === null ? 0 : (nowMs - before.atMs) / 1000;
   const shown = clients
     .map(client => {
-      const known = before?.clients.find(other => isSame(other, client));
+      const known = before?.clients.find(other => isSameClient(other, client));
       const calls = known === undefined ? 0 : client.calls - known.calls;
       return { ...client, callsPerSecond: seconds <= 0 ? 0 : calls / seconds };
     })
@@ -52,7 +52,7 @@ export function placeOfSelected(state: State, next: ClientsView): number {
   const place =
     selected === null
       ? -1
-      : listedClients({ ...state, clients: next }).findIndex(other => isSame(other, selected));
+      : listedClients({ ...state, clients: next }).findIndex(other => isSameClient(other, selected));
   return place >= 0 ? place : Math.max(0, Math.min(state.client, next.clients.length - 1));
 }
 

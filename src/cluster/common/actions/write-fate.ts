@@ -24,11 +24,34 @@ export type Doubt =
   | 'deferred'
   /** No node remembers all entries that it has applied since the write. */
   | 'forgotten'
-  /** The host of the origin has restarted, or has dropped the write for newer ones. Only the reader of the fates can notice that. */
+  /** The host of the origin has restarted, has dropped the write for newer ones, or has never learned its batch. Only the reader of the fates can notice that. */
   | 'untracked';
 
+export interface WriteResult {
+  /** The beginning of the reply in one line, as redis-cli prints it. */
+  readonly text: string;
+  readonly isError: boolean;
+}
+
+export const NIL_TEXT = '(nil)';
+const MAX_RESULT_LENGTH = 100;
+
+export const writeResult = (reply: string, isError: boolean): WriteResult => ({
+  text:
+    reply.slice(0, MAX_RESULT_LENGTH).replace(/\n */g, ' ') + (reply.length > MAX_RESULT_LENGTH ? '…' : ''),
+  isError,
+});
+
+/** A commit proves only that the store has run the command. The result says whether the command has succeeded. */
+export interface CommittedWrite {
+  readonly kind: 'committed';
+  readonly entry: EntryPosition;
+  /** Absent if the result is unknown. */
+  readonly result?: WriteResult;
+}
+
 export type WriteOutcome =
-  | { readonly kind: 'committed'; readonly entry: EntryPosition }
+  | CommittedWrite
   /** `by`: the committed entry at the index of the newest copy; null: the log is shorter, or a snapshot has replaced that entry. */
   | { readonly kind: 'replaced'; readonly by: EntryPosition | null }
   | { readonly kind: 'unknown'; readonly doubt: Doubt };

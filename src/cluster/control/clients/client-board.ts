@@ -9,7 +9,7 @@ import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../../co
 import type { RecordedEvent } from '../../../contract/calls/recorded-call.js';
 import type { EventDetail } from '../../../contract/status/event-detail.js';
 import { ControlError } from '../../common/rpc/control-error.js';
-import type { EntryTimes } from '../status/log-times.js';
+import type { EntryTimes, LogTimes } from '../status/log-times.js';
 import { CallRecorder } from './call-recorder.js';
 import type { ClientsStatus, ConnectedClient } from './client-api.js';
 import type { ClientsControl } from './clients-control.js';
@@ -34,8 +34,8 @@ export interface ClientBoardOptions extends Omit<FaultListOptions, 'onExpired'> 
   readonly gateways: () => readonly RunningGateway[];
   /** @throws ControlError `bad-node` if there is no such node */
   readonly checkNode: (node: number) => void;
-  /** Returns the current leader and the times of a log entry. */
-  readonly entryTimes?: (index: number, term?: number) => Pick<CallLife, 'entry' | 'leader'>;
+  /** Absent if this process sees no logs. */
+  readonly logs?: { readonly times: LogTimes; readonly leader: () => number | null };
   /** Adds a line to the event log. */
   readonly emit: (node: number | null, detail: EventDetail) => void;
 }
@@ -53,12 +53,12 @@ export class ClientBoard implements ClientsControl {
   /** For each requested mark, the function to call when a node has reported it or has ended. Nodes are identified by the number of their run. */
   readonly #marked = new Map<number, (generation: number) => void>();
   readonly #recent = new RecentCalls();
-  readonly #entryTimes: NonNullable<ClientBoardOptions['entryTimes']>;
+  readonly #logs: ClientBoardOptions['logs'];
   /** True while the gateways report calls for the list of recent calls. */
   #isWatching = false;
 
-  constructor({ gateways, checkNode, emit, entryTimes, ...options }: ClientBoardOptions) {
-    this.#entryTimes = entryTimes ?? (() => ({ entry: null, leader: null }));
+  constructor({ gateways, checkNode, emit, logs, ...options }: ClientBoardOptions) {
+    this.#logs = logs;
     this.#gateways = gateways;
     this.#checkNode = checkNode;
     this.#emit = emit;
@@ -142,11 +142,14 @@ export class ClientBoard implements ClientsControl {
     await this.#watch();
     const call = this.#recent.get(id);
     if (call === null) return null;
-    return { call, repeats: this.#recent.repeatsOf(call), ...this.#entryTimes(call.index ?? 0) };
+    const entry = await this.entryTimes(call.index ?? 0, call.term);
+    return { call, repeats: this.#recent.repeatsOf(call), entry, leader: this.#logs?.leader() ?? null };
   }
 
-  async entryTimes(index: number, term?: number): Promise<EntryTimes | null> {
-    return this.#entryTimes(index, term).entry;
+  async entryTimes(index: number, term: number | undefined): Promise<EntryTimes | null> {
+    const times = this.#logs?.times;
+    if (times === undefined || index === 0) return null;
+    return times.of(term === undefined ? times.committedAt(index) : { index, term });
   }
 
   /** Keeps the list of recent calls active. The first request makes the gateways report calls. */

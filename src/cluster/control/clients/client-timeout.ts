@@ -27,7 +27,7 @@ const withinRealTime: Within = (limitMs, what, work) =>
 const LONGEST_BLOCK_MS = 24 * 3_600_000;
 
 /** Returns null for a command that does not block, and 0 for one without a timeout. */
-function blockingMs([name = '', ...args]: readonly string[]): number | null {
+export function blockingMs([name = '', ...args]: readonly string[]): number | null {
   const command = commandNamed(name);
   const timeoutMs =
     command !== undefined && hasRightArity(command, args.length) ? command.waiting?.timeoutMs(args) : null;

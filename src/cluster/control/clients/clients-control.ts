@@ -27,6 +27,6 @@ export interface ClientsControl {
   recent?(count: number): Promise<RecentList>;
   /** Returns null if the call is not known (any more). */
   life?(id: number): Promise<CallLife | null>;
-  /** Returns which nodes have a log entry, and since when. */
-  entryTimes?(index: number, term?: number): Promise<EntryTimes | null>;
+  /** Returns which nodes have a committed entry, and since when. Without a term, the reports of the commit decide it. */
+  entryTimes?(index: number, term: number | undefined): Promise<EntryTimes | null>;
 }

@@ -72,5 +72,6 @@ export interface CallEnding {
   readonly toldAtMs: number | null;
   readonly fault: number | null;
   readonly index?: number;
+  readonly term?: number;
   readonly protocol?: 2 | 3;
 }

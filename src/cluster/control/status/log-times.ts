@@ -4,7 +4,9 @@
  *
  * @module
  */
+
 import type { RaftStatus } from '../../../contract/status/status.js';
+import type { EntryPosition } from '../../../store/raft/types/decision.js';
 import { shrinkable } from '../../../store/thresholds.js';
 
 interface Growth {
@@ -13,11 +15,23 @@ interface Growth {
   readonly lastTerm: number;
   readonly commit: number;
   readonly isLeader: boolean;
+  /** The first reported entry of each term. */
+  readonly termStarts: readonly EntryPosition[];
 }
 
+function termStartsOf({ lastIndex, tailTerms, olderTerms = [] }: RaftStatus): readonly EntryPosition[] {
+  const older = olderTerms.flatMap((index, at) =>
+    at % 2 === 0 ? [{ index, term: olderTerms[at + 1] ?? 0 }] : [],
+  );
+  const tail = tailTerms.map((term, at) => ({ index: lastIndex - tailTerms.length + 1 + at, term }));
+  return [...older, ...tail].filter(({ term }, at, all) => term !== all[at - 1]?.term);
+}
+
+const termAt = ({ last, termStarts }: Growth, index: number): number | undefined =>
+  index > last ? undefined : termStarts.findLast(start => start.index <= index)?.term;
+
 /** Times at which one log entry was stored and committed. */
-export interface EntryTimes {
-  readonly index: number;
+export interface EntryTimes extends EntryPosition {
   /**
    * Nodes whose logs contain the entry, in the order in which they reported it. `atMs` is the time of the first report
    * that includes the entry, so the node may have stored it slightly earlier. Null if that was too long ago.
@@ -25,7 +39,7 @@ export interface EntryTimes {
   readonly stored: readonly { readonly node: number; readonly atMs: number | null }[];
   /** Time of the first report that the entry is committed. Null if no node has reported this, or if it was too long ago. */
   readonly committedAtMs: number | null;
-  /** First leader that reported the entry. Null if no leader has reported it, or if it was too long ago. */
+  /** The leader of the entry's term. Null if it has not reported the entry, or if it was too long ago. */
   readonly leader: number | null;
 }
 
@@ -45,20 +59,36 @@ export class LogTimes {
     const { lastIndex: last, lastTerm, commit, role } = raft;
     const before = growths.at(-1);
     if (before?.last === last && before.lastTerm === lastTerm && before.commit === commit) return;
-    growths.push({ atMs, last, lastTerm, commit, isLeader: role === 'leader' });
+    const isSameTerm = before?.termStarts.at(-1)?.term === lastTerm;
+    const termStarts = isSameTerm ? before.termStarts : termStartsOf(raft);
+    growths.push({ atMs, last, lastTerm, commit, isLeader: role === 'leader', termStarts });
     if (growths.length > MAX_GROWTHS) growths.splice(0, MAX_GROWTHS / 10);
   }
 
-  /** @param term the term of the entry, if it is known. A log that ends in an earlier term has another entry at this index */
-  of(index: number, term = 0): EntryTimes {
-    const hasEntry = ({ last, lastTerm }: Growth): boolean => last >= index && lastTerm >= term;
+  /** Returns the committed entry at an index. Its term is 0 if no report names it. */
+  committedAt(index: number): EntryPosition {
+    const knowsIt = (growth: Growth): boolean =>
+      growth.commit >= index && termAt(growth, index) !== undefined;
+    const growth = [...this.#nodes.values()].flat().find(knowsIt);
+    return { index, term: growth === undefined ? 0 : (termAt(growth, index) ?? 0) };
+  }
+
+  /** Returns the times of a committed entry. */
+  of({ index, term }: EntryPosition): EntryTimes {
+    const hasEntry = (growth: Growth): boolean => {
+      const reported = termAt(growth, index);
+      // A snapshot replaces only committed entries.
+      return reported === undefined ? growth.commit >= index : reported === term;
+    };
     const stored: { node: number; atMs: number | null }[] = [];
     let committedAtMs: number | null = null;
     let led: { readonly node: number; readonly atMs: number } | null = null;
     for (const [node, growths] of this.#nodes) {
       const had = growths.findIndex(hasEntry);
       if (had >= 0) stored.push({ node, atMs: had === 0 ? null : (growths[had]?.atMs ?? null) });
-      const lead = growths.findIndex(growth => growth.isLeader && hasEntry(growth));
+      const lead = growths.findIndex(
+        growth => growth.isLeader && growth.lastTerm === term && hasEntry(growth),
+      );
       const leadAtMs = lead > 0 ? growths[lead]?.atMs : undefined;
       if (leadAtMs !== undefined && leadAtMs < (led?.atMs ?? Number.POSITIVE_INFINITY))
         led = { node, atMs: leadAtMs };
@@ -68,6 +98,6 @@ export class LogTimes {
         committedAtMs = knewMs;
     }
     stored.sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
-    return { index, stored, committedAtMs, leader: led?.node ?? null };
+    return { index, term, stored, committedAtMs, leader: led?.node ?? null };
   }
 }

@@ -313,7 +313,7 @@ export class Batches {
     const sequence = this.#lastSequence;
     const isOrdered = !batch.way.isAlone && previous !== null && sequence === previous + 1;
     const receipt = isOrdered ? { sequence, mayPrecedeWrite: true } : null;
-    for (const submitter of batch.submitters) submitter.sent?.(receipt);
+    for (const submitter of batch.submitters) submitter.sent?.(receipt, sequence !== previous);
     // An engine that keeps the builder for later use does not empty it.
     if (builder.count > 0) this.#builder = new BatchBuilder(this.#settings.limits.sizes);
   }
@@ -348,7 +348,7 @@ export class Batches {
     const isOrdered = !isAlone && consistency !== 'stale' && this.#lastSequence !== null;
     const areFew = commands.length <= FEW_READS && !submitters.some(({ segment }) => segment.hasScript);
     const receipt = areFew ? AFTER_FEW_READS : AFTER_MANY_READS;
-    for (const submitter of submitters) submitter.sent?.(isOrdered ? receipt : null);
+    for (const submitter of submitters) submitter.sent?.(isOrdered ? receipt : null, true);
   }
 
   #register(batch: BatchInFlight): BatchId {
@@ -373,7 +373,7 @@ export class Batches {
       const submitted = submitter.segment.commands.length;
       const count = outcome.kind === 'done' ? executedCount(outcome.replies, first, submitted) : submitted;
       if (count === 0 && submitted > 0 && submitter.isPipelined !== true) {
-        submitter.sent?.(null);
+        submitter.sent?.(null, false);
         deferred.push(submitter);
         this.#bytes += submitter.segment.bytes;
         first += submitted;

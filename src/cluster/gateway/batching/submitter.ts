@@ -29,8 +29,12 @@ export interface Submitter {
   readonly predecessors?: Predecessors | null;
   /** Whether other segments of the connection are in flight. If the store defers the whole segment, the owner then submits it again. */
   readonly isPipelined?: boolean;
-  /** Called with a receipt when the segment leaves, and with null if no other segment may follow it now. */
-  sent?(receipt: Receipt | null): void;
+  /**
+   * Called with a receipt when the segment leaves, and with null if no other segment may follow it now.
+   *
+   * @param isTaken whether the engine's newest request has the segment
+   */
+  sent?(receipt: Receipt | null, isTaken: boolean): void;
   /**
    * Called with the outcome of the segment. If the outcome is `done`, the replies of the segment start at index `first`. Never called from
    * within `submit`. If the store has deferred the last commands, the segment ends before them, and `Segment.next` continues with them.

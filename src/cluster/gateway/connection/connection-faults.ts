@@ -37,7 +37,7 @@ export interface WatchServices extends Pick<GatewayServices, 'faults' | 'calls' 
 
 export interface WatchedParts {
   readonly state: WatchedState;
-  readonly segment: Pick<Segment, 'isEmpty' | 'addLocal' | 'commands' | 'locals'>;
+  readonly segment: Pick<Segment, 'isEmpty' | 'hasWrite' | 'addLocal' | 'commands' | 'locals'>;
   readonly output: Output;
   readonly services: WatchServices;
 }

@@ -46,7 +46,7 @@ export class ConnectionRecord {
 
   /** Records the replies of a segment, in the order of its commands. `outcome` is null if the segment contains no store commands. */
   settled(
-    { commands, locals }: Pick<Segment, 'commands' | 'locals'>,
+    { commands, locals, hasWrite }: Pick<Segment, 'commands' | 'locals' | 'hasWrite'>,
     outcome: Outcome | null,
     first: number,
     replyState: ReplyState,
@@ -62,7 +62,7 @@ export class ConnectionRecord {
       // The gateway delivers a message itself if the log has refused it.
       const own = afterFailure?.[at];
       if (own !== undefined && !isErrorReply(own)) this.#calls.answer(own, replyState);
-      else this.#calls.settle(outcome, reply, replyState);
+      else this.#calls.settle(outcome, reply, replyState, hasWrite);
     }
     this.#journal.flush();
   }
@@ -78,7 +78,7 @@ export class ConnectionRecord {
   }
 
   proxied({ reply, outcome, index, protocol }: ProxiedAnswer, replyState: ReplyState): void {
-    this.#calls.end(outcome, reply, { ...replyState, protocol }, index);
+    this.#calls.end(outcome, reply, { ...replyState, protocol }, { index });
   }
 
   /** Ends all outstanding commands. @param fault the id of the fault that has lost them */

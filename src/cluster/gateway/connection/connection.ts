@@ -109,7 +109,7 @@ export class Connection implements Client {
     this.#batches = batches;
     this.#pipeline = new Pipeline(batches, {
       answer: (outcome, first, elapsedMs) => this.#settle(outcome, first, elapsedMs),
-      sent: isWrite => state.observer?.sent(isWrite),
+      sent: segment => state.observer?.sent(segment),
       resume: () => this.resume(),
     });
     this.#input = new Input(
@@ -336,7 +336,7 @@ export class Connection implements Client {
       this.#watch?.faults.drop();
       return;
     }
-    this.state.observer?.settled(outcome);
+    this.state.observer?.settled(segment, outcome);
     this.#services.tracking.answered(this);
     this.#followSelect(outcome, first);
     const { commands, hasWrite } = segment;
@@ -586,7 +586,7 @@ export class Connection implements Client {
     const hasRoom = (): boolean => segment.length < maxCommands && segment.bytes < limits.segmentBytes;
     while (this.#phase === 'open' && hasRoom() && segment.isIn(state.database)) {
       try {
-        args = watch?.faults.takeNext() ?? this.#input.next();
+        args = watch?.faults.takeNext() ?? this.#parseCommand();
       } catch (problem) {
         if (!(problem instanceof ProtocolError)) throw problem;
         this.#services.metrics.protocolErrors++;
@@ -607,8 +607,10 @@ export class Connection implements Client {
       if (tap.isOpen) tap.show(state, args);
       args = watch?.faults.takeSubstitute() ?? args;
       const reads = cachedReadsOf(state, args, this.#services.table);
+      const queued = segment.commands.length;
       const exclusive = admit(this, segment, args, this.#services);
       if (exclusive?.command.order === 'inline') this.#runInline(exclusive);
+      if (segment.commands.length > queued) state.observer?.queued(segment);
       consumeCaching(state, args);
       if (exclusive?.command.order === 'exclusive') {
         this.#held = exclusive;
@@ -618,6 +620,12 @@ export class Connection implements Client {
       for (const read of reads) segment.reads.push(read);
       if (watch?.faults.isInjecting() === true) return;
     }
+  }
+
+  #parseCommand(): string[] | null {
+    const args = this.#input.next();
+    if (args !== null) this.state.observer?.parsed();
+    return args;
   }
 
   #runInline({ command, args }: ExclusiveCommand): void {

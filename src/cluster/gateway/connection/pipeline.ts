@@ -32,7 +32,7 @@ export interface PipelineOwner {
   /** Called with the outcome of `Pipeline.oldest`, as in `Submitter.settle`. */
   readonly answer: (outcome: Outcome, first: number, elapsedMs: number) => void;
   /** Called when the engine has taken a segment. */
-  readonly sent?: (isWrite: boolean) => void;
+  readonly sent?: (segment: Segment) => void;
   /** Called when the pipeline may have room for another segment. */
   readonly resume: () => void;
 }
@@ -61,9 +61,9 @@ class Flight implements Submitter {
     return this.segment.hasWrite && this.segment.commands.length > 0 && this.outcome?.kind !== 'refused';
   }
 
-  sent(receipt: Receipt | null): void {
+  sent(receipt: Receipt | null, isTaken: boolean): void {
     this.receipt = receipt;
-    this.#onSent?.(this.segment.hasWrite);
+    if (isTaken) this.#onSent?.(this.segment);
   }
 
   settle(outcome: Outcome, first: number, elapsedMs: number): void {

@@ -5,7 +5,7 @@
  */
 
 import { hasSecretArguments, sendsPassword } from '../../../base/text/secret-commands.js';
-import type { CallHold, CallOutcome } from '../../../contract/calls/recorded-call.js';
+import type { CallHold, CallOutcome, RecordedCall } from '../../../contract/calls/recorded-call.js';
 import { type RecordedReply, recordedReply } from '../../../contract/calls/recorded-reply.js';
 import { recordedReplyText } from '../../../contract/calls/reply-text.js';
 import type { Outcome } from '../../../store/engine/engine.js';
@@ -58,9 +58,10 @@ export class AskedCalls {
   }
 
   /** Called when the outcome of a store command is known. */
-  settle(outcome: Outcome, reply: Reply, replyState: ReplyState): void {
-    const kind = outcome.kind === 'done' ? 'done' : outcome.kind;
-    this.end(kind, reply, replyState, outcome.kind === 'done' ? outcome.index : undefined);
+  settle(outcome: Outcome, reply: Reply, replyState: ReplyState, isInLog: boolean): void {
+    const place =
+      outcome.kind === 'done' ? { index: outcome.index, ...(isInLog && { term: outcome.term }) } : {};
+    this.end(outcome.kind, reply, replyState, place);
   }
 
   /** Called when the gateway has answered a command itself. */
@@ -89,7 +90,12 @@ export class AskedCalls {
   }
 
   /** Ends the oldest call. */
-  end(outcome: CallOutcome, reply: Reply, replyState: ReplyState, index?: number): void {
+  end(
+    outcome: CallOutcome,
+    reply: Reply,
+    replyState: ReplyState,
+    place: Pick<RecordedCall, 'index' | 'term'> = {},
+  ): void {
     const { isDelivered, instead, fault, protocol } = replyState;
     const call = this.#calls.shift();
     // The client sent this command before the recording started.
@@ -107,7 +113,7 @@ export class AskedCalls {
       outcome: isRefused ? 'refused' : outcome,
       ...reported,
       fault,
-      ...(index === undefined ? {} : { index }),
+      ...place,
       ...(protocol === undefined ? {} : { protocol }),
     });
   }

@@ -94,7 +94,7 @@ export class Narrator {
     // From this query on, the nodes keep the reasons of their commits.
     const observed = this.#observer.ask(() => ({}));
     const running = run();
-    const asked = runningNode(origin)?.rpc.call('operatorRequest', []);
+    const asked = runningNode(origin)?.rpc.call('operatorRequest', ['at-once']);
     const identified = asked?.catch(() => null);
     void this.#inTurn(async () => {
       const request = (await identified) ?? null;

@@ -9,10 +9,17 @@
  *
  * @module
  */
-import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
+import type { BatchIdentity, ShortReply } from '../../../store/node/apply/executed-batches.js';
 import type { BatchEvidence, BatchQuery, BatchReport } from '../../../store/node/status/batch-report.js';
 import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { Doubt, WriteFate, WriteOutcome } from '../../common/actions/write-fate.js';
+import {
+  type Doubt,
+  NIL_TEXT,
+  type WriteFate,
+  type WriteOutcome,
+  type WriteResult,
+  writeResult,
+} from '../../common/actions/write-fate.js';
 import { isSame } from './write-copies.js';
 
 export type NodeEvidence = Omit<BatchReport, 'batches'> & BatchEvidence;
@@ -34,11 +41,18 @@ export interface Round {
 const isAtOrAfter = (one: EntryPosition, other: EntryPosition): boolean =>
   one.term > other.term || (one.term === other.term && one.index >= other.index);
 
+const REPLY_TEXTS = { ok: 'OK', nil: NIL_TEXT, error: '(error)' } as const;
+
+const resultOf = (reply: ShortReply): WriteResult =>
+  writeResult(typeof reply === 'number' ? `(integer) ${reply}` : REPLY_TEXTS[reply], reply === 'error');
+
 export class WriteEvidence {
   readonly #id: string;
   readonly #origin: number;
-  readonly #batch: BatchIdentity;
-  #outcome: WriteOutcome = { kind: 'unknown', doubt: 'resending' };
+  readonly #isReplyShared: boolean;
+  /** Null until the origin has named it. */
+  #batch: BatchIdentity | null = null;
+  #outcome: WriteOutcome = { kind: 'unknown', doubt: 'origin-silent' };
   /** The entries in which the write was seen, oldest first. */
   #copies: EntryPosition[] = [];
   /** The copies in the last report of each node. */
@@ -51,16 +65,19 @@ export class WriteEvidence {
   /** The end of the newest leader's log after that round. No copy can lie behind it. */
   #horizon: EntryPosition | null = null;
 
-  /** @param commit an index that was committed before the write was sent */
-  constructor(id: string, origin: number, batch: BatchIdentity, commit: number) {
+  /**
+   * @param commit an index that was committed before the write was sent
+   * @param isReplyShared whether all replicas compute the same reply. For example, only the origin counts the receivers of PUBLISH
+   */
+  constructor(id: string, origin: number, commit: number, isReplyShared: boolean) {
+    this.#isReplyShared = isReplyShared;
     this.#id = id;
     this.#origin = origin;
-    this.#batch = batch;
     this.#checked = { index: commit, term: 0 };
   }
 
-  get query(): BatchQuery {
-    return { ...this.#batch, index: this.#copies.at(-1)?.index ?? 0 };
+  get query(): BatchQuery | null {
+    return this.#batch === null ? null : { ...this.#batch, index: this.#copies.at(-1)?.index ?? 0 };
   }
 
   get fate(): WriteFate {
@@ -72,9 +89,13 @@ export class WriteEvidence {
     return { id: this.#id, origin: this.#origin, outcome: this.#outcome, copies, silent: this.#silent };
   }
 
-  /** Takes the entry that the origin has named in its reply. */
-  executedIn(entry: EntryPosition): void {
-    this.#outcome = { kind: 'committed', entry };
+  sentIn(batch: BatchIdentity): void {
+    this.#batch = batch;
+    this.#outcome = { kind: 'unknown', doubt: 'resending' };
+  }
+
+  executedIn(entry: EntryPosition, result: WriteResult | undefined): void {
+    this.#outcome = { kind: 'committed', entry, ...(result !== undefined && { result }) };
   }
 
   learn(round: Round): void {
@@ -82,7 +103,11 @@ export class WriteEvidence {
     this.#takeCopies(round);
     const reports = [...round.reports.values()];
     const execution = reports.find(report => report.execution !== null)?.execution;
-    if (execution?.isComplete === true) this.executedIn(execution.entry);
+    if (execution?.isComplete === true)
+      this.executedIn(
+        execution.entry,
+        execution.reply === undefined || !this.#isReplyShared ? undefined : resultOf(execution.reply),
+      );
     else if (execution != null) this.#outcome = { kind: 'unknown', doubt: 'deferred' };
     else if (this.#outcome.kind === 'unknown' && this.#outcome.doubt !== 'deferred')
       this.#outcome = this.#judge(round);

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { READ_COMMANDS, WRITE_COMMANDS } from '../../../base/command-names.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
 import { type BatchReport, batchesVariable } from '../../../store/node/status/batch-report.js';
@@ -12,8 +13,10 @@ import { isBatch } from '../../../store/node/status/observation.js';
 import { decodeMessage } from '../../../store/node/wire/codec.js';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
 import type { ConnectionAnswer } from '../../common/actions/action.js';
-import { isFinal, type ListedFate } from '../../common/actions/write-fate.js';
+import { isFinal, type ListedFate, writeResult } from '../../common/actions/write-fate.js';
 import type { Timers } from '../../common/time/cluster-time.js';
+import { LONGEST_TIMER_MS } from '../../common/time/real-time.js';
+import { blockingMs } from '../../control/clients/client-timeout.js';
 import type { Router } from '../../router/router.js';
 import type { RunningNode } from '../../supervisor/running-node.js';
 import { type NodeEvidence, WriteEvidence } from './write-evidence.js';
@@ -64,30 +67,46 @@ export class WriteFates {
   /** Runs a typed command. If it is a write, its result gets its fate so far. `run` must send the command to the node at once. */
   async command(
     origin: { readonly node: number; readonly process: RunningNode },
-    line: string,
+    { line, args }: { readonly line: string; readonly args: readonly string[] },
     run: () => Promise<ConnectionAnswer>,
   ): Promise<ConnectionAnswer> {
+    const name = args[0]?.toLowerCase() ?? '';
+    // A read can share the batch of a write.
+    if (READ_COMMANDS.includes(name)) return run();
     const { commit, startedAtMs } = this.#parts.status();
+    const writesKeys = WRITE_COMMANDS.includes(name) || name === 'exec';
+    const id = [startedAtMs, origin.node, this.#serial++].join('.');
+    const evidence = new WriteEvidence(id, origin.node, commit, writesKeys);
+    const write: TrackedWrite = { evidence, waitingLine: line };
     const running = run();
-    const tracked = origin.process.rpc.call('operatorRequest', []).then(
-      request => {
-        if (request?.kind !== 'write') return null;
-        const id = [startedAtMs, origin.node, this.#serial++].join('.');
-        return this.#add(new WriteEvidence(id, origin.node, request.batch, commit), line);
-      },
-      () => null,
-    );
-    const [answer, write] = await Promise.all([running, tracked]);
-    if (write === null) return answer;
-    write.waitingLine = null;
+    let isUntraceable = false;
+    const identified = origin.process.rpc
+      .call('operatorRequest', ['whenever'], LONGEST_TIMER_MS)
+      .catch(() => null)
+      .then(request => {
+        this.#remove(write);
+        isUntraceable = request?.kind !== 'write';
+        if (request?.kind !== 'write') return;
+        evidence.sentIn(request.batch);
+        this.#add(write);
+      });
+    const answer = await running;
     const { result } = answer;
+    write.waitingLine = null;
+    const hasGivenUp = result?.unknown === true && result.reply === undefined;
+    if (!hasGivenUp) await identified;
+    if (evidence.query === null) {
+      // A paused node names the batch only when it resumes. A blocking command has no batch of its own.
+      if (isUntraceable || !writesKeys || blockingMs(args) !== null) return answer;
+      this.#add(write);
+    }
     if (result?.index != null && result.term !== null)
-      write.evidence.executedIn({ index: result.index, term: result.term });
+      evidence.executedIn({ index: result.index, term: result.term }, writeResult(result.text, !result.ok));
     else if (result === undefined || !(result.ok || result.unknown)) {
       this.#remove(write);
       return answer;
     }
-    return { ...answer, result: { ...result, fate: write.evidence.fate } };
+    return { ...answer, result: { ...result, fate: evidence.fate } };
   }
 
   dispose(): void {
@@ -95,16 +114,14 @@ export class WriteFates {
     this.#cancelQuery?.();
   }
 
-  #add(evidence: WriteEvidence, waitingLine: string): TrackedWrite {
+  #add(write: TrackedWrite): void {
     const writes = this.#writes;
     const oldest = writes.find(one => isFinal(one.evidence.fate)) ?? writes[0];
     if (writes.length >= MAX_WRITES && oldest !== undefined) this.#remove(oldest);
-    const write = { evidence, waitingLine };
     writes.push(write);
     this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
     this.#pauseMs = FIRST_QUERY_MS;
     this.#askLater();
-    return write;
   }
 
   #remove(write: TrackedWrite): void {
@@ -135,7 +152,8 @@ export class WriteFates {
   async #askAbout(writes: readonly WriteEvidence[]): Promise<void> {
     const { status, read } = this.#parts;
     const { nodes, quorum, leader } = status();
-    const asked = writes.map(write => ({ write, query: write.query }));
+    const asked = writes.flatMap(write => (write.query === null ? [] : [{ write, query: write.query }]));
+    if (asked.length === 0) return;
     const variable = batchesVariable(asked.map(({ query }) => query));
     const replies = new Map<number, BatchReport>();
     const ask = async (node: number): Promise<void> => {

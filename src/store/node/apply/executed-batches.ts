@@ -8,6 +8,7 @@
  */
 import type { AppliedBatch } from '../../kv/applied-batch.js';
 import { DEFERRED } from '../../kv/execution/entry-budget.js';
+import { isErrorReply, OK, type Reply } from '../../kv/replies/reply.js';
 import type { EntryPosition } from '../../raft/types/decision.js';
 
 /** Identifies a batch in every message and every log. */
@@ -17,19 +18,33 @@ export interface BatchIdentity {
   readonly sequence: number;
 }
 
+/** The replies that fit into the record. A number is an integer reply. */
+export type ShortReply = 'ok' | 'nil' | 'error' | number;
+
 export interface Execution {
   readonly entry: EntryPosition;
   /** False if the entry has deferred some commands of the batch. Their node sends them again in another batch. */
   readonly isComplete: boolean;
+  /** Absent if the batch has several commands, or a longer reply. */
+  readonly reply?: ShortReply;
 }
 
 /** A further batch replaces the oldest one. */
 const MAX_BATCHES = 4096;
 const [INDEX, TERM, ORIGIN, EPOCH, SEQUENCE, IS_COMPLETE, FIELDS] = [0, 1, 2, 3, 4, 5, 6];
 
+function shortened(reply: Reply | undefined): ShortReply | undefined {
+  if (reply === OK) return 'ok';
+  if (reply === null) return 'nil';
+  if (typeof reply !== 'object') return typeof reply === 'number' ? reply : undefined;
+  if (isErrorReply(reply)) return 'error';
+  return 'kind' in reply && reply.kind === 'null-array' ? 'nil' : undefined;
+}
+
 export class ExecutedBatches {
   /** A ring with `FIELDS` numbers for each batch, so that applying an entry allocates nothing. */
   readonly #ring = new Float64Array(MAX_BATCHES * FIELDS);
+  readonly #replies = new Array<ShortReply | undefined>(MAX_BATCHES).fill(undefined);
   #next = 0;
   #fromIndex: number;
   #lastIndex: number;
@@ -68,6 +83,7 @@ export class ExecutedBatches {
     ring[at + EPOCH] = header.epoch;
     ring[at + SEQUENCE] = header.sequence;
     ring[at + IS_COMPLETE] = replies[replies.length - 1] === DEFERRED ? 0 : 1;
+    this.#replies[at / FIELDS] = replies.length === 1 ? shortened(replies[0]) : undefined;
   }
 
   /** Returns null if the record does not have the batch. */
@@ -77,7 +93,8 @@ export class ExecutedBatches {
       if (ring[at + SEQUENCE] !== sequence || ring[at + ORIGIN] !== origin || ring[at + EPOCH] !== epoch)
         continue;
       const entry = { index: ring[at + INDEX] ?? 0, term: ring[at + TERM] ?? 0 };
-      return { entry, isComplete: ring[at + IS_COMPLETE] === 1 };
+      const reply = this.#replies[at / FIELDS];
+      return { entry, isComplete: ring[at + IS_COMPLETE] === 1, ...(reply !== undefined && { reply }) };
     }
     return null;
   }

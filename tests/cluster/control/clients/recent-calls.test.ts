@@ -52,7 +52,7 @@ test('a write whose answer is lost tells its entry, who stored it, and the retry
     const said = lifeLines(life).join('\n');
     assert.match(
       said,
-      /^SET order:7 "placed twice"\n[\d:.]+: "shop" sent it to n1\.\nIt was executed\.\nIt is entry \d+ of the log/,
+      /^SET order:7 "placed twice"\n[\d:.]+: "shop" sent it to n1\.\nCommitted as entry \d+ of term \d+\. Its result is unknown/,
     );
     assert.match(said, /Stored by 3 nodes, first seen after: n\d \(\+\d+ ms\)/);
     assert.match(said, /Client fault 1 removed the reply/);

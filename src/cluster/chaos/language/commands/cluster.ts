@@ -186,8 +186,9 @@ async function recentCalls(
   variable: string,
   clients: ClientsControl,
 ): Promise<RecentList | CallLife | EntryTimes | null | undefined> {
-  const [, index, term = 0] = TIMES.exec(variable) ?? [];
-  if (index !== undefined) return (await clients.entryTimes?.(Number(index), Number(term))) ?? null;
+  const [, index, term] = TIMES.exec(variable) ?? [];
+  if (index !== undefined)
+    return (await clients.entryTimes?.(Number(index), term === undefined ? term : Number(term))) ?? null;
   const [, id] = CALL.exec(variable) ?? [];
   if (variable !== 'calls' && id === undefined) return undefined;
   if (clients.recent === undefined || clients.life === undefined)
