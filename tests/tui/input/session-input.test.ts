@@ -25,10 +25,10 @@ function play(...bursts: readonly string[]) {
   const played = { state: stateWith([statusOf()]), sent: [] as string[], updates: 0 };
   let nowMs = 0;
   const happen = (sessionEvent: SessionEvent): void => {
-      const { state, effects } = update(played.state, sessionEvent, SMALL_LANGUAGE);
-      played.state = state;
-      played.updates++;
-      played.sent.push(...effects.flatMap(effect => (effect.kind === 'execute' ? [effect.line] : [])));
+    const { state, effects } = update(played.state, sessionEvent, SMALL_LANGUAGE);
+    played.state = state;
+    played.updates++;
+    played.sent.push(...effects.flatMap(effect => (effect.kind === 'execute' ? [effect.line] : [])));
   };
   const input = new SessionInput({ state: () => played.state, now: () => nowMs, happen });
   const app = runApp(played.state, { onKey: input.onKey });
