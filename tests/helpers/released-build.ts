@@ -4,7 +4,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { transpileSources } from '../../bench/transpile.js';
@@ -46,4 +46,17 @@ export function releasedBuild(commit: string): string | null {
     rmSync(unfinished, { recursive: true });
   }
   return join(folder, MAIN);
+}
+
+/** Like `releasedBuild`, for a release that deploys itself. The build has no bundle, so its manifest must list the modules and their packages. */
+export function deployableBuild(commit: string): string | null {
+  const main = releasedBuild(commit);
+  if (main === null) return null;
+  const file = join(main.slice(0, -MAIN.length), 'package.json');
+  const manifest = JSON.parse(readFileSync(file, 'utf8')) as { readonly dependencies: object };
+  const dependencies = { ...manifest.dependencies, commander: '*', comlink: '*' };
+  // Other tests may read the manifest meanwhile.
+  writeFileSync(`${file}.new`, JSON.stringify({ ...manifest, files: ['dist'], dependencies }));
+  renameSync(`${file}.new`, file);
+  return main;
 }

@@ -56,7 +56,7 @@ const readFile = (file: string, shown = file): string => {
   }
 };
 
-const FILE_FIELDS = [
+export const FILE_FIELDS = [
   'passwordFile',
   'usersFile',
   'tlsCertFile',

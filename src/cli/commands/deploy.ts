@@ -19,7 +19,8 @@ import type { DeployTarget, HostResult } from '../../ops/deploy/deployment.js';
 import { listedHosts } from '../../ops/deploy/listed-hosts.js';
 import { type HostState, hostLogs, hostStates, stopHosts } from '../../ops/deploy/operate.js';
 import { PROGRAM_ARCHIVE, packProgram } from '../../ops/deploy/pack.js';
-import { collectProgram } from '../../ops/deploy/program-files.js';
+import { collectProgram, programEntry } from '../../ops/deploy/program-files.js';
+import { demandSameCluster } from '../../ops/deploy/same-cluster.js';
 import { systemdUnit, unitNameOf } from '../../ops/deploy/systemd-units.js';
 import { makeDirectory } from '../../store/storage/disk/make-directory.js';
 
@@ -78,7 +79,7 @@ export const deployCommand = (): Command =>
     .option('--only <host...>', 'only these hosts')
     .option('--renamed <old=new...>', 'hosts whose address has changed since the last deploy', readName)
     .option('--within <seconds>', 'timeout for a host to become ready, or to stop', wholeNumber(1, 3600), 60)
-    .option('--dry-run', 'print what would be done, and change nothing')
+    .option('--dry-run', 'check the config on the hosts, print the plan, and change nothing')
     .option('--no-start', 'install only, for servers that systemd starts')
     .option('--stop', 'stop the servers and keep their data')
     .option('--status', 'print the state of the server on each host')
@@ -119,7 +120,7 @@ const run = async (path: string, flags: DeployFlags): Promise<void> => {
 /** Follows the list of hosts that the data has. */
 const withListedHosts = async (target: DeployTarget, flags: DeployFlags): Promise<DeployTarget> => {
   const { only, writeSystemd } = flags;
-  const { hosts: listed = null, conflict = null } = (await listedHosts(target)) ?? {};
+  const { hosts: listed, installations, conflict } = await listedHosts(target);
   if (conflict !== null) {
     const text = `the hosts have the data of different clusters (${conflict})`;
     if (only === undefined && !(flags.stop || flags.status || flags.logs))
@@ -130,13 +131,16 @@ const withListedHosts = async (target: DeployTarget, flags: DeployFlags): Promis
   }
   if (listed === null && writeSystemd !== undefined)
     printError('no host has shown a list of hosts, so the units follow the servers in the config');
-  if (listed === null) return target;
+  if (listed === null) return { ...target, installations };
+  const widened = { ...target, installations, listed, hosts: only ?? listed };
+  const onlyReads = flags.status || flags.logs || writeSystemd !== undefined;
+  if (only === undefined && !onlyReads) await demandSameCluster(widened);
   if (listed.join() !== target.config.servers.join()) {
     printError(
       `the hosts of the cluster are ${listed.join(', ')}; the servers in the config no longer count`,
     );
   }
-  return { ...target, listed, hosts: only ?? listed };
+  return widened;
 };
 
 const checkOnly = ({ config, listed = [] }: DeployTarget, { only = [] }: DeployFlags): void => {
@@ -286,7 +290,7 @@ export const writeSystemd = (target: DeployTarget, folder: string): void => {
   }
   if (!isAbsolute(node))
     throw new InvalidOperation(`--write-systemd: expected an absolute --node, found ${node}`);
-  const { entry } = collectProgram();
+  const entry = programEntry();
   const units = hosts.map(host => {
     const member = target.listed?.find(other => other !== host);
     const options = { config, host, member, directory: directory.replaceAll('%h', host), node, entry };

@@ -1,15 +1,16 @@
 /**
- * Prints `ready` once this host can serve and its nodes vote, and keeps the health of all hosts in a file. `deploy` reads that file, so it needs no password.
- * For the same reason, `deploy` asks for a roll call with the file `FILE.may-stop`, and finds the result in `FILE.roll-call`.
+ * Prints `ready` once this host can serve and its nodes vote, and keeps the health of all hosts in a file.
+ * A `deploy` before version 0.12 reads that file, asks for a roll call with the file `FILE.may-stop`, and finds the result in `FILE.roll-call`.
  *
  * @module
  */
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { codeOf, messageOf } from '../../base/text/errors.js';
+import { messageOf } from '../../base/text/errors.js';
 import { hostRows } from '../../cluster/control/status/host-states.js';
 import { futureVoters } from '../../cluster/control/status/votes.js';
 import type { Cluster } from '../../cluster/library/cluster.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
+import { rollCallOf } from './health-socket.js';
 import { log } from './server-log.js';
 
 const LOOK_MS = 250;
@@ -72,10 +73,7 @@ export function watchHealth({ cluster, first, host, file, announce }: HealthWatc
 
 async function takeRollCall(cluster: HealthWatch['cluster'], host: string, file: string): Promise<void> {
   removeFile(`${file}.may-stop`);
-  const result = await cluster.checkHostStop(host).then(
-    () => ({ code: 'ok', message: '' }),
-    (error: unknown) => ({ code: codeOf(error), message: messageOf(error) }),
-  );
+  const result = await rollCallOf(cluster, host);
   replaceFile(`${file}.roll-call`, `${JSON.stringify(result)}\n`);
 }
 

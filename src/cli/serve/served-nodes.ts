@@ -37,6 +37,8 @@ export interface ServeFlags extends EtcdFlags {
   readonly threads?: ClusterOptions['threads'];
   readonly readyFile?: string;
   readonly healthFile?: string;
+  readonly healthSocket?: string;
+  readonly deployCheck?: string;
 }
 
 export type StartCluster = (options: ClusterOptions) => Promise<Cluster>;

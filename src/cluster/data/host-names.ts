@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ClusterConfig, hostOfFounder } from '../../base/config/cluster-config.js';
+import { type ClusterConfig, hostOfFounder, nodeCountOf } from '../../base/config/cluster-config.js';
 import { type HostList, namesOf } from '../../store/kv/host-list.js';
 import { DataDirectory } from './data-directory.js';
 import { formerClusterOf } from './empty-directory.js';
@@ -113,3 +113,7 @@ export function grownHostOf(path: string | null | undefined, { servers }: Cluste
     return undefined;
   }
 }
+
+/** Returns the number of nodes with which the cluster of a config began. A stored list that fits the config replaces its servers. */
+export const foundersOf = (stored: HostList | null, config: ClusterConfig): number =>
+  stored?.hosts[0]?.nodes.length === config.nodesPerServer ? stored.founders : nodeCountOf(config);

@@ -6,7 +6,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type ClusterConfig, nodeCountOf } from '../../base/config/cluster-config.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { messageOf } from '../../base/text/errors.js';
 import { type HostList, hostNamed, type ListedNode, namesOf } from '../../store/kv/host-list.js';
 import { FIRST_LEVEL, HOST_LIST_LEVEL, NODE_LIST_LEVEL } from '../../store/kv/level.js';
@@ -16,7 +16,7 @@ import { DataDirectory } from '../data/data-directory.js';
 import type { DirectoryFiles } from '../data/directory-files.js';
 import { DiskWitness, type Refusal } from '../data/disk-witness.js';
 import { type HostMove, movesBetween, validMoves, withMoves } from '../data/host-moves.js';
-import { newNamesIn } from '../data/host-names.js';
+import { foundersOf, newNamesIn } from '../data/host-names.js';
 import { awaitsRebuildText } from '../data/rebuild-texts.js';
 import { firstResidences } from '../data/residence.js';
 import { newestLevelOf } from '../runtime/placement.js';
@@ -118,8 +118,7 @@ export class HostCluster {
     const { self, config, say } = this.#options;
     this.#takeOverAddresses(DataDirectory.existing(files));
     const stored = DataDirectory.existing(files).hosts;
-    const fitsConfig = stored?.hosts[0]?.nodes.length === config.nodesPerServer;
-    const founders = fitsConfig ? stored.founders : nodeCountOf(config);
+    const founders = foundersOf(stored, config);
     const directory = DataDirectory.open(files, founders, self, newestLevelOf(config));
     this.#retryWritesOf(directory);
     directory.storeServers(config.servers);

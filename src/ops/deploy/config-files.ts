@@ -3,24 +3,30 @@
  *
  * @module
  */
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, normalize, resolve } from 'node:path';
+import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import { FILE_FIELDS } from '../../base/config/load-config.js';
 import { parseConfig } from '../../base/config/parse-config.js';
+import { decodeText } from '../../base/text/decode-text.js';
 import { codeOf } from '../../base/text/errors.js';
 import { DeployError } from './deploy-error.js';
+import { hashOfFiles } from './files-hash.js';
 
 export interface ConfigFiles {
   /** Content of each file, by its name relative to the config folder of the host. */
   readonly files: ReadonlyMap<string, Buffer>;
   /** Hash over all names and contents. Equal names mean equal configs. */
   readonly name: string;
-  /** The files that the config names by an absolute path. They exist only on the hosts. */
+  /** The files that the config names by an absolute path, or with `~`. They exist only on the hosts. */
   readonly outside: readonly string[];
+  /** The environment variables that would take the place of these files in a server. */
+  readonly overriding: readonly string[];
 }
 
 /** Name of the config on a host, whatever its name is on this machine. */
-const CONFIG_NAME = 'config.txt';
+export const CONFIG_NAME = 'config.txt';
 /** Secret file beside the config, here and on the hosts. Hosts use it to authenticate the links between them. */
 const LINK_SECRET_NAME = 'link.secret';
 const SECRET_BYTES = 32;
@@ -31,54 +37,75 @@ const SECRET_BYTES = 32;
  * the config, which is created at the first deployment.
  *
  * @param file absolute path of the config
- * @param mayWrite false: this machine is not changed either; a missing secret counts as an empty file
+ * @param mayWrite false: this machine is not changed either; a missing secret is not stored
  * @throws DeployError `local` if a file cannot be read or lies above the config; ConfigError
  */
 export function collectConfig(file: string, mayWrite = true): ConfigFiles {
-  const folder = dirname(file);
-  const content = withLinkSecret(read(file), file, mayWrite);
+  const content = configForHosts(file);
+  const config = configIn(content, file);
   const files = new Map<string, Buffer>([[CONFIG_NAME, content]]);
-  for (const path of namedFiles(content.toString('utf8'), file)) {
-    if (files.has(path)) continue;
-    const isToBeMade = path === LINK_SECRET_NAME && !mayWrite && !existsSync(resolve(folder, path));
-    files.set(path, isToBeMade ? Buffer.alloc(0) : read(resolve(folder, path)));
+  const missing = missingLinkSecret(file);
+  if (missing !== null && mayWrite) makeSecret(missing);
+  for (const name of namedFiles(config, file)) {
+    const path = resolve(dirname(file), name);
+    files.set(name, path === missing && !mayWrite ? newSecret() : read(path));
   }
-  const hash = createHash('sha256');
-  for (const [name, bytes] of [...files].sort(([one], [other]) => (one < other ? -1 : 1))) {
-    hash.update(`${name}\0${bytes.length}\0`).update(bytes);
-  }
-  const outside = pathsIn(content.toString('utf8'), file).filter(path => isAbsolute(path));
-  return { files, name: hash.digest('hex').slice(0, 12), outside };
+  const hasUsers = config.passwordFile !== '' || config.usersFile !== '';
+  return {
+    files,
+    name: hashOfFiles([...files.keys()].sort(), name => files.get(name) ?? Buffer.alloc(0)),
+    outside: pathsIn(config).filter(isOnHost),
+    overriding: [
+      ...(hasUsers ? ['RAFTKV_USER', 'RAFTKV_PASSWORD', 'RAFTKV_PASSWORD_FILE'] : []),
+      ...(protectsLinks(config) ? ['RAFTKV_LINK_SECRET', 'RAFTKV_LINK_SECRET_FILE'] : []),
+    ],
+  };
+}
+
+/** Parses a config as `serve` does, but keeps its paths as they are written. @throws ConfigError, TextError */
+export const configIn = (content: Buffer, file: string): ClusterConfig =>
+  parseConfig(decodeText(content, file), file);
+
+export const isOnHost = (path: string): boolean => isAbsolute(path) || path.startsWith('~/');
+
+const protectsLinks = (config: ClusterConfig): boolean =>
+  config.linkSecretFile !== '' || config.linkTlsCertFile !== '';
+
+const getsLinkSecret = (config: ClusterConfig): boolean =>
+  config.servers.length > 1 && !protectsLinks(config);
+
+/** Returns the path of the link secret that `collectConfig` would create, or null. */
+export function missingLinkSecret(file: string): string | null {
+  const path = join(dirname(file), LINK_SECRET_NAME);
+  return getsLinkSecret(configIn(read(file), file)) && !existsSync(path) ? path : null;
 }
 
 /** Returns the config as it is copied to the hosts. */
-function withLinkSecret(content: Buffer, file: string, mayWrite: boolean): Buffer {
-  const text = content.toString('utf8');
-  const isProtected = /^\s*link_(secret_file|tls_cert)\s*:/m.test(text);
-  if (isProtected || parseConfig(text, file).servers.length === 1) return content;
-  if (mayWrite) makeSecret(join(dirname(file), LINK_SECRET_NAME));
+export function configForHosts(file: string): Buffer {
+  const content = read(file);
+  if (!getsLinkSecret(configIn(content, file))) return content;
+  const text = decodeText(content, file);
   const line = `# Added by raftkv deploy.\nlink_secret_file: ${LINK_SECRET_NAME}\n`;
   return Buffer.from(`${text.endsWith('\n') ? text : `${text}\n`}${line}`);
 }
 
+const newSecret = (): Buffer => Buffer.from(`${randomBytes(SECRET_BYTES).toString('hex')}\n`);
+
 /** Creates the secret, readable only by this user. An existing file is kept. */
 function makeSecret(file: string): void {
   try {
-    writeFileSync(file, `${randomBytes(SECRET_BYTES).toString('hex')}\n`, { flag: 'wx', mode: 0o600 });
+    writeFileSync(file, newSecret(), { flag: 'wx', mode: 0o600 });
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return;
     throw new DeployError('local', `${file} cannot be written (${codeOf(error) ?? 'unknown'})`);
   }
 }
 
-function pathsIn(text: string, file: string): readonly string[] {
-  const fields = Object.entries(parseConfig(text, file));
-  const named = fields.filter(([field, value]) => field.endsWith('File') && value !== '');
-  return named.map(([, value]) => normalize(String(value)));
-}
+const pathsIn = (config: ClusterConfig): readonly string[] =>
+  FILE_FIELDS.flatMap(field => (config[field] === '' ? [] : [normalize(config[field])]));
 
-function namedFiles(text: string, file: string): readonly string[] {
-  const relative = pathsIn(text, file).filter(path => !isAbsolute(path));
+function namedFiles(config: ClusterConfig, file: string): readonly string[] {
+  const relative = pathsIn(config).filter(path => !isOnHost(path));
   for (const path of relative) {
     if (path.startsWith('..')) {
       throw new DeployError(

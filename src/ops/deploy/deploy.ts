@@ -1,37 +1,46 @@
 /**
  * Installs one program and one config on every host of a config, and runs the servers until they are ready.
  *
- * The steps are: probe all hosts; copy what is missing, which does not affect running servers; start all stopped hosts
- * at the same time, because they need each other to become ready; then restart the hosts that run another program or
- * config, one after the other: first those that cannot serve, and each only if the majority can spare it. A host that fails is reported and left as it is.
+ * 1. Probe all hosts, copy what is missing, and let the new release check its start. Running servers are not affected.
+ * 2. Start the stopped hosts together, because they need each other to become ready. If no majority serves, restart the outdated ones too.
+ * 3. Restart the other outdated hosts one at a time: first those that cannot serve, and each only if the majority can spare it.
+ * 4. Ask every server whether it can serve.
+ *
+ * A host that fails is reported and left as it is, and step 3 then stops no further host.
  *
  * @module
  */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { HostRow } from '../../cluster/control/status/host-states.js';
-import { type ConfigFiles, collectConfig } from './config-files.js';
+import { rpcTimeoutMsFor } from '../../base/config/cluster-config.js';
+import { CONFIG_NAME, type ConfigFiles, collectConfig, missingLinkSecret } from './config-files.js';
 import { DeployError } from './deploy-error.js';
-import { checkHosts, type DeployTarget, type HostResult, onEachHost, variablesOf } from './deployment.js';
-import { canBeSpared, healthIn, needIn, problemOfHost } from './host-health.js';
-import { Packer } from './pack.js';
+import { checkHosts, type DeployTarget, type HostResult, onEachHost, runOn } from './deployment.js';
+import {
+  askServer,
+  type Health,
+  healthIn,
+  isDown,
+  needOfHost,
+  problemOfHost,
+  rowsOf,
+  type Survey,
+  seesLeader,
+} from './host-health.js';
+import { PROGRAM_ARCHIVE, packProgram } from './pack.js';
 import { collectProgram, type ProgramFiles } from './program-files.js';
 import { type Answers, RemoteHost } from './remote-host.js';
-import {
-  HEALTH_SCRIPT,
-  INSTALL_SCRIPT,
-  LINK_SCRIPT,
-  PROBE_SCRIPT,
-  ROLL_CALL_SCRIPT,
-  START_SCRIPT,
-  WAIT_SCRIPT,
-} from './scripts.js';
+import { LINK_SCRIPT, PREPARE_SCRIPT, PROBE_SCRIPT, START_SCRIPT, WAIT_SCRIPT } from './scripts.js';
+import type { CheckReply, CheckRequest, HealthRequest } from './server-protocol.js';
 
 /** The change that a deployment makes on a host, or would make in a dry run. */
 export type HostChange = 'none' | 'install' | 'start' | 'restart';
 
 export interface HostReport {
   readonly change: HostChange;
-  /** Archives that were copied to the host, or would be copied in a dry run. */
+  /** What was copied to the host, or would be copied in a dry run. */
   readonly copied: readonly ('program' | 'config')[];
   /** Whether the links for the next start had this program and this config already. */
   readonly wasLinked: boolean;
@@ -56,7 +65,7 @@ interface Probe {
   readonly missing: readonly ('program' | 'config')[];
   readonly wasLinked: boolean;
   readonly directory: string;
-  readonly upload: string | null;
+  readonly runningConfig: string;
   readonly pid: number | null;
   readonly ready: string | null;
 }
@@ -67,6 +76,11 @@ export async function deploy(
   options: DeployOptions,
 ): Promise<readonly HostResult<HostReport>[]> {
   checkHosts(target);
+  const error = linkSecretRefusal(target);
+  if (error !== null) {
+    const failures = target.installations?.filter(each => !each.ok) ?? [];
+    return target.hosts.map(host => failures.find(each => each.host === host) ?? { host, ok: false, error });
+  }
   const deployment = new Deployment(target, options);
   try {
     return await deployment.run();
@@ -75,12 +89,26 @@ export async function deploy(
   }
 }
 
+/** A link secret is created only if every host says that it has none. */
+function linkSecretRefusal({ configFile, installations = [] }: DeployTarget): DeployError | null {
+  const file = missingLinkSecret(configFile);
+  const holder =
+    installations.find(each => each.ok && each.value.hasLinks) ?? installations.find(each => !each.ok);
+  if (file === null || holder === undefined) return null;
+  const reason = holder.ok
+    ? 'already has links to other hosts: copy config/link.secret from its installation directory'
+    : 'has not told whether it has a link secret: for a new cluster, fill that file with openssl rand -hex 32';
+  return new DeployError('local', `${file} is missing, and ${holder.host} ${reason}`);
+}
+
 class Deployment {
   readonly #target: DeployTarget;
   readonly #options: DeployOptions;
   readonly #program: ProgramFiles = collectProgram();
   readonly #config: ConfigFiles;
-  readonly #packer = new Packer();
+  readonly #folder: string;
+  #archive: Promise<string> | null = null;
+  readonly #linkConflicts = new Map<string, string>();
   readonly #failures = new Map<string, DeployError>();
   readonly #probes = new Map<string, Probe>();
   readonly #reports = new Map<string, HostReport>();
@@ -89,45 +117,44 @@ class Deployment {
     this.#target = target;
     this.#options = options;
     this.#config = collectConfig(target.configFile, !options.isDryRun);
+    this.#folder = mkdtempSync(join(tmpdir(), 'raftkv-deploy-'));
   }
 
   close(): void {
-    this.#packer.remove();
+    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   async run(): Promise<readonly HostResult<HostReport>[]> {
     const { hosts } = this.#target;
     await this.#step(hosts, host => this.#probe(host));
-    if (this.#options.isDryRun) {
-      for (const host of this.#probes.keys()) this.#reportAsFound(host);
-      return this.#results();
-    }
-    await this.#step(
-      this.#hostsTo(({ upload }) => upload !== null),
-      host => this.#install(host),
+    await this.#step(this.#hostsTo('install', 'start', 'restart'), host => this.#prepare(host));
+    if (this.#isFirstStartRefused()) this.#startNone();
+    const needsSurvey = this.#options.isDryRun
+      ? this.#linkConflicts.size > 0
+      : this.#hostsTo('restart').length > 0;
+    const survey = needsSurvey ? await this.#settledSurvey() : new Map<string, Health>();
+    this.#refuseLinkConflicts(survey);
+    if (this.#options.isDryRun) for (const host of hosts) this.#reportAsFound(host);
+    else if (this.#options.isInstallOnly) await this.#step(hosts, host => this.#link(host));
+    else await this.#startServers(survey);
+    return this.#results();
+  }
+
+  async #startServers(survey: Survey): Promise<void> {
+    const outdated = this.#hostsTo('restart');
+    const healthOf = (host: string): Health => survey.get(host) ?? SILENT;
+    await this.#step(outdated, async host => demandAnswer(healthOf(host), host));
+    const [together, inTurn] = isDown(survey) ? [outdated, []] : [[], this.#hostsTo('restart')];
+    await this.#step([...this.#hostsTo('start'), ...together], host =>
+      this.#start(host, together.includes(host) ? 'restarting: no majority serves' : 'starting'),
     );
-    await this.#step(
-      this.#hostsTo(({ change }) => change === 'install'),
-      host => this.#link(host),
-    );
-    await this.#step(
-      this.#hostsTo(({ change }) => change === 'none'),
-      host => this.#confirm(host),
-    );
-    const fresh = this.#hostsTo(({ change }) => change === 'start');
-    await this.#step(fresh, host => this.#start(host));
-    await this.#step(fresh, host => this.#confirm(host));
-    for (const host of await this.#sickFirst(this.#hostsTo(({ change }) => change === 'restart'))) {
-      // The next host keeps serving until this host is ready again. If a host fails, the remaining hosts are not
-      // restarted.
+    await this.#step([...this.#hostsTo('start', 'none'), ...together], host => this.#confirm(host));
+    const serves = (host: string): number => Number(problemOfHost(healthOf(host), host) === null);
+    for (const host of inTurn.toSorted((one, other) => serves(one) - serves(other))) {
       if (this.#failures.size > 0) this.#failures.set(host, notTried());
       else await this.#step([host], () => this.#restart(host));
     }
-    await this.#step(
-      this.#hostsTo(({ change }) => change === 'none'),
-      host => this.#demandServing(host),
-    );
-    return this.#results();
+    await this.#step(this.#target.hosts, host => this.#demandServing(host));
   }
 
   async #step(hosts: readonly string[], work: (host: string) => Promise<void>): Promise<void> {
@@ -137,10 +164,10 @@ class Deployment {
     }
   }
 
-  #hostsTo(condition: (probe: Probe) => boolean): readonly string[] {
+  #hostsTo(...changes: readonly HostChange[]): readonly string[] {
     return this.#target.hosts.filter(host => {
       const probe = this.#probes.get(host);
-      return probe !== undefined && !this.#failures.has(host) && condition(probe);
+      return probe !== undefined && !this.#failures.has(host) && changes.includes(probe.change);
     });
   }
 
@@ -154,8 +181,10 @@ class Deployment {
   }
 
   async #probe(host: string): Promise<void> {
-    const mode = this.#options.isDryRun ? 'look' : 'upload';
-    const answers = await this.#run(host, PROBE_SCRIPT, { mode });
+    const answers = await this.#run(host, PROBE_SCRIPT, {
+      files: JSON.stringify([...this.#config.files.keys()].sort()),
+      program_files: JSON.stringify(this.#program.files),
+    });
     const pid = numberIn(answers, 'pid');
     const isCurrent =
       answers.get('running-release')?.[0] === this.#program.name &&
@@ -170,25 +199,77 @@ class Deployment {
         answers.get('release')?.[0] === this.#program.name &&
         answers.get('config')?.[0] === this.#config.name,
       directory: answers.get('directory')?.[0] ?? '',
-      upload: answers.get('upload')?.[0] ?? null,
+      runningConfig: answers.get('running-config')?.[0] ?? '',
       pid,
       ready: answers.get('ready')?.[0] ?? null,
     });
   }
 
-  async #install(host: string): Promise<void> {
-    const { missing = [], upload } = this.#probes.get(host) ?? {};
-    if (typeof upload !== 'string' || !/^\/tmp\/raftkv-upload\.\w+$/.test(upload)) {
-      throw new DeployError('refused', `no folder to copy to: ${upload}`);
-    }
-    const archives = await Promise.all(
-      missing.map(what =>
-        what === 'program' ? this.#packer.program(this.#program) : this.#packer.config(this.#config),
+  /** Copies what is missing, and lets the new release check its start. */
+  async #prepare(host: string): Promise<void> {
+    const { missing = [], pid = null, directory, runningConfig } = this.#probes.get(host) ?? {};
+    const { isDryRun, isInstallOnly, onProgress } = this.#options;
+    if (missing.length > 0 && !isDryRun) onProgress(host, `copying ${missing.join(' and ')}`);
+    const configFile = `${directory}/configs/${runningConfig}/${CONFIG_NAME}`;
+    const check: CheckRequest = {
+      isInstallOnly,
+      running: pid === null || isInstallOnly ? null : { pid, configFile },
+    };
+    const answers = await this.#run(host, PREPARE_SCRIPT, {
+      upload: missing.includes('program') ? await this.#uploadProgram(host) : '',
+      contents: JSON.stringify(
+        [...this.#config.files].map(([name, bytes]) => [name, bytes.toString('base64')]),
       ),
-    );
-    this.#options.onProgress(host, `copying ${missing.join(' and ')}`);
-    await this.#remote(host).copy(archives, upload);
-    await this.#run(host, INSTALL_SCRIPT, { upload });
+      check: JSON.stringify(check),
+    });
+    for (const name of answers.get('ignored') ?? [])
+      onProgress(host, `its login sets ${name}, but the server gets only the files of the config`);
+    const reply = answers.get('checked')?.findLast(line => line.startsWith('{"linkConflict"'));
+    if (reply === undefined) {
+      // The operator corrects the originals, and not the copies.
+      const said = (answers.get('refusal')?.join('\n  ') || 'no answer')
+        .split(`${answers.get('folder')?.[0]}/`)
+        .join(`${dirname(this.#target.configFile)}/`);
+      throw new DeployError('refused', `left as it was, because the new server fails its check: ${said}`);
+    }
+    const { linkConflict, warning } = JSON.parse(reply) as CheckReply;
+    if (warning !== null) onProgress(host, warning);
+    if (linkConflict !== null) this.#linkConflicts.set(host, linkConflict);
+  }
+
+  async #uploadProgram(host: string): Promise<string> {
+    this.#archive ??= packProgram(this.#program, join(this.#folder, PROGRAM_ARCHIVE));
+    return new RemoteHost(host, this.#target.access).upload(await this.#archive);
+  }
+
+  /** Other link settings may repair a host that is cut off. They would cut off a host whose links work. */
+  #refuseLinkConflicts(survey: Survey): void {
+    for (const [host, conflict] of this.#linkConflicts) {
+      const health = survey.get(host) ?? SILENT;
+      const isLinked =
+        seesLeader(health) && rowsOf(health).some(({ name, isReached }) => name !== host && isReached);
+      if (!isLinked) continue;
+      const advice =
+        'If you intend that, change it in steps (docs/operate/hosts.md), or run deploy --stop first';
+      this.#failures.set(
+        host,
+        new DeployError('refused', `not restarted, because it would lose its links: ${conflict}. ${advice}`),
+      );
+      this.#startNone();
+    }
+  }
+
+  /** The first start needs all hosts. Servers that wait in vain would only bind their directories to the ports of a wrong config. */
+  #isFirstStartRefused(): boolean {
+    const isNew =
+      this.#target.installations?.every(
+        each => each.ok && each.value.clusterId === null && !each.value.hasLinks,
+      ) === true;
+    return isNew && [...this.#failures.values()].some(({ code }) => code === 'refused');
+  }
+
+  #startNone(): void {
+    for (const host of this.#hostsTo('start')) this.#failures.set(host, notTried());
   }
 
   async #link(host: string): Promise<void> {
@@ -197,63 +278,65 @@ class Deployment {
     if (probe !== undefined) this.#report(host, probe, numberIn(answers, 'pid'), null);
   }
 
-  async #start(host: string): Promise<void> {
-    this.#options.onProgress(host, 'starting');
-    await this.#run(host, START_SCRIPT, { mode: 'start' });
-  }
-
-  async #sickFirst(hosts: readonly string[]): Promise<readonly string[]> {
-    const sick = new Set<string>();
-    await onEachHost(hosts, async host => {
-      const rows = await this.#health(host, () => true);
-      if (this.#probes.get(host)?.ready === null || problemOfHost(rows, host) !== null) sick.add(host);
-    });
-    return hosts.toSorted((one, other) => Number(sick.has(other)) - Number(sick.has(one)));
+  async #start(host: string, progress: string): Promise<void> {
+    this.#options.onProgress(host, progress);
+    try {
+      await this.#run(host, START_SCRIPT, { replaced: String(this.#probes.get(host)?.pid ?? '') });
+    } catch (error) {
+      if (!(error instanceof DeployError) || error.code !== 'unreachable') throw error;
+      throw new DeployError(error.code, `${error.message}; the new server may have started: see --status`);
+    }
   }
 
   async #restart(host: string): Promise<void> {
-    const need = await this.#needOf(host);
+    // Another host may still catch up, so a refusal must last some seconds.
+    const need = await this.#lastingProblem(async () => {
+      const health = await this.#health(host, 'may-stop');
+      demandAnswer(health, host);
+      return needOfHost(health, host, () => this.#survey());
+    });
     if (need !== null) {
       throw new DeployError(
         'refused',
         `not restarted, because writes would stop: ${need}. Repair those hosts, and deploy again`,
       );
     }
-    this.#options.onProgress(host, 'restarting: it runs another program or config');
-    await this.#run(host, START_SCRIPT, { mode: 'restart' });
+    await this.#start(host, 'restarting: it runs another program or config');
     await this.#confirm(host);
-  }
-
-  /** Returns why the majority needs the host, or null if it may stop. Another host may still catch up, so a refusal must last some seconds. */
-  async #needOf(host: string): Promise<string | null> {
-    const endMs = performance.now() + Math.min(this.#target.limitMs, HEALTH_WITHIN_MS);
-    for (; ; await delay(HEALTH_POLL_MS)) {
-      const rows = await this.#health(host, now => now.some(({ isLeader }) => isLeader));
-      if (rows === null && this.#probes.get(host)?.ready !== null)
-        this.#options.onProgress(host, 'its server does not tell whether the other hosts can serve');
-      if (rows === null || !canBeSpared(rows, host)) return null;
-      const need = needIn(await this.#run(host, ROLL_CALL_SCRIPT), rows, host);
-      if (need === null || performance.now() > endMs) return need;
-    }
   }
 
   /** The `ready` line only says that the host could serve once. */
   async #demandServing(host: string): Promise<void> {
-    const rows = await this.#health(host, now => problemOfHost(now, host) === null);
-    const problem = problemOfHost(rows, host);
-    if (problem !== null) throw new DeployError('not-ready', `its server runs, but cannot serve: ${problem}`);
+    const problem = await this.#lastingProblem(async () => problemOfHost(await this.#health(host), host));
+    if (problem !== null) throw new DeployError('not-ready', `it was ready, but cannot serve: ${problem}`);
   }
 
-  /** Returns the health of all hosts as this host sees it: as soon as it is good, or else after some seconds. */
-  async #health(
-    host: string,
-    isGood: (rows: readonly HostRow[]) => boolean,
-  ): Promise<readonly HostRow[] | null> {
-    const endMs = performance.now() + Math.min(this.#target.limitMs, HEALTH_WITHIN_MS);
-    for (; ; await delay(HEALTH_POLL_MS)) {
-      const rows = healthIn(await this.#run(host, HEALTH_SCRIPT));
-      if (rows === null || isGood(rows) || performance.now() > endMs) return rows;
-    }
+  #lastingProblem(look: () => Promise<string | null>): Promise<string | null> {
+    const withinMs = Math.min(this.#target.limitMs, Math.max(HEALTH_WITHIN_MS, this.#electionMs));
+    return poll(look, problem => problem === null, withinMs);
+  }
+
+  /** An election is no outage, so the survey waits for one, whatever the time limit is. */
+  async #settledSurvey(): Promise<Survey> {
+    const hasLeader = (survey: Survey): boolean => [...survey.values()].some(seesLeader);
+    // A silent host makes a survey slow, so the wait begins after the first one.
+    const first = await this.#survey();
+    return hasLeader(first) ? first : poll(() => this.#survey(), hasLeader, this.#electionMs);
+  }
+
+  get #electionMs(): number {
+    return rpcTimeoutMsFor(this.#target.config.electionTimeoutMaxMs);
+  }
+
+  /** Asks all hosts of the cluster, also those that this deployment leaves out. */
+  async #survey(): Promise<Survey> {
+    const { config, hosts, listed = config.servers } = this.#target;
+    const results = await onEachHost([...new Set([...listed, ...hosts])], host => this.#health(host));
+    return new Map(results.map(result => [result.host, result.ok ? result.value : SILENT]));
+  }
+
+  async #health(host: string, request: HealthRequest = 'health'): Promise<Health> {
+    return healthIn(await askServer(this.#target, host, request));
   }
 
   /** Waits until the servers of the host are ready. */
@@ -293,21 +376,33 @@ class Deployment {
 
   #run(host: string, script: string, more: Readonly<Record<string, string>> = {}): Promise<Answers> {
     const { name: release, entry } = this.#program;
-    const { name: config, files, outside } = this.#config;
-    const lists = { files: JSON.stringify([...files.keys()].sort()), outside: JSON.stringify(outside) };
-    const variables = { ...variablesOf(this.#target, host), release, entry, config, ...lists };
-    return this.#remote(host).run(script, { ...variables, ...more });
-  }
-
-  #remote(host: string): RemoteHost {
-    return new RemoteHost(host, this.#target.access);
+    const { name: config, outside, overriding } = this.#config;
+    const mode = this.#options.isDryRun ? 'look' : 'change';
+    const lists = { outside: JSON.stringify(outside), overriding: overriding.join(' ') };
+    return runOn(this.#target, host, script, { release, entry, config, mode, ...lists, ...more });
   }
 }
 
+const SILENT: Health = { state: 'silent' };
 const LOG_LINES = 5;
 /** Long enough for an election, and for the news that a restarted host is back. */
 const HEALTH_WITHIN_MS = 10_000;
 const HEALTH_POLL_MS = 250;
+
+/** Returns the first good value, or else the last one. */
+async function poll<T>(look: () => Promise<T>, isGood: (value: T) => boolean, withinMs: number): Promise<T> {
+  const endMs = performance.now() + withinMs;
+  for (; ; await delay(HEALTH_POLL_MS)) {
+    const value = await look();
+    if (isGood(value) || performance.now() > endMs) return value;
+  }
+}
+
+function demandAnswer({ state }: Health, host: string): void {
+  if (state !== 'silent') return;
+  const advice = `If the cluster can spare it, run deploy --stop --only ${host}, and deploy again`;
+  throw new DeployError('not-ready', `not restarted, because its server does not answer. ${advice}`);
+}
 
 const notTried = (): DeployError =>
   new DeployError('not-ready', 'goes on as it was: another host failed, and one at a time is enough');

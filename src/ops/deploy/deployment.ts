@@ -5,7 +5,7 @@
  */
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { DeployError } from './deploy-error.js';
-import type { SshAccess } from './remote-host.js';
+import { type Answers, RemoteHost, type SshAccess } from './remote-host.js';
 
 export interface DeployTarget {
   readonly config: ClusterConfig;
@@ -15,6 +15,8 @@ export interface DeployTarget {
   readonly hosts: readonly string[];
   /** The hosts of the cluster, if its data names them. */
   readonly listed?: readonly string[];
+  /** What the hosts have answered when they were asked for that list. */
+  readonly installations?: readonly HostResult<Installation>[];
   /** Directory on the host: an absolute path, or a path relative to the home directory. `%h` stands for the name of the host. */
   readonly directory: string;
   /** The Node.js executable on the hosts. */
@@ -26,11 +28,33 @@ export interface DeployTarget {
   readonly limitMs: number;
 }
 
+export interface Installation {
+  /** The cluster of which the host is a member. Null if it has no readable data, or was removed. */
+  readonly clusterId: string | null;
+  /** Whether the host has a link secret from `deploy`, or data of a cluster with several hosts. */
+  readonly hasLinks: boolean;
+}
+
 /** Number of hosts that are processed at the same time. */
 const HOSTS_AT_ONCE = 8;
 
+/** Runs a script on a host, unless that host has failed to tell whose data it has. @throws DeployError */
+export async function runOn(
+  target: DeployTarget,
+  host: string,
+  script: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<Answers> {
+  const installation = target.installations?.find(each => each.host === host);
+  if (installation?.ok === false) throw installation.error;
+  return await new RemoteHost(host, target.access).run(script, {
+    ...variablesOf(target, host),
+    ...variables,
+  });
+}
+
 /** Returns the variables that every script receives. */
-export function variablesOf(target: DeployTarget, host: string): Readonly<Record<string, string>> {
+function variablesOf(target: DeployTarget, host: string): Readonly<Record<string, string>> {
   const former = target.formerNames.get(host);
   return {
     dir: directoryOn(target, host),

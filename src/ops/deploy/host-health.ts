@@ -1,35 +1,91 @@
 /**
- * Reads the health of the hosts from a deployed server, and the result of its roll call.
+ * Asks a deployed server for its health, and decides from the answers whether a host may stop.
  *
  * @module
  */
 import { type HostRow, hostRows } from '../../cluster/control/status/host-states.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
+import { type DeployTarget, runOn } from './deployment.js';
+import { programEntry } from './program-files.js';
 import type { Answers } from './remote-host.js';
+import { HEALTH_SCRIPT } from './scripts.js';
+import type { HealthReply, HealthRequest, RollCall } from './server-protocol.js';
 
-/** Returns null if the server does not run, still starts, or is an earlier release that gives no status. */
-export function healthIn(answers: Answers): readonly HostRow[] | null {
-  const [health] = answers.get('health') ?? [];
-  const [status] = answers.get('status') ?? [];
+/** `silent`: nothing is known, so the server may be frozen, or may serve. */
+export type Health =
+  | { readonly state: 'stopped' | 'starting' | 'silent' }
+  | {
+      readonly state: 'running';
+      readonly rows: readonly HostRow[];
+      readonly rollCall?: RollCall | undefined;
+    };
+
+/** The health of each host of a cluster. */
+export type Survey = ReadonlyMap<string, Health>;
+
+const ANSWER_WITHIN_S = 10;
+
+/** @throws DeployError */
+export function askServer(target: DeployTarget, host: string, request: HealthRequest): Promise<Answers> {
+  const limitS = Math.max(ANSWER_WITHIN_S, request === 'may-stop' ? Math.round(target.limitMs / 1000) : 0);
+  return runOn(target, host, HEALTH_SCRIPT, { request, entry: programEntry(), limit: String(limitS) });
+}
+
+export function healthIn(answers: Answers): Health {
+  if (!answers.has('pid')) return { state: 'stopped' };
+  if (answers.has('starting')) return { state: 'starting' };
   try {
-    if (health !== undefined) return JSON.parse(health) as readonly HostRow[];
-    return status === undefined ? null : hostRows(JSON.parse(status) as ClusterStatus);
+    const { rows, rollCall } = replyIn(answers);
+    return rows === null ? { state: 'starting' } : { state: 'running', rows, rollCall };
   } catch {
-    return null;
+    return { state: 'silent' };
   }
 }
 
+/** @throws if the reply is missing or cut off */
+function replyIn(answers: Answers): HealthReply {
+  const parse = (name: string): unknown => JSON.parse(answers.get(name)?.[0] ?? '');
+  if (answers.has('reply')) return parse('reply') as HealthReply;
+  return {
+    rows: answers.has('health')
+      ? (parse('health') as readonly HostRow[])
+      : hostRows(parse('status') as ClusterStatus),
+    rollCall: answers.get('roll-call')?.[0] ? (parse('roll-call') as RollCall) : undefined,
+  };
+}
+
+const PROBLEMS = {
+  stopped: 'the server has ended',
+  starting: 'the server is still starting',
+  silent: 'the server does not answer',
+} as const;
+
 /** Returns why the host cannot serve, or null if it can or has no nodes. */
-export function problemOfHost(rows: readonly HostRow[] | null, host: string): string | null {
-  const own = rows?.find(({ name }) => name === host);
+export function problemOfHost(health: Health, host: string): string | null {
+  if (health.state !== 'running') return PROBLEMS[health.state];
+  const own = health.rows.find(({ name }) => name === host);
   return own === undefined || own.canServe || own.role === 'empty' ? null : own.problem;
+}
+
+export const rowsOf = (health: Health): readonly HostRow[] => (health.state === 'running' ? health.rows : []);
+
+export const seesLeader = (health: Health): boolean => rowsOf(health).some(({ isLeader }) => isLeader);
+
+/** Whether no majority serves: no host sees a leader, and the silent hosts are too few to have one among themselves. */
+export function isDown(survey: Survey): boolean {
+  if ([...survey.values()].some(seesLeader)) return false;
+  const rows = [...survey.values()].map(rowsOf).find(each => sum(each, 'voters') > 0);
+  const votesOf = (hosts: readonly string[]): number =>
+    hosts.reduce((total, host) => total + (rows?.find(({ name }) => name === host)?.voters ?? 1), 0);
+  const hosts = [...survey.keys()];
+  return 2 * votesOf(hosts.filter(host => survey.get(host)?.state === 'silent')) <= votesOf(hosts);
 }
 
 const sum = (rows: readonly HostRow[], count: 'voters' | 'servingVoters'): number =>
   rows.reduce((total, row) => total + row[count], 0);
 
 /** False if the others are no majority even when all of them work, as with two hosts. Writes must then pause for a restart. */
-export const canBeSpared = (rows: readonly HostRow[], host: string): boolean =>
+const canBeSpared = (rows: readonly HostRow[], host: string): boolean =>
   2 *
     sum(
       rows.filter(({ name }) => name !== host),
@@ -37,22 +93,35 @@ export const canBeSpared = (rows: readonly HostRow[], host: string): boolean =>
     ) >
   sum(rows, 'voters');
 
-/** Returns why the host must keep running, or null if it may stop. @param answers those of `ROLL_CALL_SCRIPT` */
-export function needIn(answers: Answers, rows: readonly HostRow[], host: string): string | null {
-  const [result] = answers.get('roll-call') ?? [];
-  if (result === undefined) return 'its server has not answered the request for a roll call';
-  const { code, message } = JSON.parse(result) as { readonly code: string; readonly message: string };
-  if (code === 'unsupported') return needInEarlierRelease(rows, host);
-  // A host without a leader takes no part in writes, and its restart may be the repair.
-  const isIdle = code === 'no-leader' && !rows.some(({ isLeader }) => isLeader);
-  return code === 'ok' || isIdle ? null : message;
+/**
+ * Returns why the host must keep running, or null if it may stop.
+ * @param health its answer to `may-stop`
+ * @param survey asks all hosts, because a host without a leader cannot take a roll call
+ */
+export async function needOfHost(
+  health: Health,
+  host: string,
+  survey: () => Promise<Survey>,
+): Promise<string | null> {
+  if (health.state === 'stopped') return null;
+  if (health.state === 'silent') return PROBLEMS.silent;
+  if (health.state !== 'running' || !seesLeader(health)) {
+    const all = await survey();
+    const witness = [...all.values()].find(seesLeader);
+    if (witness === undefined) return 'no host that answers has a leader';
+    return canBeSpared(rowsOf(witness), host) ? needByReports(rowsOf(witness), host) : null;
+  }
+  const { rows, rollCall } = health;
+  if (!canBeSpared(rows, host)) return null;
+  if (rollCall === undefined) return 'its server has not answered the request for a roll call';
+  if (rollCall.code === 'unsupported') return needByReports(rows, host);
+  return rollCall.code === 'ok' ? null : rollCall.message;
 }
 
-/** A server before version 0.7 takes no roll call for `deploy`. Its upgrade relies on its reports, which miss a full disk. */
-function needInEarlierRelease(rows: readonly HostRow[], host: string): string | null {
+/** Unlike a roll call, the reports of the hosts miss a full disk. */
+function needByReports(rows: readonly HostRow[], host: string): string | null {
   const others = rows.filter(({ name }) => name !== host);
-  const serving = sum(others, 'servingVoters');
-  if (serving === sum(rows, 'servingVoters') || 2 * serving > sum(rows, 'voters')) return null;
+  if (2 * sum(others, 'servingVoters') > sum(rows, 'voters')) return null;
   return others
     .filter(({ voters, servingVoters }) => servingVoters < voters)
     .map(({ name, problem }) => `${name}: ${problem || 'not all of its voters can serve'}`)

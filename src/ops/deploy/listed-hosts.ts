@@ -6,16 +6,17 @@
  */
 
 import { hostNameProblem } from '../../base/config/host-name.js';
-import { currentListOf, parseClusterFile } from '../../cluster/data/cluster-file.js';
+import { type ClusterFile, currentListOf, parseClusterFile } from '../../cluster/data/cluster-file.js';
 import { type HostNames, withNames } from '../../cluster/data/host-moves.js';
 import { editedNames } from '../../cluster/data/host-names.js';
 import { type HostList, namesOf } from '../../store/kv/host-list.js';
-import { type DeployTarget, onEachHost, variablesOf } from './deployment.js';
-import { RemoteHost } from './remote-host.js';
+import { type DeployTarget, type HostResult, type Installation, onEachHost, runOn } from './deployment.js';
 import { CLUSTER_FILE_SCRIPT } from './scripts.js';
 
 export interface ListedHosts {
-  readonly hosts: readonly string[];
+  /** The hosts in the newest list. Null: the config still decides, or no member answers. */
+  readonly hosts: readonly string[] | null;
+  readonly installations: readonly HostResult<Installation>[];
   /** Says which hosts have the data of which cluster, if there are several. `hosts` then has the hosts of all of them. */
   readonly conflict: string | null;
 }
@@ -28,11 +29,8 @@ interface StoredList {
   readonly isFormer: boolean;
 }
 
-/**
- * Returns the hosts in the newest list. Null: the config still decides, or no member answers.
- * @throws DeployError `local`
- */
-export async function listedHosts(target: DeployTarget): Promise<ListedHosts | null> {
+export async function listedHosts(target: DeployTarget): Promise<ListedHosts> {
+  const installations: HostResult<Installation>[] = [];
   const asked = new Set<string>();
   const stored: StoredList[] = [];
   const present = (): readonly StoredList[] => stored.filter(({ isFormer }) => !isFormer);
@@ -41,14 +39,19 @@ export async function listedHosts(target: DeployTarget): Promise<ListedHosts | n
   );
   while (next.length > 0) {
     for (const host of next) asked.add(host);
-    const results = await onEachHost(next, host => storedListOf(target, host));
-    stored.push(...results.flatMap(result => (result.ok && result.value !== null ? [result.value] : [])));
+    const results = await onEachHost(next, host => installationOn(target, host));
+    installations.push(...results);
+    stored.push(...results.flatMap(result => (result.ok ? (result.value.stored ?? []) : [])));
     next = newestHosts(present().length > 0 ? present() : stored).filter(host => !asked.has(host));
   }
   const clusters = clustersOf(present());
-  if (clusters.length === 0) return null;
+  if (clusters.length === 0) return { hosts: null, installations, conflict: null };
   const owners = clusters.map(lists => `${lists.map(({ host }) => host).join(', ')}: ${lists[0]?.clusterId}`);
-  return { hosts: newestHosts(present()), conflict: clusters.length === 1 ? null : owners.join('; ') };
+  return {
+    hosts: newestHosts(present()),
+    installations,
+    conflict: clusters.length === 1 ? null : owners.join('; '),
+  };
 }
 
 const clustersOf = (stored: readonly StoredList[]): readonly (readonly StoredList[])[] =>
@@ -64,32 +67,42 @@ function newestHosts(stored: readonly StoredList[]): readonly string[] {
   return [...new Set(newest.flatMap(({ list }) => namesOf(list)))];
 }
 
-async function storedListOf(target: DeployTarget, host: string): Promise<StoredList | null> {
-  const answers = await new RemoteHost(host, target.access).run(
-    CLUSTER_FILE_SCRIPT,
-    variablesOf(target, host),
-  );
+async function installationOn(
+  target: DeployTarget,
+  host: string,
+): Promise<Installation & { readonly stored: StoredList | null }> {
+  const answers = await runOn(target, host, CLUSTER_FILE_SCRIPT);
+  const [text = ''] = answers.get('cluster') ?? answers.get('former') ?? [];
+  const file = readableFile(text, host);
+  if (file === null) return { clusterId: null, hasLinks: answers.has('link-secret'), stored: null };
+  const { clusterId } = file;
+  const isFormer = file.isHostRemoved === true || !answers.has('cluster');
+  const list = listIn(file, target);
+  return {
+    clusterId: isFormer ? null : clusterId,
+    hasLinks: answers.has('link-secret') || file.host !== undefined,
+    stored: list === null ? null : { host, clusterId, list, isFormer },
+  };
+}
+
+function readableFile(text: string, host: string): ClusterFile | null {
   try {
-    const [text = ''] = answers.get('cluster') ?? answers.get('former') ?? [];
-    const file = parseClusterFile(text, host);
-    const list = currentListOf(file);
-    // The names become arguments of ssh.
-    if (list === null || namesOf(list).some(name => hostNameProblem(name) !== null)) return null;
-    // Below level 9, a first list only repeats the config of the last start.
-    if (list.version === 0 && list.nodes === undefined && file.servers?.join() === namesOf(list).join())
-      return null;
-    if (list.version === 0 && file.servers === undefined) return null;
-    const isFormer = file.isHostRemoved === true || !answers.has('cluster');
-    return {
-      host,
-      clusterId: file.clusterId,
-      list: withNames(list, pendingNames(list, file.servers ?? [], target)),
-      isFormer,
-    };
+    return parseClusterFile(text, host);
   } catch {
     // The server of that host reports a damaged file.
     return null;
   }
+}
+
+function listIn(file: ClusterFile, target: DeployTarget): HostList | null {
+  const list = currentListOf(file);
+  // The names become arguments of ssh.
+  if (list === null || namesOf(list).some(name => hostNameProblem(name) !== null)) return null;
+  // Below level 9, a first list only repeats the config of the last start.
+  if (list.version === 0 && list.nodes === undefined && file.servers?.join() === namesOf(list).join())
+    return null;
+  if (list.version === 0 && file.servers === undefined) return null;
+  return withNames(list, pendingNames(list, file.servers ?? [], target));
 }
 
 /**

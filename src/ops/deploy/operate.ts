@@ -4,10 +4,9 @@
  * @module
  */
 
-import { checkHosts, type DeployTarget, type HostResult, onEachHost, variablesOf } from './deployment.js';
-import { healthIn, problemOfHost } from './host-health.js';
-import { RemoteHost } from './remote-host.js';
-import { LOGS_SCRIPT, STATUS_SCRIPT, STOP_SCRIPT } from './scripts.js';
+import { checkHosts, type DeployTarget, type HostResult, onEachHost, runOn } from './deployment.js';
+import { askServer, healthIn, problemOfHost } from './host-health.js';
+import { LOGS_SCRIPT, STOP_SCRIPT } from './scripts.js';
 
 /** `absent`: nothing was ever deployed to the host. */
 export type Stopped = 'stopped' | 'was-stopped' | 'absent';
@@ -19,14 +18,14 @@ export interface HostState {
   readonly config: string | null;
   readonly pid: number | null;
   readonly ready: string | null;
-  /** Why a running server cannot serve now. Null if it can, or does not tell. */
+  /** Why a running server cannot serve now. Null if it can, or is still starting. */
   readonly problem: string | null;
 }
 
 /** Stops the servers of every host and waits until they have ended. Nothing is deleted. */
 export function stopHosts(target: DeployTarget): Promise<readonly HostResult<Stopped>[]> {
-  return each(target, async (host, variables) => {
-    const answers = await host.run(STOP_SCRIPT, variables);
+  return each(target, async host => {
+    const answers = await runOn(target, host, STOP_SCRIPT);
     const [was] = answers.get('was') ?? [];
     if (was === 'absent') return 'absent';
     return was === 'running' ? 'stopped' : 'was-stopped';
@@ -34,8 +33,9 @@ export function stopHosts(target: DeployTarget): Promise<readonly HostResult<Sto
 }
 
 export function hostStates(target: DeployTarget): Promise<readonly HostResult<HostState>[]> {
-  return each(target, async (host, variables) => {
-    const answers = await host.run(STATUS_SCRIPT, variables);
+  return each(target, async host => {
+    const answers = await askServer(target, host, 'health');
+    const health = healthIn(answers);
     const answer = (name: string): string | null => answers.get(name)?.[0] ?? null;
     return {
       directory: answer('directory') ?? '',
@@ -43,7 +43,7 @@ export function hostStates(target: DeployTarget): Promise<readonly HostResult<Ho
       config: answer('config'),
       pid: answer('pid') === null ? null : Number(answer('pid')),
       ready: answer('ready'),
-      problem: problemOfHost(healthIn(answers), variables.host ?? ''),
+      problem: health.state === 'stopped' || health.state === 'starting' ? null : problemOfHost(health, host),
     };
   });
 }
@@ -53,18 +53,16 @@ export function hostLogs(
   target: DeployTarget,
   lines: number,
 ): Promise<readonly HostResult<readonly string[]>[]> {
-  return each(target, async (host, variables) => {
-    const answers = await host.run(LOGS_SCRIPT, { ...variables, lines: String(lines) });
+  return each(target, async host => {
+    const answers = await runOn(target, host, LOGS_SCRIPT, { lines: String(lines) });
     return answers.get('log') ?? [];
   });
 }
 
 function each<T>(
   target: DeployTarget,
-  work: (host: RemoteHost, variables: Readonly<Record<string, string>>) => Promise<T>,
+  work: (host: string) => Promise<T>,
 ): Promise<readonly HostResult<T>[]> {
   checkHosts(target);
-  return onEachHost(target.hosts, host =>
-    work(new RemoteHost(host, target.access), variablesOf(target, host)),
-  );
+  return onEachHost(target.hosts, work);
 }

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { shippedFile } from '../../base/config/load-config.js';
 import { DeployError } from './deploy-error.js';
+import { hashOfFiles } from './files-hash.js';
 
 export interface ProgramFiles {
   /** Folder to which the file names are relative. */
@@ -38,7 +38,7 @@ const LEFT_OUT = /\.(map|md|markdown|d\.[cm]?ts|compiled)$|(^|\/)(\.bin|\.packag
 
 /** @throws DeployError `local` if a package is missing */
 export function collectProgram(): ProgramFiles {
-  const root = dirname(realpathSync(shippedFile('package.json')));
+  const root = packageRoot();
   const manifest = readManifest(root);
   const build = buildFolder(root);
   const roots = (manifest.files ?? [])
@@ -52,9 +52,16 @@ export function collectProgram(): ProgramFiles {
     relativeTo(base, path),
   );
   const files = [...new Set(paths)].filter(path => !LEFT_OUT.test(path)).sort();
-  const entry = relativeTo(base, join(root, build, 'src/cli/main.js'));
-  const name = `${manifest.version ?? '0'}-${hashOf(base, files).slice(0, 12)}`;
-  return { base, files, entry, name };
+  const name = `${manifest.version ?? '0'}-${hashOfFiles(files, file => readFileSync(join(base, file)))}`;
+  return { base, files, entry: programEntry(), name };
+}
+
+const packageRoot = (): string => dirname(realpathSync(shippedFile('package.json')));
+
+/** Returns the path of the command line program in a release. */
+export function programEntry(): string {
+  const root = packageRoot();
+  return relativeTo(baseOf(root), join(root, buildFolder(root), 'src/cli/main.js'));
 }
 
 const readManifest = (folder: string): PackageManifest =>
@@ -123,15 +130,4 @@ function relativeTo(base: string, path: string): string {
     throw new DeployError('local', `${path} lies outside ${base}: install the program with npm ci`);
   }
   return name;
-}
-
-function hashOf(base: string, files: readonly string[]): string {
-  const hash = createHash('sha256');
-  for (const file of files) {
-    hash
-      .update(`${file}\0`)
-      .update(readFileSync(join(base, file)))
-      .update('\0');
-  }
-  return hash.digest('hex');
 }

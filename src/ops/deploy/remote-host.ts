@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { shellWord } from '../../base/text/shell.js';
@@ -33,7 +34,21 @@ export type Answers = ReadonlyMap<string, readonly string[]>;
 
 /** Exit code of ssh if ssh itself failed. */
 const SSH_FAILED = 255;
-const ANSWER_LINE = /^raftkv:([a-z-]+)=(.*)$/;
+const ANSWER_LINE = /^raftkv:([a-z-]+)=(.*)$/s;
+
+/** `say NAME TEXT` gives one answer for each line of the text. The first `echo` ends a line that the login shell has left open. */
+const ANSWER_FUNCTIONS = `echo
+answers=0 newline='
+'
+say() {
+  rest=$2$newline
+  while [ -n "$rest" ]; do
+    printf 'raftkv:%s=%s\\n' "$1" "\${rest%%"$newline"*}"
+    rest=\${rest#*"$newline"} answers=$((answers + 1))
+  done
+}
+fail() { say error "$1"; exit 3; }
+`;
 
 export class RemoteHost {
   readonly name: string;
@@ -48,13 +63,13 @@ export class RemoteHost {
    * Runs a POSIX shell script with variables. The script and the variables are sent through standard input, so that no
    * shell in between interprets them.
    *
-   * @throws DeployError `unreachable`, or `refused` with the error message of the script
+   * @throws DeployError `unreachable`, also if an answer is lost, or `refused` with the error message of the script
    */
   async run(script: string, variables: Readonly<Record<string, string>>): Promise<Answers> {
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellWord(value)}\n`);
     // The shell reads the whole script before `main` runs, and `main` has an empty standard input. No command can
     // therefore consume a part of the script as its input.
-    const input = `${assignments.join('')}${script}\nmain </dev/null\n`;
+    const input = `${assignments.join('')}${ANSWER_FUNCTIONS}${script}\nmain </dev/null && say end "$answers"\n`;
     const { code: exitCode, stdout, stderr } = await runProgram('ssh', this.#arguments('sh'), input);
     const answers = parseAnswers(stdout);
     const [error] = answers.get('error') ?? [];
@@ -63,25 +78,31 @@ export class RemoteHost {
     if (exitCode !== 0) {
       throw new DeployError('refused', `the script ended with ${exitCode}: ${lastLine(stderr)}`);
     }
+    // The lines of a log do not pass `say`.
+    const counted = [...answers].flatMap(([name, values]) =>
+      name === 'log' || name === 'end' ? [] : values,
+    );
+    if (answers.get('end')?.[0] !== String(counted.length))
+      throw new DeployError('unreachable', 'its answer is missing or incomplete: does its login run sh?');
     return answers;
   }
 
   /**
-   * Copies local files into a folder on the host. File names must not need quotes.
+   * Copies a local file into a new temporary folder on the host, and returns that folder. The file's name must not need quotes.
    *
    * @throws DeployError `unreachable`, or `refused` with the error message of the host
    */
-  async copy(paths: readonly string[], folder: string): Promise<void> {
-    for (const path of paths) {
-      const command = `cat > ${folder}/${basename(path)}`;
-      const { code: exitCode, stderr } = await runProgram(
-        'ssh',
-        this.#arguments(command),
-        createReadStream(path),
-      );
-      if (exitCode === SSH_FAILED) throw new DeployError('unreachable', this.#advice(stderr));
-      if (exitCode !== 0) throw new DeployError('refused', `it takes no copy: ${lastLine(stderr)}`);
-    }
+  async upload(path: string): Promise<string> {
+    const folder = `/tmp/raftkv-upload.${randomBytes(8).toString('hex')}`;
+    const command = `sh -c 'mkdir -m 700 ${folder} && { cat > ${folder}/${basename(path)} || { rm -r ${folder}; exit 1; }; }'`;
+    const { code: exitCode, stderr } = await runProgram(
+      'ssh',
+      this.#arguments(command),
+      createReadStream(path),
+    );
+    if (exitCode === SSH_FAILED) throw new DeployError('unreachable', this.#advice(stderr));
+    if (exitCode !== 0) throw new DeployError('refused', `it takes no copy: ${lastLine(stderr)}`);
+    return folder;
   }
 
   #arguments(command: string): readonly string[] {

@@ -2,9 +2,8 @@
  * Scripts that run on a host. They are POSIX shell: each script defines `main` and uses the shared functions.
  *
  * All scripts receive the variables `dir`, `host` (its name in the config), `owner` (the text of the marker file),
- * `former` (the marker text of a host that had another address, or empty), and some of `release`, `config`, `entry`,
- * `node`, `upload`, `limit`, `lines`, `mode`, `files`, `outside`. Scripts print their answers as lines `raftkv:name=value`. A failure is
- * reported as the answer `error` with exit code 3.
+ * `former` (the marker text of a host that had another address, or empty), `member`, `node`, `limit` and `lines`.
+ * Scripts answer with `say` and `fail`, which `remote-host.ts` defines.
  *
  * @module
  */
@@ -12,8 +11,6 @@
 const SHARED = String.raw`
 set -u
 umask 077
-say() { printf 'raftkv:%s=%s\n' "$1" "$2"; }
-fail() { say error "$1"; exit 3; }
 
 case $dir in
   /*) ;;
@@ -23,22 +20,39 @@ marker=$dir/.raftkv-deploy
 log=$dir/run/serve.log
 ready_file=$dir/run/serve.ready
 health_file=$dir/run/serve.health
+# Relative to the directory, because the path of a socket has only about 100 bytes.
+socket=run/serve.sock
 
-# Only a directory that is empty, absent, or ours for this very host is touched.
+# A new volume has lost+found, and may be mounted at data.
+is_unused() {
+  [ -d "$1" ] && [ -r "$1" ] || return 1
+  for path in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+    [ -e "$path" ] || [ -L "$path" ] || continue
+    case $path in
+      */lost+found) ;;
+      "$dir/data") is_unused "$path" || return 1 ;;
+      *) return 1 ;;
+    esac
+  done
+}
+
+# Only a directory that is empty, absent, or ours for this very host is touched. An empty marker names no host yet.
 check_directory() {
+  found=
   [ -e "$dir" ] || [ -L "$dir" ] || return 0
   [ -d "$dir" ] || fail "$dir is there and is not a directory: choose another with --dir"
   if [ -f "$marker" ]; then
-    found=$(cat "$marker")
-    [ "$found" = "$owner" ] || { [ -n "$former" ] && [ "$found" = "$former" ]; } || fail "$dir holds $found, not $owner: choose another with --dir, or give --renamed OLD=NEW if the address is new"
+    found=$(cat "$marker") || fail "$marker cannot be read"
+    [ -z "$found" ] || [ "$found" = "$owner" ] || [ "$found" = "$former" ] || fail "$dir holds $found, not $owner: choose another with --dir, or give --renamed OLD=NEW if the address is new"
     return 0
   fi
-  [ -z "$(ls -A "$dir")" ] || fail "$dir is not empty and was not made by raftkv deploy: choose another with --dir"
+  is_unused "$dir" || fail "$dir is not empty and was not made by raftkv deploy: choose another with --dir"
 }
 
 # When a process began, in clock ticks since boot: its number may be given again. Empty where that cannot be known.
 start_of() {
-  set -- $(sed 's/.*) //' "/proc/$1/stat" 2>/dev/null)
+  { IFS= read -r stat <"/proc/$1/stat"; } 2>/dev/null || return 0
+  set -- ${'$'}{stat##*) }
   [ $# -gt 19 ] || return 0
   case $1 in Z | X) echo ended; return 0 ;; esac
   shift 19
@@ -63,20 +77,21 @@ find_server() {
 
 # What the server wrote when it was ready. The log may be emptied meanwhile; only earlier releases have nothing else.
 ready_line() {
-  if [ -f "$ready_file" ]; then cat "$ready_file"; return 0; fi
+  if [ -s "$ready_file" ]; then cat "$ready_file"; return 0; fi
   [ -f "$log" ] && tail -c "+$log_from" "$log" | grep '^ready' | head -n 1
 }
 
-# Hashes the files of the JSON list $2 in the folder $1, as config-files.ts does for the name of a config.
+# Hashes the files of the JSON list $2 in the folder $1, as files-hash.ts does.
 hash_of() {
-  "$node" -p '
-    const [folder, list] = process.argv.slice(1), hash = require("crypto").createHash("sha256");
-    for (const name of JSON.parse(list)) {
+  printf '%s' "$2" | "$node" -p '
+    const fs = require("fs"), path = require("path"), os = require("os");
+    const hash = require("crypto").createHash("sha256");
+    for (const name of JSON.parse(fs.readFileSync(0))) {
       let bytes = Buffer.alloc(0);
-      try { bytes = require("fs").readFileSync(require("path").resolve(folder, name)); } catch {}
+      try { bytes = fs.readFileSync(path.resolve(process.argv[1], name.replace(/^~(?=\/)/, os.homedir))); } catch {}
       hash.update(name + "\0" + bytes.length + "\0").update(bytes);
     }
-    hash.digest("hex").slice(0, 12)' "$1" "$2"
+    hash.digest("hex").slice(0, 12)' "$1"
 }
 
 outside_hash() { [ "$outside" = '[]' ] || hash_of / "$outside"; }
@@ -84,45 +99,74 @@ outside_hash() { [ "$outside" = '[]' ] || hash_of / "$outside"; }
 # A moment where sleep can do that.
 nap() { sleep 0.2 2>/dev/null || sleep 1; }
 
-# One deploy at a time; the lock of a process that is gone is taken over.
+# Runs a command, and fails with its message.
+must() { said=$("$@" 2>&1) || fail "$1 has failed: $said"; }
+
+no_room() { fail "cannot write in $dir: is its disk full or read-only?"; }
+
+held_lock= temporary=
+clean_up() {
+  [ -z "$held_lock" ] || rm -rf "$held_lock"
+  [ -z "$temporary" ] || rm -rf "$temporary"
+}
+trap clean_up EXIT
+trap 'exit 3' HUP INT TERM PIPE
+
+# One deploy at a time; the lock of a process that is gone is taken over. Returns 1 if the disk takes no lock.
 take_lock() {
   lock=$dir/.deploy-lock
   if ! mkdir "$lock" 2>/dev/null; then
+    [ -d "$lock" ] || return 1
     other=$(cat "$lock/pid" 2>/dev/null) || other=
     if [ -z "$other" ] || kill -0 "$other" 2>/dev/null; then
       fail "another deploy is at work in $dir (process $other): wait for it, or remove $lock if there is none"
     fi
   fi
+  held_lock=$lock
   echo $$ >"$lock/pid"
-  trap 'rm -f "$lock/pid"; rmdir "$lock"' EXIT
-  trap 'exit 3' HUP INT TERM
+}
+
+set_deadline() {
+  now=$(date +%s) || fail "date has failed"
+  until_s=$((now + limit))
+}
+has_time() { [ "$(date +%s)" -le "$until_s" ]; }
+
+# Replaces this shell with the program in the folder $1, for the config in $2. The check and the start differ only in further flags.
+serve() {
+  program=$1/$entry config_file=$2/config.txt
+  shift 2
+  for name in $overriding; do unset "$name"; done
+  [ -z "$member" ] || set -- --join "$member" "$@"
+  exec $detach "$node" "$program" serve "$config_file" --host "$host" --data "$dir/data" --exists-file "$dir/run/cluster-exists" "$@"
 }
 
 # Prints $1 as one word of the shell.
 quoted() { printf "'%s'" "$(printf '%s' "$1" | sed "s/'/'\\\\''/g")"; }
 
-# Chooses the program and the config for the next start, and installs the command for operators.
+# Claims the directory for this host, chooses the program and the config for the next start, and installs the command for operators.
 link_release() {
-  ln -sfn "releases/$release" "$dir/current"
-  ln -sfn "configs/$config" "$dir/config"
-  mkdir -p "$dir/bin"
-  printf '#!/bin/sh\nexec %s %s "$@"\n' "$(quoted "$(command -v "$node")")" "$(quoted "$dir/current/$entry")" >"$dir/bin/raftkv"
-  chmod 700 "$dir/bin/raftkv"
+  check_directory
+  [ "$found" = "$owner" ] || printf '%s\n' "$owner" >"$marker" || no_room
+  must ln -sfn "releases/$release" "$dir/current"
+  must ln -sfn "configs/$config" "$dir/config"
+  must mkdir -p "$dir/bin"
+  printf '#!/bin/sh\nexec %s %s "$@"\n' "$(quoted "$(command -v "$node")")" "$(quoted "$dir/current/$entry")" >"$dir/bin/raftkv" || no_room
+  must chmod 700 "$dir/bin/raftkv"
 }
 
 stop_server() {
   find_server
-  if [ -z "$pid" ]; then say was stopped; return 0; fi
   stopping=$pid
-  say was running
+  [ -n "$pid" ] || return 0
+  set_deadline
   kill -TERM "$pid"
-  until_s=$(($(date +%s) + limit))
   while find_server && [ -n "$pid" ]; do
-    [ "$(date +%s)" -le "$until_s" ] || fail "process $stopping has not ended within $limit s: it goes on; see --logs"
+    has_time || fail "process $stopping was told to stop, but has not ended within $limit s: see --logs and --status"
     nap
   done
   rm -f "$dir/run/serve.pid" "$dir/run/serve.started" "$ready_file"
-  say stopped "$stopping"
+  return 0
 }
 
 describe() {
@@ -146,12 +190,13 @@ tell_log() {
   from=$1
   [ "$(wc -c <"$log")" -ge "$from" ] || from=1
   tail -c "+$from" "$log" | tail -n "$lines" | sed 's/^/raftkv:log=/'
+  echo
 }
 `;
 
 /**
- * Reports what is installed and what is missing. The script changes nothing, unless `mode` is `upload`. It then stores
- * a new address in the marker, and creates an upload folder if something is missing. The answer `upload` names this folder.
+ * Reports what is installed and what is missing. A damaged release counts as missing. The script stores a new address in the marker,
+ * unless `mode` is `look`.
  */
 export const PROBE_SCRIPT = `${SHARED}
 main() {
@@ -163,131 +208,193 @@ main() {
   esac
   command -v tar >/dev/null || fail "there is no program tar"
   check_directory
-  if [ "$mode" = upload ] && [ -f "$marker" ] && [ "$found" != "$owner" ]; then printf '%s\\n' "$owner" >"$marker"; fi
+  if [ "$mode" != look ] && [ -n "$found" ] && [ "$found" != "$owner" ]; then printf '%s\\n' "$owner" >"$marker" || no_room; fi
   describe
   [ ! -d "$dir/configs/$config" ] || [ "$(hash_of "$dir/configs/$config" "$files")" = "$config" ] ||
     fail "the files in $dir/configs/$config were edited on this host. Make the change in the files next to your own config, and deploy again. To drop the change, delete that folder"
   [ -z "$pid" ] || [ "$(outside_hash)" = "$(cat "$dir/run/serve.outside" 2>/dev/null)" ] || say edited outside
-  missing=
-  [ -d "$dir/releases/$release" ] || { missing=1; say missing program; }
-  [ -d "$dir/configs/$config" ] || { missing=1; say missing config; }
-  if [ -n "$missing" ] && [ "$mode" = upload ]; then
-    say upload "$(mktemp -d /tmp/raftkv-upload.XXXXXXXX)"
-  fi
+  [ -d "$dir/releases/$release" ] && [ "$(hash_of "$dir/releases/$release" "$program_files")" = "\${release##*-}" ] || say missing program
+  [ -d "$dir/configs/$config" ] || say missing config
 }`;
 
 /** Prints the cluster file, which has the list of hosts, in one line. Before a restore, `start-empty` has the former one. */
 export const CLUSTER_FILE_SCRIPT = `${SHARED}
-main() {
-  check_directory
-  [ ! -r "$dir/data/cluster.json" ] || say cluster "$(tr -d ' \\n' <"$dir/data/cluster.json")"
-  [ ! -r "$dir/data/start-empty" ] || say former "$(tr -d ' \\n' <"$dir/data/start-empty")"
-}`;
-
-/** Prints the health of all hosts as the server of this host sees it. A server of an earlier release is asked for its status. */
-export const HEALTH_SCRIPT = `${SHARED}
-main() {
-  find_server
-  [ -n "$pid" ] || return 0
-  if [ -f "$health_file" ]; then say health "$(cat "$health_file")"; return 0; fi
-  [ -n "$(ready_line)" ] || return 0
-  say status "$("$node" "$dir/releases/$running_release/$entry" status "$dir/configs/$running_config/config.txt" --json </dev/null 2>/dev/null | tr -d '\\n')"
-}`;
-
-/** Asks the server whether its host may stop (`src/cli/serve/health-watch.ts`). */
-export const ROLL_CALL_SCRIPT = `${SHARED}
-main() {
-  find_server
-  case $running_release in 0.[0-6].*) say roll-call '{"code":"unsupported"}'; return 0 ;; esac
-  take_lock
-  rm -f "$health_file.roll-call"
-  touch "$health_file.may-stop" || fail "$dir/run takes no file: is the disk full?"
-  until_s=$(($(date +%s) + limit))
-  while [ ! -f "$health_file.roll-call" ] && [ "$(date +%s)" -le "$until_s" ]; do nap; done
-  [ ! -f "$health_file.roll-call" ] || say roll-call "$(cat "$health_file.roll-call")"
-  rm -f "$health_file.may-stop" "$health_file.roll-call"
-}`;
-
-/** Unpacks the uploaded archives beside the existing releases and configs. A running server is not affected. */
-export const INSTALL_SCRIPT = `${SHARED}
-unpack() {
-  part=$3/.part.$$
-  rm -rf "$3"/.part.*
-  mkdir -p "$part"
-  tar -xzof "$upload/$1" -C "$part" || fail "the archive $1 cannot be unpacked in $dir"
-  mv "$part" "$3/$2"
+tell_file() {
+  [ -r "$2" ] || return 0
+  text=$(tr -d ' \\n' <"$2") || fail "$2 cannot be read"
+  say "$1" "$text"
 }
 main() {
   check_directory
-  mkdir -p "$dir/releases" "$dir/configs" "$dir/run"
-  take_lock
-  printf '%s\\n' "$owner" >"$marker"
-  if [ ! -d "$dir/releases/$release" ]; then unpack program.tar.gz "$release" "$dir/releases"; fi
-  if [ ! -d "$dir/configs/$config" ]; then unpack config.tar.gz "$config" "$dir/configs"; fi
-  case $upload in /tmp/raftkv-upload.*) rm -rf "$upload" ;; esac
+  tell_file cluster "$dir/data/cluster.json"
+  tell_file former "$dir/data/start-empty"
+  [ ! -f "$dir/config/link.secret" ] || say link-secret present
+}`;
+
+/** Prints `file` of the deployed config in hexadecimal. */
+export const DEPLOYED_FILE_SCRIPT = `${SHARED}
+main() {
+  check_directory
+  [ ! -r "$dir/config/$file" ] || say bytes "$(od -An -v -tx1 <"$dir/config/$file" | tr -d ' \\n')"
+}`;
+
+/**
+ * Describes the installation, and sends `request` to its server (`src/cli/serve/health-socket.ts`). A server before version 0.12 shows that it
+ * is alive by deleting the file that asks for a roll call. A server before version 0.7 takes no roll call.
+ */
+export const HEALTH_SCRIPT = `${SHARED}
+ask_socket() {
+  # --status needs no --node.
+  command -v "$node" >/dev/null || node=/proc/$pid/exe
+  say reply "$(cd "$dir" && "$node" -e '
+    const [path, request, limit] = process.argv.slice(1), socket = require("net").connect(path);
+    socket.setTimeout(1000 * limit, () => socket.destroy()).write(request + "\\n");
+    socket.pipe(process.stdout)' "$socket" "$request" "$limit")"
+}
+is_starting() { [ -z "$ready" ] && [ ! -f "$ready_file" ] && [ ! -f "$health_file" ] && say starting yes; }
+ask_files() {
+  set_deadline
+  rm -f "$health_file.roll-call" && touch "$health_file.may-stop" || no_room
+  while [ -f "$health_file.may-stop" ]; do
+    has_time || { rm -f "$health_file.may-stop"; return 1; }
+    nap
+  done
+  [ "$request" = may-stop ] || return 0
+  while [ ! -f "$health_file.roll-call" ] && has_time; do nap; done
+  say roll-call "$(cat "$health_file.roll-call")"
+}
+main() {
+  check_directory
+  describe
+  [ -n "$pid" ] || return 0
+  case $running_release in
+    # This version shows only in its log that it has started, and the log may have been rotated.
+    0.1.*) ;;
+    0.[2-9].* | 0.1[01].*) is_starting && return 0 ;;
+    *) if [ -S "$dir/$socket" ]; then ask_socket; return 0; fi; is_starting && return 0 ;;
+  esac
+  case $running_release in
+    0.[0-6].*) say roll-call '{"code":"unsupported"}' ;;
+    *) ask_files || return 0 ;;
+  esac
+  if [ -f "$health_file" ]; then say health "$(cat "$health_file")"; return 0; fi
+  say status "$("$node" "$dir/releases/$running_release/$entry" status "$dir/configs/$running_config/config.txt" --json 2>/dev/null | tr -d '\\n')"
+}`;
+
+/**
+ * Installs the program in `upload` and the config in `contents` beside the existing ones, and lets that program check its start. A running
+ * server is not affected. If `mode` is `look`, the copies go to a temporary folder.
+ */
+export const PREPARE_SCRIPT = `${SHARED}
+unpack_program() { tar -xzof "$upload/program.tar.gz" -C "$1"; }
+# The secrets pass neither a command line nor an archive.
+write_config() {
+  "$node" -e '
+    const fs = require("fs"), path = require("path");
+    try {
+      for (const [name, bytes] of JSON.parse(fs.readFileSync(0))) {
+        const file = path.join(process.argv[1], name);
+        fs.mkdirSync(path.dirname(file), { recursive: true });
+        fs.writeFileSync(file, bytes, { encoding: "base64", flush: true });
+      }
+    } catch (error) { console.error(error.code); process.exit(1); }' "$1" <<END
+$contents
+END
+}
+# Fills the folder $2/$3 with the function $1, in whole or not at all.
+fill() {
+  part=$2/.part.$$
+  rm -rf "$2"/.part.*
+  must mkdir -p "$part"
+  said=$("$1" "$part" 2>&1) || { rm -rf "$part"; fail "cannot fill $2/$3: $said"; }
+  must rm -rf "$2/$3"
+  must mv "$part" "$2/$3"
+}
+main() {
+  temporary=$upload
+  check_directory
+  if [ "$mode" = look ]; then
+    [ -n "$temporary" ] || temporary=$(mktemp -d /tmp/raftkv-upload.XXXXXXXX) || fail "cannot create a folder in /tmp"
+    root=$temporary
+  else
+    root=$dir
+    must mkdir -p "$dir"
+    [ -f "$marker" ] || must touch "$marker"
+    take_lock || no_room
+    must mkdir -p "$dir/run"
+  fi
+  releases=$dir/releases
+  if [ -n "$upload" ]; then releases=$root/releases; fill unpack_program "$releases" "$release"; fi
+  [ -d "$root/configs/$config" ] || fill write_config "$root/configs" "$config"
+  say folder "$root/configs/$config"
+  for name in $overriding; do eval "[ -z \\"\\\${$name:-}\\" ]" || say ignored "$name"; done
+  detach=
+  said=$(serve "$releases/$release" "$root/configs/$config" --deploy-check "$check" 2>&1) || { say refusal "$said"; return 0; }
+  say checked "$said"
 }`;
 
 /** Links the installed release and config as `current` and `config`, which the next start uses. */
 export const LINK_SCRIPT = `${SHARED}
 main() {
   check_directory
-  take_lock
+  take_lock || no_room
   link_release
 }`;
 
-/** Starts the server with the given release and config. A server that runs with others is stopped first, and any server if `mode` is `restart`. */
+/**
+ * Starts the server with the given release and config. The script stops only the process `replaced`, and only after the steps that may
+ * fail. From then on, it finishes even if the connection ends.
+ */
 export const START_SCRIPT = `${SHARED}
 main() {
   check_directory
   [ -d "$dir/releases/$release" ] && [ -d "$dir/configs/$config" ] || fail "$dir has lost what was installed"
-  take_lock
+  take_lock || no_room
   find_server
-  if [ "$mode" != restart ] && [ -n "$pid" ] && [ "$running_release $running_config" = "$release $config" ]; then say pid "$pid"; exit 0; fi
-  stop_server
+  if [ -n "$pid" ] && [ "$pid" != "$replaced" ]; then
+    [ "$running_release $running_config" = "$release $config" ] || fail "another deploy has started process $pid meanwhile: deploy again"
+    return 0
+  fi
+  detach="$(command -v setsid) nohup"
+  # This also tries the programs that detach the server.
+  must $detach touch "$log"
+  outside_now=$(outside_hash) || fail "$node has failed"
+  cd "$dir" || fail "cannot enter $dir"
+  must rm -f "$health_file.roll-call"
   link_release
-  : >>"$log"
+  trap '' HUP INT PIPE
+  stop_server
   from=$(($(wc -c <"$log") + 1))
-  rm -f "$ready_file" "$health_file"
-  outside_hash >"$dir/run/serve.outside"
-  cd "$dir"
-  detach=$(command -v setsid) || detach=
-  $detach nohup "$node" "$dir/releases/$release/$entry" serve "$dir/configs/$config/config.txt" \\
-    --host "$host" \${member:+--join "$member"} --data "$dir/data" --exists-file "$dir/run/cluster-exists" \\
-    --ready-file "$ready_file" --health-file "$health_file" </dev/null >>"$log" 2>&1 &
+  rm -f "$ready_file" "$health_file" "$socket"
+  serve "$dir/releases/$release" "$dir/configs/$config" \\
+    --ready-file "$ready_file" --health-file "$health_file" --health-socket "$socket" </dev/null >>"$log" 2>&1 &
   server=$!
-  printf '%s\\n' "$(start_of "$server")" "$release" "$config" "$from" >"$dir/run/serve.started"
-  echo "$server" >"$dir/run/serve.pid"
-  say pid "$server"
+  printf '%s\\n' "$(start_of "$server")" "$release" "$config" "$from" >"$dir/run/serve.started" && echo "$server" >"$dir/run/serve.pid" ||
+    { kill -TERM "$server"; fail "its server is stopped, because $dir/run takes no process id: is the disk full?"; }
+  echo "$outside_now" >"$dir/run/serve.outside"
 }`;
 
-/** Waits until the server is ready, for at most `limit` seconds. */
+/** Waits until the server has been ready once, for at most `limit` seconds. */
 export const WAIT_SCRIPT = `${SHARED}
 main() {
-  until_s=$(($(date +%s) + limit))
+  set_deadline
   while find_server; do
     if [ -z "$pid" ]; then say state ended; tell_log "$log_from"; return 0; fi
     ready=$(ready_line)
     if [ -n "$ready" ]; then say state ready; say pid "$pid"; say ready "$ready"; return 0; fi
-    if [ "$(date +%s)" -gt "$until_s" ]; then say state waiting; tell_log "$log_from"; return 0; fi
+    has_time || { say state waiting; tell_log "$log_from"; return 0; }
     nap
   done
 }`;
 
-/** Stops the server and waits until it has ended. Its data is kept. */
+/** Stops the server and waits until it has ended, also on a disk that takes no lock. Its data is kept. */
 export const STOP_SCRIPT = `${SHARED}
 main() {
   check_directory
   [ -f "$marker" ] || { say was absent; return 0; }
   take_lock
   stop_server
-}`;
-
-/** Reports the release, the config, the process id, the ready message and the health. */
-export const STATUS_SCRIPT = `${SHARED}
-main() {
-  check_directory
-  describe
-  [ -z "$pid" ] || [ ! -f "$health_file" ] || say health "$(cat "$health_file")"
+  if [ -n "$stopping" ]; then say was running; else say was stopped; fi
 }`;
 
 /** Returns the last lines of the server's output. */

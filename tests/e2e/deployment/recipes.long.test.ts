@@ -236,7 +236,8 @@ async function changeSecrets(site: Site): Promise<void> {
       'WRONGPASS',
     );
   }
-  if (!site.usesDeploy) assert.match(await site.deploy('--no-start || true'), 'were edited on this host');
+  if (!site.usesDeploy)
+    assert.match(await site.deploy(`--no-start --only ${D} || true`), 'were edited on this host');
 }
 
 /** A sick host is not "unchanged", and no healthy one stops before it. */

@@ -79,4 +79,15 @@ test('one host, or links that are protected already, get none', () => {
   assert.equal([...files.keys()], ['config.txt', 'own']);
 });
 
+deployTest('a config is read in each spelling and encoding that serve accepts', () => {
+  writeFileSync(join(folder, 'own'), 'of our own choice, long enough\n');
+  const file = config('servers: one two', 'Link-Secret-File = own', 'password_file: ~/password');
+  const text = readFileSync(file, 'utf8');
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    writeFileSync(file, `\uFEFF${text}`, encoding);
+    const { files, outside } = collectConfig(file);
+    assert.equal([[...files.keys()], outside], [['config.txt', 'own'], ['~/password']]);
+  }
+});
+
 test.run();

@@ -1,0 +1,180 @@
+/**
+ * Runs on a host, in the new release: checks whether a server could start with its options, while the old server still runs. The checks
+ * call the code of the start, and write nothing.
+ *
+ * @module
+ */
+import { createServer } from 'node:net';
+import { isLoopback, isWildcard, listenAddresses } from '../../base/addresses/listen-addresses.js';
+import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.js';
+import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
+import { loadConfig } from '../../base/config/load-config.js';
+import { OperationFailed } from '../../base/console/cli-error.js';
+import { readProc } from '../../base/system/proc-files.js';
+import { codeOf } from '../../base/text/errors.js';
+import {
+  certificateProblem,
+  gatewayUse,
+  linkUse,
+} from '../../cluster/common/certificates/certificate-uses.js';
+import { handshakeProblem } from '../../cluster/common/certificates/trial-handshake.js';
+import { demandRoom } from '../../cluster/common/threads/memory-plan.js';
+import { DataDirectory } from '../../cluster/data/data-directory.js';
+import { RealFiles } from '../../cluster/data/directory-files.js';
+import { foundersOf } from '../../cluster/data/host-names.js';
+import { clusterFileFault } from '../../cluster/data/rebuild-cluster-file.js';
+import { storedBytes } from '../../cluster/data/stored-size.js';
+import { type LinkSecurity, linkSecurity } from '../../cluster/hosts/link-security.js';
+import { type ClusterOptions, resolveOptions } from '../../cluster/library/cluster-options.js';
+import { type HostsSpec, linkTlsOf } from '../../cluster/runtime/hosts-spec.js';
+import { newestLevelOf } from '../../cluster/runtime/placement.js';
+import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
+import type { CheckReply, CheckRequest } from './server-protocol.js';
+
+/** @throws the error of the start, or OperationFailed */
+export async function checkStart(
+  options: ClusterOptions,
+  { isInstallOnly, running }: CheckRequest,
+): Promise<CheckReply> {
+  const spec = resolveOptions(options);
+  const { config, hosts } = spec;
+  const host = options.host ?? '';
+  const before = running === null ? null : ifReadable(() => loadConfig({ path: running.configFile }).config);
+  checkData(spec);
+  const warning = await checkGatewayCertificate(config, before, host);
+  const links =
+    hosts === null ? null : await checkedLinks(hosts, isInstallOnly ? [] : [...config.servers, host]);
+  if (!isInstallOnly && spec.users.length === 0 && !isLoopback(host))
+    throw new OperationFailed(`${host} is outside loopback, so the config needs password_file or users_file`);
+  // Without the config of a running server, the ports of that server are unknown.
+  if (!isInstallOnly && (running === null || before !== null)) await checkPorts(spec, before, host);
+  if (links === null || running === null || before === null) return { linkConflict: null, warning };
+  if (linkPortOf(config) !== linkPortOf(before)) return { linkConflict: 'link_port differs', warning };
+  const old = ifReadable(() => runningLinks(before, running.pid));
+  return { linkConflict: old === null ? null : await linkConflictOf(links, old, host), warning };
+}
+
+/** The files of the running server may be gone, and must not block their own repair. */
+function ifReadable<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
+
+function refuse(problem: string | null): void {
+  if (problem !== null) throw new OperationFailed(problem);
+}
+
+class UnchangedFiles extends RealFiles {
+  override create(): void {}
+  override write(): void {}
+  override createNode(): void {}
+}
+
+function checkData({ dataDirectory, config, hosts, nodes }: RuntimeSpec): void {
+  if (dataDirectory === null || !DataDirectory.exists(dataDirectory)) return;
+  demandRoom(config.nodesPerServer, storedBytes(dataDirectory));
+  const files = new UnchangedFiles(dataDirectory);
+  if (hosts === null) DataDirectory.open(files, nodes, '', newestLevelOf(config));
+  // Only the other hosts can repair a cluster file, or confirm a new address.
+  else if (clusterFileFault(files) === null) {
+    const stored = DataDirectory.existing(files);
+    DataDirectory.open(
+      files,
+      foundersOf(stored.hosts, config),
+      stored.host || hosts.self,
+      newestLevelOf(config),
+    );
+  }
+}
+
+/** Tries the certificate as a renewal. Returns a warning if only some clients would refuse it. */
+async function checkGatewayCertificate(
+  config: ClusterConfig,
+  before: ClusterConfig | null,
+  host: string,
+): Promise<string | null> {
+  if (config.tlsCertFile === '') return null;
+  const use = gatewayUse(config, host);
+  const material = use.read();
+  const current = before?.tlsCertFile ? ifReadable(() => gatewayUse(before, host).read()) : null;
+  refuse(await certificateProblem(use, material, current));
+  return (await use.doubt?.(material)) ?? null;
+}
+
+async function checkedLinks(
+  { self, secret, tls, acceptedSecrets }: HostsSpec,
+  names: readonly string[],
+): Promise<LinkSecurity> {
+  const links = linkSecurity(secret, tls, names, acceptedSecrets);
+  if (tls !== null && links.tls !== null) refuse(await certificateProblem(linkUse(tls, self), links.tls));
+  return links;
+}
+
+/** A `deploy` before version 0.12 let its server inherit a link secret from the login. */
+function runningLinks(config: ClusterConfig, pid: number): LinkSecurity {
+  const text = Buffer.from(readProc(`${pid}/environ`), 'latin1').toString();
+  const variables = [...text.matchAll(/(?:^|\0)(RAFTKV_LINK_\w+)=([^\0]*)/g)];
+  const environment = Object.fromEntries(variables.map(([, name = '', value]) => [name, value]));
+  return linkSecurity(
+    loadLinkSecret(config, environment),
+    linkTlsOf(config),
+    [],
+    loadAcceptedLinkSecrets(config, environment),
+  );
+}
+
+/** Either side of a link may dial, so each must accept the other. */
+async function linkConflictOf(next: LinkSecurity, old: LinkSecurity, host: string): Promise<string | null> {
+  const accepts = ({ secret, acceptedSecrets = [] }: LinkSecurity, dialer: LinkSecurity): boolean =>
+    [secret, ...acceptedSecrets].some(each => each.equals(dialer.secret));
+  if (!accepts(next, old) || !accepts(old, next)) return 'the running server has another link secret';
+  if (next.tls === null && old.tls === null) return null;
+  if (next.tls === null || old.tls === null) return 'only one of the two configs has link_tls_cert';
+  const refusal = await handshakeProblem({ ...old.tls, requestCert: true }, { ...next.tls, host });
+  return refusal && `the new and the running link certificates fail a handshake (${refusal})`;
+}
+
+const nodePorts = ({ portStart, nodesPerServer }: ClusterConfig): readonly number[] =>
+  Array.from({ length: nodesPerServer }, (_, node) => portStart + node);
+
+/** Checks the ports without which a start fails. */
+async function checkPorts(
+  { config, hosts, dataDirectory }: RuntimeSpec,
+  before: ClusterConfig | null,
+  host: string,
+): Promise<void> {
+  const { metricsHost, metricsPort } = config;
+  const freed =
+    before === null
+      ? []
+      : [...nodePorts(before), linkPortOf(before), before.metricsPort, controlEndpointsOf(before)[0]?.port];
+  const check = async (key: string, name: string, port: number): Promise<void> => {
+    const errors = await Promise.all(
+      (await listenAddresses(name)).map(address => listenError(address, port)),
+    );
+    const works = errors.some(code => code === null || (code === 'EADDRINUSE' && freed.includes(port)));
+    if (!works) refuse(`${key}: cannot listen on ${name}, port ${port} (${errors[0]})`);
+  };
+  // Later, the nodes may have moved, and the marker of the directory allows no other ports.
+  const isFirstStart = dataDirectory !== null && !DataDirectory.exists(dataDirectory);
+  for (const port of isFirstStart ? nodePorts(config) : []) await check('servers and port_start', host, port);
+  if (hosts !== null) await check('link_port', host, linkPortOf(config));
+  if (metricsPort === 0) return;
+  if (
+    hosts !== null &&
+    metricsPort === linkPortOf(config) &&
+    (metricsHost === host || isWildcard(metricsHost))
+  )
+    refuse(`metrics_port: ${metricsPort} is the link port`);
+  await check('metrics_host and metrics_port', metricsHost, metricsPort);
+}
+
+const listenError = (host: string, port: number): Promise<string | null> =>
+  new Promise(resolve => {
+    const server = createServer(socket => socket.destroy());
+    server.once('error', error => resolve(codeOf(error) ?? error.message));
+    server.listen({ host, port }, () => server.close(() => resolve(null)));
+  });
