@@ -14,7 +14,8 @@ import { writeUndelivered } from './disk-images.js';
 import { ALL, ThreeHosts } from './three-hosts.js';
 
 const PORT = await freePorts(10);
-export const [KEEPER, VICTIM, LAGGARD] = ALL;
+export const [KEEPER, VICTIM] = ALL;
+const [, , LAGGARD] = ALL;
 const MIB = 1024 * 1024;
 const WAITS = /does not vote or serve|disk-full|there was no data|has no data/;
 

@@ -44,7 +44,7 @@ function majoritiesOf(
 }
 
 /** Returns the steps until the fault, or until the end of the change. @throws if a check fails */
-export async function runTrial(trial: Trial): Promise<readonly TakenStep[]> {
+async function runTrial(trial: Trial): Promise<readonly TakenStep[]> {
   const { change, hasLoad, fault, variant } = trial;
   let steps: readonly TakenStep[] = [];
   await Stage.with(change.layout, change.voters, async stage => {
