@@ -146,8 +146,9 @@ limits(
       await eventually(
         'the notice',
         async () =>
-          notices.some(text => /^node \d: the data has reached its limit of \d+ MiB of this/.test(text)) ||
-          undefined,
+          notices.some(text =>
+            /^node \d: the data has reached its limit of \d+ MiB, set by the memory of host/.test(text),
+          ) || undefined,
       );
       assert.is((await small.delete('key0')).ok, true);
       await small.stop();

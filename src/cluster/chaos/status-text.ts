@@ -7,6 +7,7 @@
 import { bytes } from '../../base/display/format.js';
 import { tableLines } from '../../base/display/table.js';
 import { plainCount } from '../../base/text/count.js';
+import { limitRemedy, limitText } from '../../contract/status/data-limit.js';
 import { hasProblem, healthText } from '../../contract/status/node-health.js';
 import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
 import { canServe } from '../control/status/can-serve.js';
@@ -110,6 +111,14 @@ function majorityLines(status: ClusterStatus): readonly string[] {
   return text === null ? [] : [text];
 }
 
+/** A single host has only its own limit, so the status names that only in a full store. */
+function limitLines({ nodes, leader, hosts }: ClusterStatus): readonly string[] {
+  const knowing = nodes.filter(({ dataLimit }) => dataLimit !== undefined);
+  const limit = (knowing.find(({ node }) => node === leader) ?? knowing[0])?.dataLimit;
+  if (limit === undefined || (hosts === undefined && !limit.isReached)) return [];
+  return [`data limit ${limitText(limit)}${limit.isReached ? `, is reached: ${limitRemedy(limit)}` : ''}`];
+}
+
 export const statusText = (status: ClusterStatus): string => {
   // The nodes of a host that has not started yet are no members, so they are not down either.
   const added = (status.hosts ?? []).flatMap(host =>
@@ -157,6 +166,7 @@ export const statusText = (status: ClusterStatus): string => {
     ...others,
     ...lines,
     ...majorityLines(status),
+    ...limitLines(status),
     ...standings,
     ...troubles,
     ...failedSnapshots,

@@ -33,7 +33,7 @@ export interface NodeAddress {
   readonly canServe?: boolean;
   /** True if the node cannot hold more data. All other nodes then reject more data too, because each node holds all of it. */
   readonly isFull?: true;
-  /** From the last report of the node, also if it is down. */
+  /** From the last report of the node, also if it is down. `limitBytes` is 0 if the node has reported no limit. */
   readonly room?: DataRoom;
 }
 

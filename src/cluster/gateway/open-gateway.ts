@@ -12,7 +12,7 @@ import { LocalClients } from './local-clients.js';
 
 export const openGateway: OpenNodeGateway = async context => {
   const { engine, spec, addresses, admin, others, reportCalls, backups, report } = context;
-  const { isDataFull, clusterLimit, sharing, dataLimitBytes, dataBytes } = context;
+  const { dataLimit, sharing, dataBytes } = context;
   const own = spec.addresses.find(({ node }) => node === spec.node);
   const { announceHost, maxClients, followerWrites, clusterEnabled, reads } = spec.config;
   const tls = spec.certificates === undefined ? null : new SharedCertificates(spec.certificates);
@@ -37,10 +37,8 @@ export const openGateway: OpenNodeGateway = async context => {
       others,
       reportCalls,
       backups,
-      isDataFull,
-      clusterLimit,
+      dataLimit,
       sharing,
-      dataLimitBytes,
       dataBytes,
       notify: report,
     },

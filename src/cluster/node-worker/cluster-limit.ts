@@ -1,48 +1,175 @@
 /**
- * The data limit of the whole cluster. Every node holds all data, so the node with the least room decides.
+ * Decides the data limit of the cluster. Every node holds all data, so the member with the least room sets it.
+ *
+ * A running member reports its own limit. The leader writes these limits into the log, where they hold for members that are down: such a
+ * member must be able to return. A node checks the limit before it proposes a command, so commands in progress can still exceed it.
  *
  * @module
  */
-import type { DataLimit } from '../../store/kv/limits.js';
+import { type DataLimitStatus, limitRemedy, limitText } from '../../contract/status/data-limit.js';
+import { LOGGED_LIMIT_LEVEL } from '../../store/kv/level.js';
+import type { DataLimit, StoreLimit } from '../../store/kv/limits.js';
+import { type ErrorReply, error } from '../../store/kv/replies/reply.js';
+import type { StateMachine } from '../../store/kv/state-machine.js';
 import type { NodeAddress } from '../control/node-protocol.js';
-import type { DataLimit as NodeLimit } from './data-limit.js';
+import type { DataRoom } from '../control/status/node-report.js';
+import type { NodeLimit } from './node-limit.js';
 
-export class ClusterLimit {
-  readonly #own: Pick<NodeLimit, 'isReached' | 'room'>;
-  readonly #countedBytes: () => number;
-  #others: readonly NodeAddress[] = [];
-  #isOtherFull = false;
-  /** The least limit of the other nodes. A node that is down counts too, because it must be able to return. */
-  #othersLimitBytes = Number.POSITIVE_INFINITY;
+/** A member that has a limit, or says that it is full. */
+interface Member extends DataRoom {
+  readonly node: number;
+  readonly host: string;
+  readonly isDown: boolean;
+  /** Whether another running node has measured that its memory is full. */
+  readonly isFull: boolean;
+}
 
-  constructor(own: Pick<NodeLimit, 'isReached' | 'room'>, countedBytes: () => number) {
+/** The text in the log has `node:bytes:kind` for each member that has a limit, separated by spaces. */
+const encodeLimits = (members: readonly Member[]): string =>
+  members
+    .flatMap(({ node, limitBytes, kind }) => (kind === undefined ? [] : `${node}:${limitBytes}:${kind}`))
+    .join(' ');
+
+function loggedRoom(text: string, node: number): DataRoom | undefined {
+  const [, bytes, kind] =
+    text
+      .split(' ')
+      .find(each => each.startsWith(`${node}:`))
+      ?.split(':') ?? [];
+  return kind === 'auto' || kind === 'fixed' ? { limitBytes: Number(bytes), kind } : undefined;
+}
+
+/** Members without a limit come last. */
+const orderOf = ({ limitBytes }: DataRoom): number => limitBytes || Number.MAX_SAFE_INTEGER;
+
+export class ClusterLimit implements StoreLimit {
+  readonly #node: number;
+  readonly #own: NodeLimit;
+  readonly #machine: StateMachine;
+  #addresses: readonly NodeAddress[] = [];
+  #logged = '';
+  /** The lowest limit first. */
+  #members: readonly Member[] = [];
+  /** The members that can be full while this node is not, and this node. Each write checks only these. */
+  #deciding: readonly Member[] = [];
+  /** The member that was last seen full since the last call of `news`. A write may have been refused, even if there is room again. */
+  #seenFull: Member | undefined;
+  #announced: DataLimitStatus | undefined;
+
+  constructor(node: number, own: NodeLimit, machine: StateMachine) {
+    this.#node = node;
     this.#own = own;
-    this.#countedBytes = countedBytes;
+    this.#machine = machine;
   }
 
-  setOthers(others: readonly NodeAddress[]): void {
-    this.#others = others.filter(({ isUp }) => isUp === true);
-    this.#isOtherFull = this.#others.some(({ isFull }) => isFull === true);
-    this.#othersLimitBytes = Math.min(...others.flatMap(({ room }) => room?.limitBytes ?? []));
+  setAddresses(addresses: readonly NodeAddress[]): void {
+    this.#addresses = addresses;
+    this.#logged = this.#machine.memberLimits;
+    this.#members = addresses
+      .map(address => this.#memberAt(address))
+      .filter(({ limitBytes, isFull }) => limitBytes > 0 || isFull)
+      .sort((one, other) => orderOf(one) - orderOf(other) || one.node - other.node);
+    this.#deciding = this.#members.filter(
+      ({ node, isFull, kind }, at, all) =>
+        node === this.#node || isFull || at === all.findIndex(each => each.kind === kind),
+    );
   }
 
-  /** True if no data may be added. */
-  get isReached(): boolean {
-    return this.#own.isReached || this.#isOtherFull || this.#countedBytes() >= this.#othersLimitBytes;
+  #memberAt({ node, host, isUp, isFull, room }: NodeAddress): Member {
+    const isOwn = node === this.#node;
+    const isReporting = !isOwn && isUp === true && room !== undefined;
+    const known = isOwn ? this.#own.room() : isReporting ? room : (loggedRoom(this.#logged, node) ?? room);
+    return {
+      node,
+      host,
+      limitBytes: known?.limitBytes ?? 0,
+      isDown: !isOwn && isUp !== true,
+      // This node compares a fixed limit with its own data, which may be newer.
+      isFull: isReporting && isFull === true && room.kind !== 'fixed',
+      ...(known?.kind !== undefined && { kind: known.kind }),
+      ...(isReporting && room.isReserveSpent && { isReserveSpent: true }),
+    };
   }
 
-  /** Returns the limit for the header of a batch. */
+  #followLog(): void {
+    if (this.#logged !== this.#machine.memberLimits) this.setAddresses(this.#addresses);
+  }
+
+  /** Returns the text that the log must have. The nodes of a single host start together with one config, so they need none. */
+  toLog(): string {
+    this.#followLog();
+    const [first] = this.#addresses;
+    return this.#addresses.some(({ host }) => host !== first?.host) ? encodeLimits(this.#members) : '';
+  }
+
+  get bytes(): number {
+    this.#followLog();
+    return this.#members[0]?.limitBytes ?? 0;
+  }
+
+  #freeBytes({ limitBytes, kind }: Member): number {
+    if (limitBytes === 0) return Number.POSITIVE_INFINITY;
+    return limitBytes - (kind === 'auto' ? this.#machine.memoryBytes : this.#machine.chargedBytes);
+  }
+
+  readonly #isFull = (member: Member): boolean =>
+    member.node === this.#node ? this.#own.isReached() : member.isFull || this.#freeBytes(member) <= 0;
+
+  #fullMember(): Member | undefined {
+    this.#followLog();
+    const full = this.#deciding.find(this.#isFull);
+    if (full !== undefined) this.#seenFull = full;
+    return full;
+  }
+
+  /** Returns undefined if no member has a limit. */
+  status(): DataLimitStatus | undefined {
+    const full = this.#fullMember();
+    const member = full ?? this.#members[0];
+    return member && statusOf(member, full !== undefined);
+  }
+
+  refusal(): ErrorReply | null {
+    const full = this.#fullMember();
+    if (full === undefined) return null;
+    const limit = statusOf(full, true);
+    return error(
+      `OOM command not allowed: the data has reached its limit ('data_limit_mb') of ${limitText(limit)}: ${limitRemedy(limit)}`,
+    );
+  }
+
   forBatch(): DataLimit {
-    const isFull = this.isReached;
-    const own = this.#own.room;
-    let bytes = Math.min(this.#othersLimitBytes, own?.limitBytes ?? Number.POSITIVE_INFINITY);
-    if (bytes === Number.POSITIVE_INFINITY) return { bytes: 0, isFull };
-    if (!isFull) return { bytes, isFull };
-    const rooms = [own, ...this.#others.map(({ room }) => room)];
+    const isFull = this.#fullMember() !== undefined;
+    let freeBytes = Number.POSITIVE_INFINITY;
+    for (const member of this.#deciding) freeBytes = Math.min(freeBytes, this.#freeBytes(member));
+    if (freeBytes === Number.POSITIVE_INFINITY) return { bytes: 0, isFull };
+    const { byteSize, reserveFromBytes, level } = this.#machine;
+    if (!isFull) return { bytes: byteSize + freeBytes, isFull };
+    // The snapshots of older format levels forget where the reserve begins. So it begins at the limit at the latest.
+    const latestBytes = level < LOGGED_LIMIT_LEVEL ? byteSize + Math.min(0, freeBytes) : byteSize;
     // The value 0 would mean that there is no limit.
-    bytes = Math.max(1, Math.min(bytes, ...rooms.flatMap(room => room?.fullAtBytes ?? [])));
-    return rooms.some(room => room?.isReserveSpent)
-      ? { bytes, isFull, isReserveSpent: true }
-      : { bytes, isFull };
+    const bytes = Math.max(1, Math.min(reserveFromBytes, latestBytes));
+    const isSpent = this.#own.room()?.isReserveSpent ?? this.#members.some(each => each.isReserveSpent);
+    return isSpent ? { bytes, isFull, isReserveSpent: true } : { bytes, isFull };
+  }
+
+  /** Describes for the server's log what has changed since the last call. Returns null if nothing has. */
+  news(): string | null {
+    const full = this.#fullMember() ?? this.#seenFull;
+    const [before, now] = [this.#announced, full && statusOf(full, true)];
+    this.#seenFull = undefined;
+    this.#announced = now;
+    if (now === undefined) return before === undefined ? null : 'the data is below its limit again';
+    if (before?.bytes === now.bytes && before.isDown === now.isDown) return null;
+    return `the data has reached its limit of ${limitText(now)}, so writes that could add to it are refused: ${limitRemedy(now)}`;
   }
 }
+
+const statusOf = ({ limitBytes, node, host, kind, isDown }: Member, isReached: boolean): DataLimitStatus => ({
+  bytes: limitBytes,
+  node,
+  host,
+  isAuto: kind === 'auto',
+  isDown,
+  isReached,
+});

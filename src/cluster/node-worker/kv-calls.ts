@@ -6,14 +6,15 @@
 
 import { recordedReply, wholeReply } from '../../contract/calls/recorded-reply.js';
 import type { BatchId, Engine, Outcome } from '../../store/engine/engine.js';
+import { withNamedLimit } from '../../store/engine/named-limit.js';
 import { appendCommand, checkCommand } from '../../store/kv/admission.js';
 import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import type { Command } from '../../store/kv/execution/command.js';
 import { mayGrow } from '../../store/kv/growth.js';
 import { levelRefusal } from '../../store/kv/level.js';
-import { type DataLimit, type Limits, NO_DATA_LIMIT } from '../../store/kv/limits.js';
-import { DATA_FULL, unknownCommand } from '../../store/kv/replies/error-replies.js';
+import { type Limits, NO_STORE_LIMIT, type StoreLimit } from '../../store/kv/limits.js';
+import { unknownCommand } from '../../store/kv/replies/error-replies.js';
 import { type ErrorReply, isErrorReply, type Reply } from '../../store/kv/replies/reply.js';
 import type { KvResult } from '../common/actions/action.js';
 import { replyText } from './reply-text.js';
@@ -23,16 +24,16 @@ type Settle = (outcome: Outcome) => void;
 export class KvCalls {
   readonly #engine: Engine;
   readonly #limits: Limits;
-  readonly #dataLimit: () => DataLimit;
+  readonly #dataLimit: StoreLimit;
   readonly #waiting = new Map<BatchId, Settle>();
   #lastId = 0;
 
-  constructor(engine: Engine, limits: Limits, dataLimit: () => DataLimit = () => NO_DATA_LIMIT) {
+  constructor(engine: Engine, limits: Limits, dataLimit = NO_STORE_LIMIT) {
     this.#engine = engine;
     this.#limits = limits;
     this.#dataLimit = dataLimit;
     engine.onOutcome(outcome => {
-      this.#waiting.get(outcome.id)?.(outcome);
+      this.#waiting.get(outcome.id)?.(withNamedLimit(outcome, dataLimit));
       this.#waiting.delete(outcome.id);
     });
   }
@@ -58,7 +59,7 @@ export class KvCalls {
         return;
       }
       const batch = new BatchBuilder(this.#limits);
-      batch.dataLimit = this.#dataLimit();
+      batch.dataLimit = this.#dataLimit.forBatch();
       appendCommand(batch, command, args);
       this.#engine.submit(id, batch);
     });
@@ -69,7 +70,7 @@ export class KvCalls {
   }
 
   #sizeRefusal(command: Command, args: readonly string[]): ErrorReply | null {
-    return this.#dataLimit().isFull && mayGrow(command, args, this.#engine.level()) ? DATA_FULL : null;
+    return mayGrow(command, args, this.#engine.level()) ? this.#dataLimit.refusal() : null;
   }
 }
 

@@ -7,8 +7,10 @@
  *
  * @module
  */
+
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
+import { collectGarbage } from '../../base/system/collect-garbage.js';
 
 /** Memory use of a node without data. */
 export const BASE_BYTES = 25 * 1024 * 1024;
@@ -39,6 +41,12 @@ export class LiveMemory {
     // The estimate can be too high. So the limit only counts as reached if the total memory in use, including garbage,
     // is also above it.
     return this.#bytes + added * this.#factor >= bytes && inUse() >= bytes;
+  }
+
+  /** Stops the thread for a full garbage collection. */
+  measureNow(): void {
+    collectGarbage();
+    this.#measure();
   }
 
   #measure(): void {

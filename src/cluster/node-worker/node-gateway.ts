@@ -6,7 +6,7 @@
 
 import type { GatewayCounters } from '../../contract/status/status.js';
 import type { Engine } from '../../store/engine/engine.js';
-import type { DataLimit } from '../../store/kv/limits.js';
+import type { StoreLimit } from '../../store/kv/limits.js';
 import type { GatewayMessage } from '../../store/node/environment.js';
 import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
 import type { CertificateState } from '../common/certificates/shared-certificates.js';
@@ -76,13 +76,8 @@ export interface GatewayContext {
   /** Receives the commands and replies of clients while they are being recorded. */
   readonly reportCalls: (reports: readonly CallReport[]) => void;
   readonly backups: BackupSource;
-  /** True if the store has reached its data limit, so that no data may be added. */
-  readonly isDataFull: () => boolean;
-  /** Returns the limit of the node with the least room, for the header of a batch. */
-  readonly clusterLimit: () => DataLimit;
+  readonly dataLimit: StoreLimit;
   readonly sharing: Sharing;
-  /** Data limit of this node in bytes. 0: no limit. */
-  readonly dataLimitBytes: number;
   /** Current size of all keys and values in bytes. */
   readonly dataBytes: () => number;
   /** Reports a message to the operator of the server. */

@@ -38,7 +38,6 @@ import { nodeStartOf } from '../data/node-start.js';
 import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
 import { Backups } from './backups.js';
 import { ClusterLimit } from './cluster-limit.js';
-import { type DataLimit, dataLimitOf } from './data-limit.js';
 import { driverSettings, nodeTiming } from './driver-settings.js';
 import { FormerLeader } from './former-leader.js';
 import { ForwardedReads } from './forwarded-reads.js';
@@ -51,6 +50,7 @@ import { NodeClock } from './node-clock.js';
 import { type NodeDisk, openNodeDisk, openNodeStorage } from './node-disk.js';
 import { type ClientRequests, nodeEngines } from './node-engines.js';
 import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway.js';
+import { type NodeLimit, nodeLimitOf } from './node-limit.js';
 import { type LoopHooks, NodeLoop } from './node-loop.js';
 import type { NodePlace } from './node-place.js';
 import { NodeReporter } from './node-reporter.js';
@@ -91,7 +91,7 @@ export class NodeHost {
   readonly #disk: NodeDisk;
   readonly #storage: NodeStorage;
   readonly #machine: StateMachine;
-  readonly #dataLimit: DataLimit;
+  readonly #ownLimit: NodeLimit;
   readonly #clusterLimit: ClusterLimit;
   readonly #backups: Backups;
   readonly #hashes: HashKeeper;
@@ -196,15 +196,12 @@ export class NodeHost {
     this.#cores = IdleCores.open(spec.config.idleCores, why =>
       place.emit({ kind: 'event', detail: { code: 'cores-sleep', message: why } }),
     );
-    const { dataLimitMb } = spec.config;
-    const countedBytes = (): number => this.#machine.byteSize;
-    const isCurrent = (): boolean => this.#driver.phase === 'serving';
-    this.#dataLimit = dataLimitOf(dataLimitMb, spec.memory, countedBytes, isCurrent);
-    this.#clusterLimit = new ClusterLimit(this.#dataLimit, countedBytes);
+    this.#ownLimit = nodeLimitOf(spec.config.dataLimitMb, spec.memory, this.#machine);
+    this.#clusterLimit = new ClusterLimit(spec.node, this.#ownLimit, this.#machine);
     this.#setAddresses(spec.addresses);
     const parts = { driver: this.#driver, machine: this.#machine, disk: this.#disk, now };
     this.#engines = nodeEngines({
-      trouble: () => this.#trouble(this.#dataLimit.isReached),
+      trouble: () => this.#trouble(this.#clusterLimit.refusal() !== null),
       ...parts,
       addresses: this.#addresses,
       requests: this.#requests(),
@@ -228,15 +225,14 @@ export class NodeHost {
       readIndex: () => this.#forwarded.index,
       now,
     });
-    this.#kv = new KvCalls(this.#engines.open(), clientLimits(spec.config), () =>
-      this.#clusterLimit.forBatch(),
-    );
+    this.#kv = new KvCalls(this.#engines.open(), clientLimits(spec.config), this.#clusterLimit);
     this.#reporter = new NodeReporter({
       place,
       ...parts,
       trouble: this.#trouble,
       engines: this.#engines,
-      dataLimit: this.#dataLimit,
+      ownLimit: this.#ownLimit,
+      clusterLimit: this.#clusterLimit,
       pace: this.#pace,
       timerLag,
       gateway: () => this.#gateway,
@@ -253,10 +249,8 @@ export class NodeHost {
       others: this.#others(),
       reportCalls: reports => this.#place.emit({ kind: 'calls', reports }),
       backups: this.#backups,
-      isDataFull: () => this.#clusterLimit.isReached,
-      clusterLimit: () => this.#clusterLimit.forBatch(),
+      dataLimit: this.#clusterLimit,
       sharing: this.#sharing,
-      dataLimitBytes: this.#dataLimit.bytes,
       dataBytes: () => this.#machine.byteSize,
       report: text => this.#place.emit({ kind: 'event', detail: { code: 'gateway-problem', message: text } }),
     });
@@ -352,7 +346,7 @@ export class NodeHost {
     clearTimeout(this.#reopening);
     this.#trace?.close();
     this.#cores?.release();
-    this.#dataLimit.close();
+    this.#ownLimit.close?.();
     this.#forwarded.close();
   }
 
@@ -432,6 +426,7 @@ export class NodeHost {
         if (!this.#forwarded.take(message)) this.#takeGatewayMessage(message);
       },
       freeBytes: () => this.#freeBytes(),
+      memberLimits: () => this.#clusterLimit.toLog(),
       diskProblem: () => (this.#disk.lacksFiles ? healthOf('data-missing').cause : null),
       trace: trace === null && rig?.trace == null ? null : traceEvent,
       ...(rig !== undefined && { verifiesEntry: rig.verifiesEntry }),
@@ -550,7 +545,7 @@ export class NodeHost {
 
   #setAddresses(addresses: readonly NodeAddress[]): void {
     this.#addresses.splice(0, this.#addresses.length, ...addresses);
-    this.#clusterLimit.setOthers(addresses.filter(({ node }) => node !== this.#spec.node));
+    this.#clusterLimit.setAddresses(addresses);
   }
 
   async #control(request: ControlRequest): Promise<ControlResult> {

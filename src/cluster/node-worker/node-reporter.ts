@@ -18,9 +18,10 @@ import type { Pace } from '../common/time/pace.js';
 import type { TimerLag } from '../common/time/timer-lag.js';
 import type { NodeReport } from '../control/status/node-report.js';
 import type { NodeFlags } from '../router/node-flags.js';
-import type { DataLimit } from './data-limit.js';
+import type { ClusterLimit } from './cluster-limit.js';
 import type { NodeDisk } from './node-disk.js';
 import type { NodeGateway } from './node-gateway.js';
+import type { NodeLimit } from './node-limit.js';
 import type { NodePlace } from './node-place.js';
 
 /** After this time without activity, the node sends another report, because the last one still shows it as busy. */
@@ -44,7 +45,8 @@ interface ReporterParts {
   readonly machine: StateMachine;
   readonly engines: EmbeddedEngines;
   readonly disk: NodeDisk;
-  readonly dataLimit: DataLimit;
+  readonly ownLimit: NodeLimit;
+  readonly clusterLimit: ClusterLimit;
   readonly trouble: (isMemoryFull: boolean) => HealthProblem | undefined;
   readonly pace: Pace;
   readonly timerLag: TimerLag;
@@ -101,8 +103,8 @@ export class NodeReporter {
 
   /** Sends a report now. */
   report(): void {
-    const { place, dataLimit, trouble } = this.#parts;
-    const news = dataLimit.news();
+    const { place, clusterLimit, trouble } = this.#parts;
+    const news = clusterLimit.news();
     if (news !== null) place.emit({ kind: 'event', detail: { code: 'data-limit', message: news } });
     this.#reportedPhase = this.#driver.phase;
     this.#reportedRole = this.#driver.role;
@@ -155,10 +157,12 @@ export class NodeReporter {
   }
 
   #measure(): NodeReport {
-    const { engines, now, dataLimit, trouble, timerLag } = this.#parts;
+    const { engines, now, ownLimit, clusterLimit, trouble, timerLag } = this.#parts;
     const gateway = this.#parts.gateway();
-    const problem = trouble(dataLimit.isReached);
-    const { room } = dataLimit;
+    const dataLimit = clusterLimit.status();
+    const problem = trouble(dataLimit?.isReached === true);
+    const isFull = ownLimit.isReached();
+    const room = ownLimit.room();
     const timerLagMs = timerLag.lagMs;
     const { snapshotError } = this.#driver;
     const mark = this.#currentMark();
@@ -188,7 +192,8 @@ export class NodeReporter {
       reads: engines.reads,
       writeLatency: engines.writeLatency.take(),
       ...(gateway !== null && { gateway: gateway.counters() }),
-      ...(dataLimit.isReached && { isFull: true }),
+      ...(isFull && { isFull }),
+      ...(dataLimit !== undefined && { dataLimit }),
       ...(room !== undefined && { room }),
       ...(timerLagMs !== undefined && { timerLagMs }),
       ...(snapshotError !== null && { snapshotError }),
@@ -221,7 +226,8 @@ export class NodeReporter {
   #currentMark(): string {
     const { writes, reads } = this.#parts.engines;
     const isStarved = this.#parts.timerLag.lagMs !== undefined;
-    return `${this.#driver.progressMark} ${writes} ${reads} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
+    const limit = JSON.stringify(this.#parts.clusterLimit.status());
+    return `${this.#driver.progressMark} ${limit} ${writes} ${reads} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
   }
 
   #takeSyncs(): void {

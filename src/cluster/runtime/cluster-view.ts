@@ -133,13 +133,13 @@ export class ClusterView {
       .map(node => this.#cluster.roster.get(node))
       .filter(({ record }) => !record.isRemoved)
       .map(({ address }) => {
-        const { isFull, room } = this.#cluster.board.lastReport(address.node) ?? {};
+        const report = this.#cluster.board.lastReport(address.node);
         return {
           ...address,
           isUp: known.has(address.node) && this.#facts(address.node).state === 'up',
           canServe: serving.includes(address.node),
-          ...(isFull === true && { isFull }),
-          ...(room !== undefined && { room }),
+          ...(report?.isFull === true && { isFull: true as const }),
+          ...(report !== null && { room: report.room ?? { limitBytes: 0 } }),
         };
       });
   }

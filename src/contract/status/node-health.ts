@@ -63,8 +63,9 @@ interface Judged {
 export const hasProblem = (health: NodeHealth | undefined): health is NodeHealth =>
   health !== undefined && health.state !== 'ok';
 
-/** Whether the node runs without any problem. */
-export const isWell = ({ state, health }: Judged): boolean => state === 'up' && !hasProblem(health);
+/** Whether the node runs without a problem of its own. In a full store, a node still catches up, votes and serves. */
+export const isWell = ({ state, health }: Judged): boolean =>
+  state === 'up' && (!hasProblem(health) || health.state === 'memory-full');
 
 const isAdvancing = ({ state, health }: Judged): boolean => state === 'up' && health?.state !== 'stalled';
 

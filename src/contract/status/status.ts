@@ -10,6 +10,7 @@ import type { NodePhase } from '../../store/node/phase.js';
 import type { FollowerProgress, RaftStatus } from '../../store/node/status/driver-status.js';
 import type { ClientFault } from '../calls/client-fault.js';
 import type { LinkFaults } from '../link-faults.js';
+import type { DataLimitStatus } from './data-limit.js';
 import type { ClusterEventKind, LoggedEvent } from './event-detail.js';
 import type { NodeHealth } from './node-health.js';
 
@@ -52,6 +53,8 @@ export interface NodeFigures {
   readonly clients: number;
   readonly keys: number;
   readonly dataBytes: number;
+  /** The data limit of the cluster. Absent if there is none, if the node is not up, and for older versions. */
+  readonly dataLimit?: DataLimitStatus;
   /** Hash of the state after the entry `hashedIndex`, in hexadecimal. */
   readonly stateHash: string;
   /** Under load, up to a second behind `raft.applied`. */

@@ -8,7 +8,7 @@ import { LARGEST_KEY_LIMIT, LARGEST_VALUE_LIMIT } from '../../base/config/parse-
 import { type AllowedMemory, allowedMemory } from '../../base/system/allowed-memory.js';
 import { plainCount } from '../../base/text/count.js';
 import { LEAST_PROCESS_MB, planMemory, SHARE_FOR_NODES } from '../../cluster/common/threads/memory-plan.js';
-import { memoryForData } from '../../cluster/node-worker/data-limit.js';
+import { memoryForData } from '../../cluster/node-worker/node-limit.js';
 import type { DataSize, Largest } from './data-size.js';
 
 const MIB = 2 ** 20;

@@ -56,6 +56,7 @@ export async function foundCluster(
   const { sessions } = state;
   sessions.load([...sessions.values()], firstSessionId(sessions.nextId), sessions.useCount);
   state.hosts = null;
+  state.context.loggedLimit.members = '';
   state.level = level;
   const machine = new StateMachine(state);
   const data = home === null ? DataDirectory.open(path, nodes, '', level) : foundHost(path, home, level);

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { OPCODE_ONCE } from './batch/batch.js';
 import { commandNamed } from './commands/all-commands.js';
 import { type Command, isGrowing } from './execution/command.js';
+import { growsIncidentally } from './execution/growth-ceiling.js';
 import { BOUNDED_LEVEL, FULL_ONCE_LEVEL } from './level.js';
 
 const SCRIPT_CALLS: ReadonlySet<string> = new Set(['eval', 'evalsha', 'fcall']);
@@ -22,5 +24,6 @@ export function mayGrow(command: Command, args: readonly string[], level: number
     const inner = commandNamed(args[2] ?? '');
     return inner !== undefined && inner.opcode !== OPCODE_ONCE && mayGrow(inner, args.slice(3), level);
   }
-  return SCRIPT_CALLS.has(command.name) ? level < BOUNDED_LEVEL : isGrowing(command, args);
+  if (SCRIPT_CALLS.has(command.name)) return level < BOUNDED_LEVEL;
+  return isGrowing(command, args) && !growsIncidentally(command, level);
 }

@@ -42,6 +42,8 @@ export const READ_TIME_LEVEL = 12;
 export const COPY_MARK_LEVEL = 12;
 /** Level from which a script in a full store may begin with a move between lists. */
 export const FULL_MOVE_LEVEL = 12;
+/** Level from which the log and the snapshots keep the data limit (`logged-limit.ts`), and workers have a reserve of their own. */
+export const LOGGED_LIMIT_LEVEL = 14;
 /** Level from which the data limit counts all parts of the data (`store/memory-bytes.ts`), and no command adds data beyond the reserve. */
 export const DATA_COST_LEVEL = 13;
 /** Level from which `redis.acl_check_cmd` denies writes in a read-only script. */

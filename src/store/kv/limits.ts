@@ -25,7 +25,7 @@ export interface ScriptLimits {
 
 /** Limit on the size of all data, as the node that encoded a batch knew it. */
 export interface DataLimit {
-  /** 0: no limit. */
+  /** 0: no limit. In a full store: the size at which the reserve begins. */
   readonly bytes: number;
   /** Whether the node rejected new data at that time. It may have measured more than the size of the data, or know of another node that is full. */
   readonly isFull: boolean;
@@ -34,6 +34,18 @@ export interface DataLimit {
 }
 
 export const NO_DATA_LIMIT: DataLimit = { bytes: 0, isFull: false };
+
+/** The data limit, for those who admit the commands of clients. */
+export interface StoreLimit {
+  /** 0: no limit. */
+  readonly bytes: number;
+  /** Returns the error for a command that could add data, or null if there is room. */
+  refusal(): ErrorReply | null;
+  /** Returns the limit for the header of a batch. */
+  forBatch(): DataLimit;
+}
+
+export const NO_STORE_LIMIT: StoreLimit = { bytes: 0, refusal: () => null, forBatch: () => NO_DATA_LIMIT };
 
 export const DEFAULT_SCRIPT_LIMITS: ScriptLimits = { steps: 30_000_000, bytes: 128 * 1024 * 1024 };
 /** The default limits below level 6. */

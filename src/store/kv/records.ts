@@ -408,7 +408,7 @@ function refusalOf(
 function lacksRoomForOnce({ level, budget }: Context, opcode: number, reader: ByteReader): boolean {
   if (level < FULL_ONCE_LEVEL) return false;
   // The session would keep the result, and results are data too.
-  if (budget.isReserveSpent) return true;
+  if (budget.isReserveSpent()) return true;
   const command = budget.wasFull && !isGroup(opcode) ? commandOfOpcode(opcode) : undefined;
   if (command === undefined) return false;
   const start = reader.position;

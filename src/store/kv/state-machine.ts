@@ -19,6 +19,7 @@ import { isWellFormed } from './batch/batch-check.js';
 import { PART, partOf } from './batch/batch-parts.js';
 import { predecessorsOf } from './batch/predecessors.js';
 import { commandNamed } from './commands/all-commands.js';
+import { OPCODE_RETURN } from './commands/log-commands.js';
 import type { ChannelListener } from './execution/channel-listener.js';
 import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, type PausingReply } from './execution/command.js';
@@ -28,7 +29,7 @@ import { finish, isSteps } from './execution/steps.js';
 import { LONG_WORK_STEPS, type Parity, parityOf } from './fresh-stamps.js';
 import { type HostList, verifyHostList } from './host-list.js';
 import { KvError } from './kv-error.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, NEWEST_LEVEL } from './level.js';
+import { ATOMIC_LEVEL, BOUNDED_LEVEL, DATA_COST_LEVEL, LOGGED_LIMIT_LEVEL, NEWEST_LEVEL } from './level.js';
 import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from './limits.js';
 import { enterBatch, OpenEntry, type WholeBatch } from './open-entry.js';
 import { ExecutionProgress } from './progress.js';
@@ -98,6 +99,8 @@ export class StateMachine {
   progress = new ExecutionProgress();
   /** Time of all entries that this machine has executed, in steps of Lua. */
   executedSteps = 0;
+  /** Number of snapshots that have replaced the state. */
+  restoreCount = 0;
 
   /** @param state initial state; nothing else may change it */
   constructor(state = new AppliedState()) {
@@ -165,6 +168,29 @@ export class StateMachine {
   /** Memory in bytes of keys and values including their overhead, loaded scripts and stored session results. */
   get byteSize(): number {
     return this.#state.context.dataBytesAt(this.#state.level);
+  }
+
+  /** The size that a fixed data limit bounds: `byteSize` without the credit of an upgrade. */
+  get chargedBytes(): number {
+    const { context, level } = this.#state;
+    const { creditBytes } = context.loggedLimit;
+    if (creditBytes === 0 || level < LOGGED_LIMIT_LEVEL) return this.byteSize;
+    return this.byteSize - Math.min(creditBytes, Math.max(0, context.extraBytes));
+  }
+
+  /** The size that the limit `auto` bounds: the best estimate of the memory after a restart. It does not depend on the format level. */
+  get memoryBytes(): number {
+    return this.#state.context.dataBytesAt(DATA_COST_LEVEL) - this.#state.databases.sharedBytes;
+  }
+
+  /** The value of `byteSize` at which the reserve of a full store begins. Infinity if no batch has shown that yet. */
+  get reserveFromBytes(): number {
+    return this.#state.context.loggedLimit.reserveFromBytes(this.#state.level);
+  }
+
+  /** The data limits of the members, as a leader has last written them. */
+  get memberLimits(): string {
+    return this.#state.context.loggedLimit.members;
   }
 
   /** Difference between log time and Unix time in ms (log time minus Unix time). */
@@ -312,6 +338,7 @@ export class StateMachine {
     state.waiters.local = this.#state.waiters.local;
     this.#state = state;
     this.#open = null;
+    this.restoreCount++;
     this.#records = new Records(state, this);
     state.context.channels?.skipped();
     this.wakeAll('snapshot');
@@ -399,16 +426,20 @@ export class StateMachine {
     }
     const { context, waiters } = this.#state;
     context.isOwnBatch = origin === this.#ownOrigin;
-    waiters.beginBatch(header, header.count > 0 ? batch.view.getUint16(BATCH_HEADER_BYTES, true) : null);
+    const firstOpcode = header.count > 0 ? batch.view.getUint16(BATCH_HEADER_BYTES, true) : null;
+    waiters.beginBatch(header, firstOpcode);
     waiters.dispatcher.serve();
     this.#open = new OpenEntry(this.#state, this.#records, batch);
-    const { budget, scripts } = context;
+    const { budget, scripts, loggedLimit } = context;
     // Set the level first. The budget reads the size of the data, and each format level counts that size differently.
     context.level = header.level;
-    budget.begin(
-      header.level < BOUNDED_LEVEL ? null : readDataLimit(data),
-      hasParity ? LONG_WORK_STEPS : ENTRY_STEPS,
-    );
+    const limit = header.level < BOUNDED_LEVEL ? null : readDataLimit(data);
+    budget.begin(limit, hasParity ? LONG_WORK_STEPS : ENTRY_STEPS);
+    loggedLimit.noteLevel(header.level);
+    if (loggedLimit.creditBytes > 0) loggedLimit.shrinkCredit(context.extraBytes);
+    // The batches that a node writes for itself carry no limit.
+    const isOfClients = sequence > 0 && firstOpcode !== null && firstOpcode !== OPCODE_RETURN;
+    if (limit !== null && isOfClients) loggedLimit.noteBatch(header.level, limit, budget.entryDataBytes);
     if (header.level >= ATOMIC_LEVEL) scripts.evict(budget.maxEvalTextBytes);
     const { duplicates } = this.#state;
     for (const predecessor of predecessorsOf(data))

@@ -88,6 +88,8 @@ export interface Environment {
   readonly diskProblem?: () => string | null;
   /** Returns this node's share of the free space on its disk. Infinite or absent if that is unknown. */
   readonly freeBytes?: () => number;
+  /** Returns the data limits of the members, which a leader keeps in the log (`kv/logged-limit.ts`). */
+  readonly memberLimits?: () => string;
   /** Whether the node checks the invariants of its whole state after it has applied an entry. Absent in production, because that takes long. */
   readonly verifiesEntry?: (index: number) => boolean;
   /** Receives trace events. If null, no events are created. */

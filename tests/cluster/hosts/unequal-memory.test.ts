@@ -1,7 +1,7 @@
 /** @module Tests that the data limit of the smallest host holds for the clients of all hosts. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { withThreeHosts } from './simulated-hosts.js';
+import { C, withThreeHosts } from './simulated-hosts.js';
 
 const MIB = 2 ** 20;
 /** The script changes something first, so a full store lets it use the reserve. */
@@ -24,5 +24,37 @@ test('scripts and commands at a large host stop at the limit of a small one, als
     await a.run('via 0 redis DEL key0 key1 key2 key3 key4');
     await a.run('via 0 redis SET more 1');
   }));
+
+for (const remedy of ['a higher limit', 'no limit', 'its removal'] as const) {
+  test(`restarted hosts still name a small host that is down, until ${remedy}`, () =>
+    withThreeHosts({ dataLimitMb: 100 }, async ({ room, operator, a, b, c }) => {
+      await a.run(`via 0 redis SETRANGE large ${MIB} x`);
+      await room.stop(c.machine);
+      Object.assign(c.machine.config, { dataLimitMb: 1 });
+      room.start(c.machine);
+      await room.run(5000);
+      await a.run('snapshot 0');
+      for (const { machine } of [c, b, a]) await room.stop(machine);
+      for (const { machine } of [a, b]) room.start(machine);
+      await room.run(10_000);
+      const named = new RegExp(`1 MiB, set by host ${C} \\(node 2, down\\).* or remove it`);
+      for (const [node, host] of [a, b].entries()) {
+        await assert.rejects(host.run(`via ${node} redis SET more 1`), named);
+        await assert.rejects(host.run(`via ${node} redis EVAL "redis.call('incr', 'n')" 0`), named);
+        assert.match(await host.run('status'), named);
+        assert.match(host.server.said.join('\n'), named);
+      }
+      if (remedy === 'its removal') await operator.remove(c.machine);
+      else {
+        Object.assign(c.machine.config, { dataLimitMb: remedy === 'no limit' ? 0 : 200 });
+        room.start(c.machine);
+        await room.run(5000);
+        await room.stop(c.machine);
+      }
+      await room.run(5000);
+      await b.run('via 1 redis SET more 1');
+      assert.match(await b.run('status'), /^data limit 100 MiB, set by host \S+ \(node 0\)$/m);
+    }));
+}
 
 test.run();

@@ -1,82 +1,180 @@
 /**
- * Tests the data limit that a node sends with its batches, when the nodes have different room.
+ * Tests the data limit of a node with a real state machine. The tests set the measured memory and the reports of the other nodes.
  *
  * @module
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { planMemory } from '../../../src/cluster/common/threads/memory-plan.js';
 import type { NodeAddress } from '../../../src/cluster/control/node-protocol.js';
 import { ClusterLimit } from '../../../src/cluster/node-worker/cluster-limit.js';
-import { MeasuredLimit } from '../../../src/cluster/node-worker/measured-limit.js';
+import { MeasuredLimit, nodeLimitOf } from '../../../src/cluster/node-worker/node-limit.js';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
+import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
+import { Replica, takeChunks } from '../../store/kv/replica.js';
 
 const MIB = 2 ** 20;
+const SELF: NodeAddress = { node: 0, host: 'here', port: 0, isUp: true };
+const GREEDY = `redis.call('expire', 'data', 9999) redis.call('copy', 'data', ARGV[1])`;
+const WIDE_ENTRY = Array.from({ length: 20 }, (_, at) => [`f${at}`, `10${at}`]).flat();
 
-/** A node with a limit of 100 MiB, whose measurements the test sets. */
-function smallNode() {
-  const state = { countedMib: 0, usedMib: 0, isCurrent: true };
-  const limit = new MeasuredLimit(100 * MIB, {
-    countedBytes: () => state.countedMib * MIB,
-    usesAtLeast: bytes => state.usedMib * MIB >= bytes,
-    isProcessFull: () => false,
-    isCurrent: () => state.isCurrent,
-  });
-  const large = new ClusterLimit(
-    { isReached: false, room: { limitBytes: 1000 * MIB } },
-    () => state.countedMib * MIB,
-  );
-  /** Returns the limit in a batch of a node with 1000 MiB, after the report of the small node. */
-  return (change: Partial<typeof state>, isUp = true) => {
-    Object.assign(state, change);
-    const full = limit.isReached() && ({ isFull: true } as const);
-    large.setOthers([{ node: 1, host: '', port: 0, isUp, ...full, room: limit.room() }]);
-    const { bytes, ...flags } = large.forBatch();
-    return { mib: bytes / MIB, ...flags };
-  };
+class Node {
+  readonly replica: Replica;
+  readonly limit: ClusterLimit;
+  /** The last measurement of the memory, and the part of it that has become garbage since. */
+  usedMib = 0;
+  garbageMib = 0;
+
+  /** @param from the node whose snapshot this one starts with */
+  constructor(mib: number, kind: 'auto' | 'fixed', level = NEWEST_LEVEL, from?: Node) {
+    this.replica = new Replica(undefined, level);
+    if (from !== undefined) this.receiveSnapshot(from);
+    const { machine } = this.replica;
+    const memory = {
+      isAtLeast: (bytes: number) => this.usedMib * MIB >= bytes,
+      measureNow: () => {
+        this.usedMib -= this.garbageMib;
+      },
+      close: () => {},
+    };
+    const own =
+      kind === 'auto'
+        ? new MeasuredLimit(mib * MIB, machine, memory, { isFull: false })
+        : nodeLimitOf(mib, planMemory(1), machine);
+    this.limit = new ClusterLimit(0, own, machine);
+    this.limit.setAddresses([SELF]);
+  }
+
+  get isFull(): boolean {
+    return this.limit.refusal() !== null;
+  }
+
+  receiveSnapshot({ replica }: Node): void {
+    this.replica.restore(takeChunks(replica.machine, MIB));
+    this.replica.epoch = replica.epoch + 1;
+  }
+
+  hear(report: Partial<NodeAddress>): void {
+    this.limit.setAddresses([SELF, { node: 1, host: 'there', port: 0, isUp: true, ...report }]);
+  }
+
+  /** Returns whether the state machine has accepted the command. */
+  run(...words: string[]): boolean {
+    this.replica.builder.dataLimit = this.limit.forBatch();
+    return !isErrorReply(this.replica.run(...words));
+  }
+
+  /** Adds up to `mib` with scripts that may use the reserve. Returns the size of the data in MiB. */
+  grow(mib = 200): number {
+    const { machine } = this.replica;
+    let added = machine.keyCount === 0 && this.run('set', 'data', 'x'.repeat(MIB)) ? 1 : 0;
+    while (added < mib && this.run('eval', GREEDY, '0', `copy${machine.lastApplied}`)) added++;
+    return Math.round(machine.byteSize / MIB);
+  }
+
+  addWideEntries(key: string, count: number): void {
+    for (let at = 0; at < count && !this.isFull; at++) this.run('xadd', key, '*', ...WIDE_ENTRY);
+  }
 }
 
-test('a large node sends the limit of the smallest node', () => {
-  assert.equal(smallNode()({ countedMib: 10, usedMib: 40 }), { mib: 100, isFull: false });
-});
+for (const level of [12, 13, NEWEST_LEVEL]) {
+  test(`level ${level}: scripts end at the reserve of the smallest node, also after a restart`, () => {
+    const node = new Node(1000, 'fixed', level);
+    node.hear({ room: { limitBytes: 2 * MIB, kind: 'fixed' } });
+    assert.equal([node.limit.bytes, node.grow()], [2 * MIB, 18]);
+    assert.is(new Node(2, 'fixed', level, node).grow(), 18);
+  });
 
-test('while a node is full, the limit stays at the size at which it became full', () => {
-  const limitAfter = smallNode();
-  assert.equal(limitAfter({ countedMib: 40, usedMib: 100 }), { mib: 40, isFull: true });
-  assert.equal(limitAfter({ countedMib: 50, usedMib: 120 }), { mib: 40, isFull: true });
-  assert.equal(limitAfter({ countedMib: 38, usedMib: 96 }), { mib: 40, isFull: true });
-  assert.equal(limitAfter({ countedMib: 36, usedMib: 94 }), { mib: 100, isFull: false });
+  test(`level ${level}: the reserve begins at the size at which the memory of any node was full`, () => {
+    const node = new Node(100, 'auto', level);
+    node.grow(10);
+    node.hear({ isFull: true, room: { limitBytes: 100 * MIB, kind: 'auto' } });
+    assert.is(node.grow(), 27);
+  });
+
+  test(`level ${level}: a node that is full while it lags leaves the reserve as it is`, () => {
+    const [leader, lagging] = [new Node(20, 'auto', level), new Node(20, 'auto', level)];
+    lagging.grow(1);
+    leader.grow(22);
+    Object.assign(lagging, { usedMib: 60, garbageMib: 30 });
+    assert.ok(lagging.isFull);
+    lagging.receiveSnapshot(leader);
+    assert.equal([lagging.grow(), leader.grow()], [36, 36]);
+  });
+
+  test(`level ${level}: auto counts copies as a restart would load them, and single digits as they are`, () => {
+    const node = new Node(1, 'auto', level);
+    node.run('rpush', 'digits', ...Array.from({ length: 20_000 }, (_, at) => String(at % 10)));
+    let lists = 1;
+    while (!node.isFull) assert.ok(node.run('copy', 'digits', `copy${lists++}`));
+    assert.is(lists, 5);
+  });
+}
+
+test('a limit far below the data leaves one reserve, and a restart grants no second one', () => {
+  for (const [mib, level] of [
+    [100, NEWEST_LEVEL],
+    [0, NEWEST_LEVEL],
+    [4, 13],
+  ] as const) {
+    const before = new Node(mib, 'fixed', level);
+    before.grow(20);
+    const lowered = new Node(1, 'fixed', NEWEST_LEVEL, before);
+    assert.is(lowered.grow(), 37);
+    assert.is(new Node(1, 'fixed', NEWEST_LEVEL, lowered).grow(), 37);
+  }
 });
 
 test('the reserve ends when the data in it take far more memory than the store counts', () => {
-  const limitAfter = smallNode();
-  limitAfter({ countedMib: 10, usedMib: 100 });
-  assert.equal(
-    limitAfter({ usedMib: 200 }),
-    { mib: 10, isFull: true },
-    'other memory leaves the workers running',
-  );
-  assert.equal(limitAfter({ countedMib: 16, usedMib: 150 }), { mib: 10, isFull: true, isReserveSpent: true });
+  const node = new Node(100, 'auto');
+  node.grow(10);
+  node.usedMib = 200;
+  assert.is(node.grow(), 11, 'other memory leaves the workers running');
+  node.usedMib = 96;
+  assert.ok(node.isFull);
+  node.usedMib = 94;
+  assert.not(node.isFull);
 });
 
-test('data that share their memory count as a restart would load them', () => {
-  assert.equal(smallNode()({ countedMib: 101, usedMib: 30 }), { mib: 100, isFull: true });
+test('an upgrade does not fill a fixed limit, but new data count in full', () => {
+  const old = new Node(1, 'fixed', 12);
+  old.addWideEntries('old', 2200);
+  const upgraded = new Node(1, 'fixed', NEWEST_LEVEL, old);
+  const sizeOf = ({ replica }: Node): number => replica.machine.chargedBytes;
+  assert.ok(upgraded.replica.machine.byteSize > 1.5 * MIB);
+  assert.is(sizeOf(upgraded), sizeOf(old));
+  upgraded.run('del', 'missing');
+  const restarted = new Node(1, 'fixed', NEWEST_LEVEL, upgraded);
+  assert.is(sizeOf(restarted), sizeOf(old));
+  assert.ok(restarted.run('eval', "redis.call('incr', 'n')", '0'));
+  restarted.run('del', 'old');
+  restarted.addWideEntries('new', 2200);
+  assert.ok(restarted.isFull && restarted.replica.machine.byteSize < 1.01 * MIB);
 });
 
-test('a node that catches up does not lower the limit to its old size', () => {
-  assert.equal(smallNode()({ countedMib: 5, usedMib: 100, isCurrent: false }), { mib: 100, isFull: true });
+test('only a running node that measures its memory can be full alone', () => {
+  const node = new Node(100, 'fixed');
+  const isFullWith = (report: Partial<NodeAddress>): boolean => {
+    node.hear({ isFull: true, ...report });
+    return node.isFull;
+  };
+  assert.ok(isFullWith({ room: { limitBytes: MIB, kind: 'auto' } }));
+  assert.ok(isFullWith({ room: { limitBytes: MIB } }), 'version 0.11');
+  assert.ok(isFullWith({ room: { limitBytes: 0 } }), 'version 0.10');
+  assert.not(isFullWith({ room: { limitBytes: MIB, kind: 'auto' }, isUp: false }));
+  assert.not(isFullWith({ room: { limitBytes: MIB, kind: 'fixed' } }), 'it lags behind a deletion');
 });
 
-test('a node that is down keeps its limit, but not its measurements', () => {
-  const limitAfter = smallNode();
-  assert.equal(limitAfter({ countedMib: 40, usedMib: 100 }, false), { mib: 100, isFull: false });
-  assert.equal(limitAfter({ countedMib: 100 }, false), { mib: 100, isFull: true });
-});
-
-test('a full node of an older version reports no size, and a cluster may have no limit', () => {
-  const old: NodeAddress = { node: 1, host: '', port: 0, isUp: true, isFull: true };
-  const limit = new ClusterLimit({ isReached: false, room: undefined }, () => MIB);
-  assert.equal(limit.forBatch(), { bytes: 0, isFull: false });
-  limit.setOthers([old]);
-  assert.equal(limit.forBatch(), { bytes: 0, isFull: true });
+test('the log tells once of a full store, also if it had room again before the next report', () => {
+  const node = new Node(1, 'fixed');
+  assert.is(node.limit.news(), null);
+  node.grow(1);
+  node.run('del', 'data');
+  assert.match(node.limit.news() ?? '', 'reached its limit of 1 MiB, set by host here (node 0)');
+  assert.match(node.limit.news() ?? '', 'below its limit again');
+  node.grow(1);
+  assert.match(node.limit.news() ?? '', 'reached');
+  assert.is(node.limit.news(), null);
 });
 
 test.run();

@@ -12,7 +12,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
 import { planMemory } from '../../../src/cluster/common/threads/memory-plan.js';
-import { dataLimitOf } from '../../../src/cluster/node-worker/data-limit.js';
+import { autoLimitBytes } from '../../../src/cluster/node-worker/node-limit.js';
 import { openHistory } from '../../../src/harness/history/history-source.js';
 import type { DataSize } from '../../../src/ops/backup/data-size.js';
 import { fitOf, hostBytesPerNode } from '../../../src/ops/backup/fit.js';
@@ -100,9 +100,8 @@ test('data is refused if its nodes cannot hold it, and gets a warning if they wo
 
 test('a host with the memory that is printed has a data limit above the data', () => {
   const plan = planMemory(3, { bytes: 3 * hostBytesPerNode(300 * MIB), isLimited: true });
-  const limit = dataLimitOf('auto', plan, () => 0);
-  limit.close();
-  assert.ok(limit.bytes > 300 * MIB && limit.bytes < 330 * MIB, `${limit.bytes}`);
+  const bytes = autoLimitBytes(plan);
+  assert.ok(bytes > 300 * MIB && bytes < 330 * MIB, `${bytes}`);
 });
 
 test('data above data_limit_mb is refused, except the backup of a cluster that was full', () => {

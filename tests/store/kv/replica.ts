@@ -34,6 +34,7 @@ export class Replica {
   database = 0;
   /** If false, batches have no sequence number, so the state does not record which of them had deferred records. */
   numbersBatches = true;
+  epoch = 1;
   readonly #level: number;
   #sequence = 0;
 
@@ -53,7 +54,7 @@ export class Replica {
    * @param between as in `apply`
    */
   applyBuilt(between?: () => void): AppliedBatch {
-    const data = this.builder.finish(1, 1, this.numbersBatches ? ++this.#sequence : 0, this.#level);
+    const data = this.builder.finish(1, this.epoch, this.numbersBatches ? ++this.#sequence : 0, this.#level);
     stampTime(data, this.nowMs);
     return this.apply(data, between);
   }

@@ -6,12 +6,12 @@
 import type { HealthProblem } from '../../../contract/status/node-health.js';
 import type { NodeFigures, RaftStatus } from '../../../contract/status/status.js';
 
-/** How much data a node can hold, in bytes as the store counts them. */
+/** How much data a node can hold. */
 export interface DataRoom {
   readonly limitBytes: number;
-  /** Size of the data at which the measured memory of the node became full. Absent if it is not full. */
-  readonly fullAtBytes?: number;
-  /** True if the data have grown further since then, and the node has no memory for more. */
+  /** Absent in versions before 0.12. */
+  readonly kind?: 'auto' | 'fixed';
+  /** True if the data have grown into the reserve, and the node has no memory for more. */
   readonly isReserveSpent?: true;
 }
 

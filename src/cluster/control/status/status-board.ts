@@ -260,6 +260,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(isUp && report?.phase !== undefined && { phase: report.phase }),
     ...(isUp && report?.timerLagMs !== undefined && { timerLagMs: report.timerLagMs }),
     ...(isUp && report?.snapshotError !== undefined && { snapshotError: report.snapshotError }),
+    ...(isUp && report?.dataLimit !== undefined && { dataLimit: report.dataLimit }),
     ...(isUp && facts.isBehind === true && { isBehind: true }),
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
     ...(facts.lastErrorCode !== undefined && { lastErrorCode: facts.lastErrorCode }),

@@ -12,6 +12,7 @@
  */
 
 import type { BatchId, CommandArguments, Engine, Outcome } from '../../../store/engine/engine.js';
+import { withNamedLimit } from '../../../store/engine/named-limit.js';
 import { failureReply } from '../../../store/engine/outcome-replies.js';
 import type { Urgency } from '../../../store/engine/waiting/waiting-store.js';
 import { assert } from '../../../store/kv/assert.js';
@@ -128,7 +129,7 @@ export class Batches {
     this.#settings = settings;
     this.#metrics = metrics;
     this.#builder = new BatchBuilder(settings.limits.sizes);
-    engine.onOutcome(outcome => this.#settle(outcome));
+    engine.onOutcome(outcome => this.#settle(withNamedLimit(outcome, settings.dataLimit)));
   }
 
   /** Size of all commands that were accepted but not answered yet, in bytes. */

@@ -81,7 +81,10 @@ function doctor(_client: Client, _args: readonly string[], gateway: GatewayServi
   const { maxMemoryBytes, limits } = settings;
   const slow = [...clients.values()].filter(({ outputBytes }) => outputBytes > limits.outputHighBytes);
   const findings = [
-    [settings.isDataFull(), 'The data has reached its limit: writes that add to it are refused.'],
+    [
+      settings.dataLimit.refusal() !== null,
+      'The data has reached its limit: writes that add to it are refused.',
+    ],
     [
       maxMemoryBytes > 0 && settings.dataBytes() > NEAR * maxMemoryBytes,
       'The data is near maxmemory, and nothing is ever evicted: raise it or delete keys.',

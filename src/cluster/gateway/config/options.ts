@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type DataLimit, DEFAULT_LIMITS, type Limits } from '../../../store/kv/limits.js';
+import { DEFAULT_LIMITS, type Limits, type StoreLimit } from '../../../store/kv/limits.js';
 import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
 import type { CallReport } from '../../control/clients/node-clients.js';
 import type { BackupSource } from '../../node-worker/backups.js';
@@ -121,17 +121,10 @@ export interface GatewayOptions {
   readonly reportCalls?: (reports: readonly CallReport[]) => void;
   /** Source of snapshots for RAFT BACKUP. Default: none. */
   readonly backups?: BackupSource;
-  /**
-   * Returns true while the store has reached its size limit. Commands that could add data are then refused. Default: the store is never
-   * full.
-   */
-  readonly isDataFull?: () => boolean;
-  /** Returns the limit of the node with the least room. Default: the limit of this node. */
-  readonly clusterLimit?: () => DataLimit;
+  /** Default: no limit. */
+  readonly dataLimit?: StoreLimit;
   /** Decides whether a small batch of writes waits for the clients that were just answered. Default: no batch waits. */
   readonly sharing?: Sharing;
-  /** Size limit of the store. Default: 0, no limit. */
-  readonly dataLimitBytes?: number;
   /** Returns the size of all keys and values. Default: 0, unknown. */
   readonly dataBytes?: () => number;
   /** Called with messages for the operator, such as wrong passwords. Default: the messages are dropped. */

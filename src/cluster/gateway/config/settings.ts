@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { DataLimit } from '../../../store/kv/limits.js';
-import { DATA_FULL, OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
+import { type DataLimit, NO_STORE_LIMIT, type StoreLimit } from '../../../store/kv/limits.js';
+import { OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
 import type { ErrorReply } from '../../../store/kv/replies/reply.js';
 import type { Sharing } from '../../node-worker/node-gateway.js';
 import { ALL_EVENTS, parseEventClasses } from './key-events.js';
@@ -56,10 +56,7 @@ export interface Settings {
   kept: ReadonlyMap<string, string>;
   /** Letters of `notify-keyspace-events`. */
   keyEvents: ReadonlySet<string>;
-  /** Size limit of the data, from the config or from the memory of the node; 0 means no limit. */
-  readonly dataLimitBytes: number;
-  readonly isDataFull: () => boolean;
-  readonly clusterLimit: () => DataLimit;
+  readonly dataLimit: StoreLimit;
   readonly sharing: Sharing | null;
   readonly dataBytes: () => number;
   /** The settings before the first `CONFIG SET`; null if there was none. */
@@ -67,21 +64,20 @@ export interface Settings {
 }
 
 /** Returns the effective limit for the data of the cluster, for comparison with the data size; 0 means no limit. */
-export const memoryLimitOf = ({ maxMemoryBytes, dataLimitBytes }: Settings): number =>
-  Math.min(maxMemoryBytes || dataLimitBytes, dataLimitBytes || maxMemoryBytes);
+export const memoryLimitOf = ({ maxMemoryBytes, dataLimit: { bytes } }: Settings): number =>
+  Math.min(maxMemoryBytes || bytes, bytes || maxMemoryBytes);
 
 /**
  * Returns the error for commands that would add data, or null if there is room. The limit comes from the config, or from CONFIG SET
  * maxmemory on this gateway.
  */
-export function fullnessOf({ isDataFull, maxMemoryBytes, dataBytes }: Settings): ErrorReply | null {
-  if (isDataFull()) return DATA_FULL;
-  return maxMemoryBytes > 0 && dataBytes() >= maxMemoryBytes ? OVER_MAXMEMORY : null;
+export function fullnessOf({ dataLimit, maxMemoryBytes, dataBytes }: Settings): ErrorReply | null {
+  return dataLimit.refusal() ?? (maxMemoryBytes > 0 && dataBytes() >= maxMemoryBytes ? OVER_MAXMEMORY : null);
 }
 
 /** Returns the limit that the replicas apply to a batch of this gateway. */
-export function batchLimitOf({ clusterLimit, maxMemoryBytes, dataBytes }: Settings): DataLimit {
-  const limit = clusterLimit();
+export function batchLimitOf({ dataLimit, maxMemoryBytes, dataBytes }: Settings): DataLimit {
+  const limit = dataLimit.forBatch();
   if (maxMemoryBytes === 0) return limit;
   const bytes = Math.min(maxMemoryBytes, limit.bytes || maxMemoryBytes);
   return { ...limit, bytes, isFull: limit.isFull || dataBytes() >= maxMemoryBytes };
@@ -114,15 +110,11 @@ export function settingsOf(options: GatewayOptions): Settings {
     keepAliveSeconds: 300,
     announcedHost: options.announcedHost ?? '',
     minReplicas: 0,
-    dataLimitBytes: options.dataLimitBytes ?? 0,
+    dataLimit: options.dataLimit ?? NO_STORE_LIMIT,
     sharing: options.sharing ?? null,
-    clusterLimit:
-      options.clusterLimit ??
-      (() => ({ bytes: options.dataLimitBytes ?? 0, isFull: options.isDataFull?.() ?? false })),
     trackedKeys: 1_000_000,
     kept: new Map(),
     keyEvents: parseEventClasses(ALL_EVENTS) ?? new Set(),
-    isDataFull: options.isDataFull ?? (() => false),
     dataBytes: options.dataBytes ?? (() => 0),
     original: null,
   };

@@ -32,6 +32,8 @@ export const OPCODE_RETURN = 920;
 export const OPCODE_PUBLISH = 906;
 /** Returns the versions of keys for WATCH, and marks the missing ones: `key …`. */
 export const OPCODE_WATCH = 924;
+/** Sets `LoggedLimit.members` to its argument. */
+export const OPCODE_LIMITS = 925;
 
 export const isWaitOpcode = (opcode: number): boolean =>
   opcode >= WAIT_OPCODES.wait && opcode <= WAIT_OPCODES.accept && opcode !== OPCODE_PUBLISH;
@@ -50,6 +52,11 @@ function hold({ sessions, nowMs }: Context, [id, sequence]: readonly string[]): 
 
 function clock(context: Context, args: readonly string[]): Reply {
   context.databases.setAhead(Number(args[0]));
+  return OK;
+}
+
+function limits({ loggedLimit }: Context, [members = '']: readonly string[]): Reply {
+  loggedLimit.members = members;
   return OK;
 }
 
@@ -98,6 +105,17 @@ export const LOG_COMMANDS: readonly Command[] = [
     keys: NO_KEYS,
     summary: 'Stores the difference between log time and Unix time',
     execute: clock,
+  },
+  {
+    name: 'log.limits',
+    opcode: OPCODE_LIMITS,
+    arity: 2,
+    cost: BY_ARGUMENTS,
+    access: 'write',
+    family: 'raft',
+    keys: NO_KEYS,
+    summary: 'Stores the data limits of the members',
+    execute: limits,
   },
   {
     name: 'log.hold',

@@ -14,6 +14,7 @@ import {
   UNIX_TIME_LEVEL,
 } from '../level.js';
 import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.js';
+import { LoggedLimit } from '../logged-limit.js';
 import type { Pausing } from '../pausing.js';
 import type { LoadedScripts } from '../scripts/loaded-scripts.js';
 import { ScriptHome } from '../scripts/script-home.js';
@@ -64,6 +65,7 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   keepAlive: () => void = () => {};
   /** Cache of compiled scripts. Short-lived states share one `ScriptHome`, otherwise each would compile every script again. */
   scriptHome = new ScriptHome();
+  readonly loggedLimit = new LoggedLimit();
   readonly budget = new EntryBudget(() => this.dataBytes);
   /** Reads have a meter of their own, because they run in the pauses of an entry, and on one replica only. */
   readMeter = new WorkMeter();
@@ -111,8 +113,12 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   dataBytesAt(level: number): number {
     const { databases, sessions, scripts } = this;
     const bytes = databases.byteSize + sessions.byteSize + scripts.byteSize;
-    if (level < DATA_COST_LEVEL) return bytes;
-    return bytes + databases.extraBytes + sessions.extraBytes + scripts.extraBytes;
+    return level < DATA_COST_LEVEL ? bytes : bytes + this.extraBytes;
+  }
+
+  /** What `DATA_COST_LEVEL` adds to the size of the data. */
+  get extraBytes(): number {
+    return this.databases.extraBytes + this.sessions.extraBytes + this.scripts.extraBytes;
   }
 
   /** Limit on the bytes that one command may collect from other keys. */

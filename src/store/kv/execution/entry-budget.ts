@@ -113,10 +113,14 @@ export class EntryBudget {
     return this.#limit.isFull;
   }
 
-  /** Whether the data have filled the limit and its reserve. */
-  get isReserveSpent(): boolean {
+  get entryDataBytes(): number {
+    return this.#entryDataBytes;
+  }
+
+  /** Whether the data have filled the limit, and `share` times its reserve. */
+  isReserveSpent(share = 1): boolean {
     const { bytes, isReserveSpent = false } = this.#limit;
-    return isReserveSpent || (bytes > 0 && this.#dataBytes() >= bytes + reserveOf(bytes));
+    return isReserveSpent || (bytes > 0 && this.#dataBytes() >= bytes + share * reserveOf(bytes));
   }
 
   get maxEvalTextBytes(): number {

@@ -18,6 +18,7 @@ import { violated } from '../assert.js';
 import type { BegunBatch } from '../batch/batch-parts.js';
 import { ByteWriter } from '../bytes/byte-writer.js';
 import { KvError } from '../kv-error.js';
+import { LOGGED_LIMIT_LEVEL } from '../level.js';
 import type { ScriptsCopy } from '../scripts/loaded-scripts.js';
 import type { Session } from '../sessions.js';
 import type { KeyTable } from '../store/key-table.js';
@@ -115,6 +116,9 @@ export class SnapshotCursor {
     if (!watchVersions.isUnused) writeRecord(this.#out, RECORD.watches, () => watchVersions.write(this.#out));
     if (state.hosts !== null)
       writeRecord(this.#out, RECORD.hosts, () => this.#out.text(JSON.stringify(state.hosts)));
+    const { loggedLimit } = state.context;
+    if (state.level >= LOGGED_LIMIT_LEVEL && !loggedLimit.isUnused)
+      writeRecord(this.#out, RECORD.limit, () => loggedLimit.write(this.#out));
     writeDatabases(this.#out, this.#databases);
     state.databases.setCapture(this);
     state.sessions.setCapture(this);

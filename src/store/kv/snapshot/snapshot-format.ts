@@ -4,7 +4,7 @@
  * ```
  * stream  = u32 SNAPSHOT_MAGIC, u32 level (level.ts), records
  * record  = u8 kind, u32 length of the rest, rest
- * records = header, clock?, parity?, deferred…, waiters?, watches?, hosts?, (string | collection, elements… | session)…, trailer
+ * records = header, clock?, parity?, deferred…, waiters?, watches?, hosts?, limit?, (string | collection, elements… | session)…, trailer
  *
  * header      f64 lastApplied, lastTerm, logTimeMs, changeCount, keys, sessions, nextSessionId, sessionUses,
  *             text stateHash, u32 count, count × origin window
@@ -16,6 +16,7 @@
  * watches     f64 number of marks so far, u32 count, count × (u16 database, f64 change of its last swap),
  *             u32 count, count × (u16 database, text key, f64 version, f64 number) (store/watch-versions.ts); missing: no mark and no swap
  * hosts       text: the list of hosts as JSON (host-list.ts); missing: the hosts have never changed
+ * limit       f64 start of the reserve, f64 credit, text limits of the members (logged-limit.ts); missing: Infinity, 0, none
  * string      u32 slot, f64 deadlineMs, f64 version, text key, text value
  * collection  u32 slot, f64 deadlineMs, f64 version, text key, u8 type, u32 number of elements
  * elements    u32 slot, u32 count, count texts (a hash: field, value, field, …)
@@ -65,6 +66,7 @@ export const RECORD = {
   hosts: 24,
   deferred: 25,
   watches: 26,
+  limit: 27,
 } as const;
 
 export interface SnapshotHeader {

@@ -133,6 +133,7 @@ export class Restorer {
     }
     if (level > NEWEST_LEVEL) throw newerSnapshot(`is of format level ${level}`);
     this.#state.level = level;
+    this.#state.context.loggedLimit.noteLevel(level);
     this.#preambleRead = true;
     this.#checksum = hashBytes(data, 0, PREAMBLE_BYTES);
     return PREAMBLE_BYTES;
@@ -170,6 +171,9 @@ export class Restorer {
         break;
       case RECORD.watches:
         this.#state.databases.shared.watchVersions.read(input);
+        break;
+      case RECORD.limit:
+        this.#state.context.loggedLimit.read(input);
         break;
       case RECORD.hosts:
         this.#state.hosts = parseHostList(input.text());

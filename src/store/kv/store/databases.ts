@@ -114,6 +114,11 @@ export class Databases {
     return this.#sum(store => store.extraBytes);
   }
 
+  /** The memory that `byteSize` counts too much (`sharedMemoryOfValue`). */
+  get sharedBytes(): number {
+    return this.#sum(store => store.sharedBytes);
+  }
+
   /** Number of keys with a deadline. */
   get volatileCount(): number {
     return this.#sum(store => store.volatileCount);

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { Collection } from '../values/collection.js';
 import { ExpiringHash } from '../values/expiring-hash.js';
 import type { CollectionName, Value } from '../values/value-types.js';
 
@@ -38,3 +39,10 @@ export function extraMemoryOfValue(value: Value): number {
   if (value.type === 'stream') return value.memoryBytes - memoryOfValue(value);
   return value instanceof ExpiringHash && value.isExpiring ? FIELD_DEADLINES_OVERHEAD : 0;
 }
+
+/** The part of an element's overhead that is the object of its text. */
+const TEXT_OVERHEAD = 24;
+
+/** Returns the memory that the figures above count for texts that take none. No result depends on this figure, so it may change. */
+export const sharedMemoryOfValue = (value: string | Collection): number =>
+  typeof value === 'string' ? 0 : TEXT_OVERHEAD * (value.sharedCount ?? 0);

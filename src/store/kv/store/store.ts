@@ -76,6 +76,11 @@ export class Store {
     return this.#table.extraBytes;
   }
 
+  /** The memory that `byteSize` counts too much (`sharedMemoryOfValue`). */
+  get sharedBytes(): number {
+    return this.#table.sharedBytes;
+  }
+
   /** Hash over all entries. The time depends on the number of changes since the last call. */
   hash(): HashWords {
     return this.#table.hash.words(this.#shared.changeCount);

@@ -12,6 +12,9 @@ export interface Tracked<Value> {
   undo(): Value;
 }
 
+/** Returns 1 for a text that takes no memory of its own: V8 has one copy of each text of at most one character. */
+export const sharedCountOf = (text: string): number => (text.length <= 1 ? 1 : 0);
+
 export interface Collection {
   /** Name of the type, as TYPE replies. */
   readonly type: string;
@@ -19,6 +22,8 @@ export interface Collection {
   readonly size: number;
   /** Size of the content in bytes, without overhead. */
   readonly byteSize: number;
+  /** Number of items or values that are shared texts (`sharedCountOf`). Absent if the elements of the type cannot repeat. */
+  readonly sharedCount?: number;
   /** 32-bit hash that depends only on the content, not on how the content was written. Every change updates it. */
   readonly contentHash: number;
   /** The encoding that OBJECT ENCODING reports: the one that Redis 7.0 would choose with its default thresholds. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { ChangeLog, type Changes } from './change-log.js';
-import type { Collection, CollectionType, Tracked } from './collection.js';
+import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.js';
 import { hashText, mix } from './content-hash.js';
 import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.js';
 import { OrderedMap } from './ordered-map.js';
@@ -14,6 +14,7 @@ export class HashValue implements Collection {
   #fields = new OrderedMap<string>();
   #hash = 0;
   #byteSize = 0;
+  sharedCount = 0;
   /** Null unless the changes are tracked. */
   changes: Changes<HashValue> | null = null;
 
@@ -120,6 +121,7 @@ export class HashValue implements Collection {
     copy.#fields = this.#fields.copy();
     copy.#hash = this.#hash;
     copy.#byteSize = this.#byteSize;
+    copy.sharedCount = this.sharedCount;
     return hash;
   }
 
@@ -151,11 +153,13 @@ export class HashValue implements Collection {
   #put(field: string, value: string): void {
     this.#hash = (this.#hash + fieldHash(field, value)) | 0;
     this.#byteSize += value.length;
+    this.sharedCount += sharedCountOf(value);
   }
 
   #take(field: string, value: string): void {
     this.#hash = (this.#hash - fieldHash(field, value)) | 0;
     this.#byteSize -= value.length;
+    this.sharedCount -= sharedCountOf(value);
   }
 }
 

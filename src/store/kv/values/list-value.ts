@@ -6,7 +6,7 @@
 import { assert, violated } from '../assert.js';
 import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
 import { ChangeLog, type Changes } from './change-log.js';
-import type { Collection, CollectionType, Tracked } from './collection.js';
+import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.js';
 import { hashText, mix, RADIX, RADIX_INVERSE } from './content-hash.js';
 import { ItemDeque } from './item-deque.js';
 import type { ListEdit, ListEdits, ListEnd } from './list-edit.js';
@@ -23,6 +23,7 @@ export class ListValue implements Collection {
   /** `RADIX^length`. */
   #power = 1;
   #byteSize = 0;
+  sharedCount = 0;
   /** Null unless the changes are tracked. */
   changes: Changes<ListValue> | null = null;
   /** Null unless blocked clients have places in this list, and a command is changing it. */
@@ -107,6 +108,7 @@ export class ListValue implements Collection {
     this.#items.replaceAt(position, item);
     this.#hash = (this.#hash + Math.imul(itemHash(item) - itemHash(before), power(RADIX, position))) | 0;
     this.#byteSize += item.length - before.length;
+    this.sharedCount += sharedCountOf(item) - sharedCountOf(before);
     this.changes?.add(before.length, list => list.replaceAt(position, before));
     this.edits?.replaced(position);
   }
@@ -187,6 +189,7 @@ export class ListValue implements Collection {
     list.#hash = this.#hash;
     list.#power = this.#power;
     list.#byteSize = this.#byteSize;
+    list.sharedCount = this.sharedCount;
     return list;
   }
 
@@ -220,11 +223,13 @@ export class ListValue implements Collection {
   #added(item: string): void {
     this.#power = Math.imul(this.#power, RADIX);
     this.#byteSize += item.length;
+    this.sharedCount += sharedCountOf(item);
   }
 
   #removed(item: string): void {
     this.#power = Math.imul(this.#power, RADIX_INVERSE);
     this.#byteSize -= item.length;
+    this.sharedCount -= sharedCountOf(item);
   }
 }
 

@@ -13,11 +13,11 @@
 import { BATCH_HEADER_BYTES, encodeTimeTick, readHeader, stampTime } from '../../kv/batch/batch.js';
 import { encodePart, PART, PARTS_LEVEL, partOf } from '../../kv/batch/batch-parts.js';
 import { predecessorsOf } from '../../kv/batch/predecessors.js';
-import { encodeClockRecord } from '../../kv/clock-record.js';
 import { OPCODE_CLOCK } from '../../kv/commands/log-commands.js';
 import { type Parity, stampParity } from '../../kv/fresh-stamps.js';
 import { KvError } from '../../kv/kv-error.js';
-import { FIRST_LEVEL, levelOfOpcode } from '../../kv/level.js';
+import { encodeClockRecord, encodeLimitsRecord } from '../../kv/leader-records.js';
+import { FIRST_LEVEL, LOGGED_LIMIT_LEVEL, levelOfOpcode } from '../../kv/level.js';
 import { EMPTY_DATA, type Entry } from '../../raft/types/entry.js';
 import { RaftError } from '../../raft/types/errors.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
@@ -83,6 +83,7 @@ export class Proposer {
   #ofClients: Position & { readonly parity: Parity } = { term: 0, index: 0, parity: 0 };
   /** Last log record of the difference between log time and Unix time. */
   #clockRecord = { term: 0, index: 0, aheadMs: 0 };
+  #limitsRecord: Position = { term: 0, index: 0 };
   /** Last entry that raised the level. */
   #raised: Position = { term: 0, index: 0 };
   /** Level to which this node raises the cluster when it leads. */
@@ -216,6 +217,7 @@ export class Proposer {
   beat(): void {
     this.#window.releaseApplied();
     this.#raiseLevel();
+    this.#recordLimits();
     this.#tickLogTime();
   }
 
@@ -225,6 +227,17 @@ export class Proposer {
     if (machine.level >= this.allowedLevel || this.#isClosed() || !logClock.isKnown) return;
     if (this.#isUnderWay(this.#raised)) return;
     if (this.#tick(this.allowedLevel)) this.#raised = { term: raft.term, index: raft.lastIndex };
+  }
+
+  /** Records the data limits of the members in the log if they have changed. */
+  #recordLimits(): void {
+    const { raft, machine, logClock, environment } = this.#parts;
+    if (machine.level < LOGGED_LIMIT_LEVEL || this.#isClosed() || !logClock.isKnown) return;
+    // The new text repeats the logged limits of the members that are down. So this leader must have applied all earlier records.
+    if (machine.lastTerm !== raft.term || this.#isUnderWay(this.#limitsRecord)) return;
+    const limits = environment.memberLimits?.() ?? machine.memberLimits;
+    if (limits !== machine.memberLimits && this.#append([encodeLimitsRecord(limits, machine.level)]))
+      this.#limitsRecord = { term: raft.term, index: raft.lastIndex };
   }
 
   /** Advances log time, so that expired keys are removed even if no client reads or writes. */

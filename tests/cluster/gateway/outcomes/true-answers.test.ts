@@ -6,6 +6,7 @@ import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { hasLoopbackRange } from '../../../../src/base/system/this-process.js';
+import { NO_STORE_LIMIT } from '../../../../src/store/kv/limits.js';
 import { encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
 
 const test = suite('true answers');
@@ -37,7 +38,7 @@ test('what nobody does is refused: eviction, other TLS, more replicas than have 
 });
 
 test('the memory limit in force is the one that INFO and CONFIG GET tell', async () => {
-  const { gateway, port } = await startGateway({ dataLimitBytes: 50_000_000 });
+  const { gateway, port } = await startGateway({ dataLimit: { ...NO_STORE_LIMIT, bytes: 50_000_000 } });
   const told = async (): Promise<readonly (string | undefined)[]> => [
     /maxmemory\r\n\$\d+\r\n(\d+)/.exec(await asked(port, 'CONFIG', 'GET', 'maxmemory'))?.[1],
     /\nmaxmemory:(\d+)/.exec(await asked(port, 'INFO', 'memory'))?.[1],

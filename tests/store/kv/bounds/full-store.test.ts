@@ -24,18 +24,21 @@ const INCIDENTAL = [
   'rename text a-much-longer-name',
   'renamenx text a-much-longer-name',
   'smove set other a',
+  'lmove list other left left',
+  'rpoplpush list other',
   'hgetex hash ex 100 fields 1 f',
   'xreadgroup group g new streams stream >',
   'xclaim stream g new 0 1-0',
   'xautoclaim stream g new 0 0',
 ];
 
-/** Returns a full store. With `fillerMib` of 18, the data are beyond the reserve. */
+/** Returns a full store. With `fillerMib` of 18, the data are beyond the reserve, and with 21 beyond that of the workers. */
 function filled(fillerMib: number, level?: number): WaitingReplica {
   const replica = new WaitingReplica(undefined, level);
   const lines = [
     ...['set text v', 'sadd set a b', 'hset hash f v', 'xadd stream 1-0 f v', 'xadd stream 2-0 f v'],
     ...['xgroup create stream g 0', 'xreadgroup group g old count 1 streams stream >', 'raft.session'],
+    'rpush list a b',
     ...[1, 2, 3].map(at => `setrange filler${at} ${(fillerMib / 3) * MIB} x`),
   ];
   replica.runAll(lines.map(line => line.split(' ')));
@@ -72,9 +75,9 @@ test('the gateway refuses RAFT.ONCE itself as long as an older replica would exe
 
 test('a command that adds data incidentally may use the reserve, and is undone beyond it', () => {
   for (const line of INCIDENTAL) {
-    assert.not(isErrorReply(filled(3).do(line)), line);
-    assert.not(isErrorReply(filled(18, DATA_COST_LEVEL - 1).do(line)), line);
-    const replica = filled(18);
+    assert.not(isErrorReply(filled(18).do(line)), line);
+    assert.not(isErrorReply(filled(21, DATA_COST_LEVEL - 1).do(line)), line);
+    const replica = filled(21);
     const { byteSize } = replica.machine;
     const words = line.split(' ');
     assert.is(replica.do(line), DATA_FULL, line);
@@ -87,8 +90,16 @@ test('a command that adds data incidentally may use the reserve, and is undone b
   }
 });
 
+test('at format level 13, workers have no reserve of their own, and the gateway refuses their moves', () => {
+  assert.is(filled(18, DATA_COST_LEVEL).do('xreadgroup group g old streams stream >'), DATA_FULL);
+  assert.is(filled(21, DATA_COST_LEVEL).do('rpoplpush list other'), 'b');
+  const move = commandNamed('blmove');
+  assert.ok(move !== undefined);
+  assert.equal([mayGrow(move, [], DATA_COST_LEVEL), mayGrow(move, [], DATA_COST_LEVEL + 1)], [true, false]);
+});
+
 test('beyond the reserve, the same commands run if they add nothing, and so do TTLs and deletions', () => {
-  const replica = filled(18);
+  const replica = filled(21);
   assert.is(replica.do('rename text t'), OK);
   assert.not(isErrorReply(replica.do('xreadgroup group g old streams stream 0')));
   for (const line of ['expire t 100', 'xack stream g 1-0', 'del filler1'])
@@ -96,7 +107,7 @@ test('beyond the reserve, the same commands run if they add nothing, and so do T
 });
 
 test('beyond the reserve, a blocking XREADGROUP adds no consumer, and a blocking pop still waits', () => {
-  const replica = filled(18);
+  const replica = filled(21);
   const { byteSize } = replica.machine;
   const line = 'xreadgroup group g new block 0 streams stream >';
   assert.equal(replica.wait(1, line), ['taken', DATA_FULL]);

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeClockRecord } from '../../../../src/store/kv/clock-record.js';
+import { encodeClockRecord } from '../../../../src/store/kv/leader-records.js';
 import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
 import type { Reply } from '../../../../src/store/kv/replies/reply.js';
 import { Replica, START_MS, type Words } from '../replica.js';

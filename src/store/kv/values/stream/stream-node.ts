@@ -4,7 +4,9 @@
  *
  * @module
  */
+
 import { EMPTY_LISTPACK_BYTES, elementBytes } from '../../bytes/listpack.js';
+import { sharedCountOf } from '../collection.js';
 import { hashText, mix } from '../content-hash.js';
 import { difference, msOf, type StreamId, sequenceOf } from './stream-id.js';
 
@@ -31,6 +33,7 @@ export class StreamNode {
   readonly firstId: StreamId;
   /** Field names of the first entry that was ever added to the node. */
   readonly names: readonly string[];
+  sharedCount = 0;
   #liveCount = 0;
   #contentHash: number;
   #byteSize = 0;
@@ -90,6 +93,7 @@ export class StreamNode {
     this.#listpackBytes += this.#entryBytes(entry, isSame);
     this.#contentHash = (this.#contentHash + entryHash(entry)) | 0;
     this.#byteSize += entrySize(entry);
+    for (const value of values) this.sharedCount += sharedCountOf(value);
     this.#memoryBytes += OVERHEAD.entry + memoryOfTexts(values) + (isSame ? 0 : memoryOfTexts(names));
   }
 
@@ -111,6 +115,7 @@ export class StreamNode {
     copy.#liveCount = this.#liveCount;
     copy.#contentHash = this.#contentHash;
     copy.#byteSize = this.#byteSize;
+    copy.sharedCount = this.sharedCount;
     copy.#memoryBytes = this.#memoryBytes;
     copy.#listpackBytes = this.#listpackBytes;
     return copy;

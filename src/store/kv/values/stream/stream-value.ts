@@ -39,6 +39,7 @@ export class StreamValue implements Collection {
   #entriesHash = 0;
   #entriesBytes = 0;
   #nodesMemoryBytes = 0;
+  sharedCount = 0;
   /** While changes are tracked: each changed node as it was, or undefined if it is new. */
   #savedNodes: Map<StreamId, StreamNode | undefined> | null = null;
 
@@ -280,6 +281,7 @@ export class StreamValue implements Collection {
     copy.#entriesHash = this.#entriesHash;
     copy.#entriesBytes = this.#entriesBytes;
     copy.#nodesMemoryBytes = this.#nodesMemoryBytes;
+    copy.sharedCount = this.sharedCount;
     return copy;
   }
 
@@ -354,11 +356,12 @@ export class StreamValue implements Collection {
    *
    * @param sign -1 subtracts a node that is removed or about to change
    */
-  #count({ liveCount, contentHash, byteSize, memoryBytes }: StreamNode, sign: 1 | -1): void {
+  #count({ liveCount, contentHash, byteSize, memoryBytes, sharedCount }: StreamNode, sign: 1 | -1): void {
     this.#size += sign * liveCount;
     this.#entriesHash = (this.#entriesHash + sign * contentHash) | 0;
     this.#entriesBytes += sign * byteSize;
     this.#nodesMemoryBytes += sign * memoryBytes;
+    this.sharedCount += sign * sharedCount;
   }
 
   #findFirst(): void {

@@ -1,0 +1,122 @@
+/**
+ * The data limit that one node asks for: the configured size, or with `auto` a share of its memory. `cluster-limit.ts` decides which applies.
+ *
+ * @module
+ */
+import { getHeapStatistics } from 'node:v8';
+import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import type { StateMachine } from '../../store/kv/state-machine.js';
+import type { MemoryPlan } from '../common/threads/memory-plan.js';
+import type { DataRoom } from '../control/status/node-report.js';
+import { BASE_BYTES, LiveMemory } from './live-memory.js';
+import { processMemory } from './process-memory.js';
+
+const MIB = 1024 * 1024;
+/**
+ * Fraction of a node's memory for data. There must be room for two copies of the data: a node that was down for a long
+ * time receives the whole state of another node while it still holds its own, and a snapshot keeps overwritten values
+ * until it is written.
+ */
+const SHARE_FOR_DATA = 0.4;
+/**
+ * Fraction of the limit below which writes are accepted again. Garbage collections change the measured memory, so without this gap the node
+ * would alternate between accepting and rejecting writes.
+ */
+const SHARE_TO_END = 0.95;
+/** Measured memory above the limit at which the reserve ends: twice the counted reserve, for data that the store underestimates. */
+const MAX_EXCESS_SHARE = 0.5;
+const MIN_EXCESS_BYTES = 32 * MIB;
+/**
+ * The reserve counts as spent only if the data have taken this much of it. Otherwise something else has taken the memory, such as a snapshot
+ * that the node receives, and scripts may go on removing jobs.
+ */
+const MIN_GROWTH_BYTES = MIB;
+
+/** Returns the share of memory with which a node that uses `usedBytes` stays below the default limit. */
+export const memoryForData = (usedBytes: number): number =>
+  BASE_BYTES + Math.max(0, usedBytes / SHARE_TO_END - BASE_BYTES) / SHARE_FOR_DATA;
+
+export interface NodeLimit {
+  /** True if this node has no room for more data. */
+  isReached(): boolean;
+  /** Returns undefined if the node has no limit. */
+  room(): DataRoom | undefined;
+  /** Stops the measurement. */
+  close?(): void;
+}
+
+type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'measureNow' | 'close'>;
+
+/** The limit `auto`. */
+export class MeasuredLimit implements NodeLimit {
+  readonly #room: DataRoom;
+  readonly #machine: StateMachine;
+  readonly #memory: NodeMemory;
+  readonly #process: { readonly isFull: boolean };
+  #isNodeFull = false;
+  #restoreCount: number;
+
+  constructor(
+    limitBytes: number,
+    machine: StateMachine,
+    memory: NodeMemory,
+    whole: { readonly isFull: boolean },
+  ) {
+    this.#room = { limitBytes, kind: 'auto' };
+    this.#machine = machine;
+    this.#memory = memory;
+    this.#process = whole;
+    this.#restoreCount = machine.restoreCount;
+  }
+
+  isReached(): boolean {
+    const threshold = (this.#isNodeFull ? SHARE_TO_END : 1) * this.#room.limitBytes;
+    const { memoryBytes } = this.#machine;
+    // Copies of a value share their memory, but only until the node restarts from a snapshot. So the estimate must fit too.
+    this.#isNodeFull = memoryBytes >= threshold || this.#usesAtLeast(threshold, memoryBytes);
+    return this.#isNodeFull || this.#process.isFull;
+  }
+
+  room(): DataRoom {
+    if (!this.#isNodeFull) return this.#room;
+    const { limitBytes } = this.#room;
+    const { byteSize, reserveFromBytes, memoryBytes } = this.#machine;
+    const maxBytes = limitBytes + Math.max(MIN_EXCESS_BYTES, MAX_EXCESS_SHARE * limitBytes);
+    const isSpent =
+      byteSize >= reserveFromBytes + MIN_GROWTH_BYTES && this.#usesAtLeast(maxBytes, memoryBytes);
+    return isSpent ? { isReserveSpent: true, ...this.#room } : this.#room;
+  }
+
+  #usesAtLeast(bytes: number, memoryBytes: number): boolean {
+    if (!this.#memory.isAtLeast(bytes, memoryBytes)) return false;
+    if (this.#restoreCount === this.#machine.restoreCount) return true;
+    // The last measurement may include the state that a snapshot has replaced since, and a node without writes collects no garbage.
+    this.#restoreCount = this.#machine.restoreCount;
+    this.#memory.measureNow();
+    return this.#memory.isAtLeast(bytes, memoryBytes);
+  }
+
+  close(): void {
+    this.#memory.close();
+  }
+}
+
+export function autoLimitBytes({ shareMb, heapMb }: MemoryPlan): number {
+  // V8's limit includes the young generation, where data cannot stay. In a small heap that is as large as the rest.
+  const maxBytes = Math.min(getHeapStatistics().heap_size_limit, heapMb * MIB, shareMb * MIB);
+  return Math.round(BASE_BYTES + SHARE_FOR_DATA * Math.max(0, maxBytes - BASE_BYTES));
+}
+
+export function nodeLimitOf(
+  setting: ClusterConfig['dataLimitMb'],
+  plan: MemoryPlan,
+  machine: StateMachine,
+): NodeLimit {
+  if (setting === 0) return { isReached: () => false, room: () => undefined };
+  if (setting === 'auto') {
+    const memory = new LiveMemory(() => machine.memoryBytes);
+    return new MeasuredLimit(autoLimitBytes(plan), machine, memory, processMemory(plan.processMb * MIB));
+  }
+  const room: DataRoom = { limitBytes: setting * MIB, kind: 'fixed' };
+  return { isReached: () => machine.chargedBytes >= room.limitBytes, room: () => room };
+}
