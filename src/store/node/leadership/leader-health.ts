@@ -15,6 +15,11 @@ import type { Successors } from './successors.js';
 
 /** A leader transfers its leadership if its disk has finished nothing for this many election timeouts. */
 const STALL_ELECTIONS = 2;
+/**
+ * Election timeouts between two attempts. An attempt holds writes back. Its target may also need that long to finish an fsync and store its
+ * term, and a second target would split the vote.
+ */
+const RETRY_ELECTIONS = 2;
 
 interface Parts {
   readonly raft: Raft;
@@ -48,8 +53,7 @@ export class LeaderHealth {
     const lagMs = diskLag.takeLagMs();
     if (lagMs === null && !phases.differs) return;
     if (lagMs !== null) environment.event({ code: 'disk-slow', lagMs: Math.round(lagMs) });
-    // An attempt holds writes back, so attempts have pauses between them.
-    this.#nextHandOverTick = nowTick + 2 * options.electionTicks;
+    this.#nextHandOverTick = nowTick + RETRY_ELECTIONS * options.electionTicks;
     handOver.start([], () => {});
   }
 
@@ -62,7 +66,7 @@ export class LeaderHealth {
   /**
    * Transfers leadership, because this leader's disk accepts no writes and clients would get no reply. The transfer needs a
    * majority whose disks have stored entries that this disk has not. If too many disks are full, this node stays the leader, so that reads
-   * continue. After an election timeout, the leader retries with the next voter.
+   * continue. The leader retries with the next voter.
    */
   #handOverFromStuckDisk(nowTick: number): void {
     const { options, raft, environment, successors } = this.#parts;
@@ -77,7 +81,7 @@ export class LeaderHealth {
     const [target] = successors.leastTried(able.map(({ id }) => id));
     // Votes must be written to disk too. Without a majority that can do so, the cluster would have no leader.
     if (target === undefined || able.length * 2 <= voters.length) return;
-    this.#nextHandOverTick = nowTick + options.electionTicks;
+    this.#nextHandOverTick = nowTick + RETRY_ELECTIONS * options.electionTicks;
     environment.event({ code: 'disk-transfer', to: nodeOf(target) });
     successors.offer(target);
   }

@@ -102,6 +102,17 @@ test('a leader with a hanging disk makes no second offer while the first target 
   assert.equal([b.driver.role, b.driver.term], ['leader', term + 1]);
 });
 
+test('a leader with a full disk gives a silent target the time of two slow fsyncs before its next offer', () => {
+  const { script, a, b, c } = withLeader();
+  const { term } = a.driver;
+  a.disk.becomes('full');
+  script.drop({ type: 'TimeoutNow' });
+  a.write('set k 1');
+  script.until(() => a.events('disk-transfer').length > 0);
+  script.advance(1.5 * ELECTION_MS);
+  assert.equal([a.events('disk-transfer').length, b.driver.term, c.driver.term], [1, term, term]);
+});
+
 test('a repeated handover chooses another voter, even if that voter answers later', () => {
   const { script, a, b, c } = withLeader();
   script.drop({ type: 'TimeoutNow', to: b });
