@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { Queue, Worker } from 'bullmq';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterClient, plain } from '../../src/base/client/index.js';
+import { connect, plain } from '../../src/base/client/index.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
 import { haveEqualStates } from '../equal-states.js';
@@ -24,7 +24,7 @@ import { HANG_MS } from '../helpers/hang-limit.js';
 import { isLong } from '../helpers/long-form.js';
 import { releasedBuild } from '../helpers/released-build.js';
 import { RELEASES } from '../helpers/releases.js';
-import { eventually, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
+import { eventually, LASTING_LEADER, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
 
 const PORT = await freePorts(10);
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'] as const;
@@ -53,10 +53,7 @@ const until = (what: string, isDone: () => Promise<boolean>): Promise<true> =>
 
 class Hosts {
   readonly servers = new Map<number, Server>();
-  readonly #space = workspace(1, PORT, [PATIENT_REQUESTS, 'snapshot_entries: 200', 'idle_cores: sleep']);
-  readonly #clients = HOSTS.map(
-    host => new ClusterClient({ nodes: [{ host, port: PORT }], timeoutMs: HANG_MS, deadlineMs: HANG_MS }),
-  );
+  readonly #space = workspace(1, PORT, [PATIENT_REQUESTS, 'snapshot_entries: 200', 'idle_cores: sleep', ...LASTING_LEADER]);
   readonly #setting: Setting;
   readonly #script: string;
   #keys = 0;
@@ -99,8 +96,10 @@ class Hosts {
 
   /** Returns the reply as text, and an error with a minus. */
   async ask(node: number, line: string, ...more: string[]): Promise<string> {
-    const outcome = await this.#clients[node]?.execute([...line.split(' '), ...more]);
-    return outcome?.kind === 'ok' ? String(plain(outcome.reply)) : `-${outcome?.error.message}`;
+    const client = await connect({ host: HOSTS[node] ?? '', port: PORT, timeoutMs: HANG_MS });
+    const outcome = await client.execute([...line.split(' '), ...more]);
+    client.close();
+    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `-${outcome.error.message}`;
   }
 
   async status(): Promise<ClusterStatus> {
@@ -122,7 +121,6 @@ class Hosts {
   }
 
   async end(): Promise<void> {
-    for (const client of this.#clients) client.close();
     await Promise.all([...this.servers.values()].map(server => server.end('SIGKILL')));
     this.#space.remove();
   }

@@ -180,7 +180,7 @@ export class StateMachine {
 
   /** The size that the limit `auto` bounds: the best estimate of the memory after a restart. It does not depend on the format level. */
   get memoryBytes(): number {
-    return this.#state.context.dataBytesAt(DATA_COST_LEVEL) - this.#state.databases.sharedBytes;
+    return this.#state.context.dataBytesAt(DATA_COST_LEVEL) - this.#state.databases.overcountBytes;
   }
 
   /** The value of `byteSize` at which the reserve of a full store begins. Infinity if no batch has shown that yet. */

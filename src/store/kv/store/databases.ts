@@ -114,9 +114,9 @@ export class Databases {
     return this.#sum(store => store.extraBytes);
   }
 
-  /** The memory that `byteSize` counts too much (`sharedMemoryOfValue`). */
-  get sharedBytes(): number {
-    return this.#sum(store => store.sharedBytes);
+  /** The memory that `byteSize` counts too much (`overcountOfValue`). */
+  get overcountBytes(): number {
+    return this.#sum(store => store.overcountBytes);
   }
 
   /** Number of keys with a deadline. */

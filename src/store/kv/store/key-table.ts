@@ -13,7 +13,7 @@ import { EntryLog, NO_REF, OBJECT } from './entry-log.js';
 import { ExpiryHeap } from './expiry-heap.js';
 import { IntList } from './int-list.js';
 import { KeyIndex } from './key-index.js';
-import { extraMemoryOfValue, memoryOfValue, sharedMemoryOfValue } from './memory-bytes.js';
+import { extraMemoryOfValue, memoryOfValue, overcountOfValue } from './memory-bytes.js';
 import { Objects } from './objects.js';
 import { SlotSet } from './slot-set.js';
 import { StoreHash } from './store-hash.js';
@@ -43,8 +43,8 @@ export class KeyTable {
   contentBytes = 0;
   /** Sum of `extraMemoryOfValue` over all values. */
   extraBytes = 0;
-  /** Sum of `sharedMemoryOfValue` over all values. */
-  sharedBytes = 0;
+  /** Sum of `overcountOfValue` over all values. */
+  overcountBytes = 0;
 
   /** Memory of the table in bytes, without the objects. */
   get memoryBytes(): number {
@@ -57,7 +57,7 @@ export class KeyTable {
     const { log, index, slots, expiry } = this;
     let contentBytes = 0;
     let extraBytes = 0;
-    let sharedBytes = 0;
+    let overcountBytes = 0;
     let objects = 0;
     let deadlines = 0;
     for (let slot = 0; slot < slots.length; slot++) {
@@ -81,14 +81,14 @@ export class KeyTable {
       if (log.heapPlaceOf(ref) >= 0) deadlines++;
       contentBytes += log.keyBytes(ref) + memoryOfValue(this.valueOf(ref));
       extraBytes += extraMemoryOfValue(collection ?? '');
-      sharedBytes += sharedMemoryOfValue(collection ?? '');
+      overcountBytes += overcountOfValue(collection ?? '');
     }
     assert(index.size === slots.length, 'the index has only the entries of the slots');
     assert(this.objects.size === objects, 'each object belongs to one entry');
     assert(expiry.size === deadlines, 'each deadline belongs to one entry');
     assert(this.contentBytes === contentBytes, 'the table counts the bytes of its entries');
     assert(this.extraBytes === extraBytes, 'the table counts the extra bytes of its entries');
-    assert(this.sharedBytes === sharedBytes, 'the table counts the shared bytes of its entries');
+    assert(this.overcountBytes === overcountBytes, 'the table counts the overcount of its entries');
     expiry.verify();
   }
 
@@ -131,7 +131,7 @@ export class KeyTable {
     const value = this.objects.get(this.log.objectOf(ref));
     this.contentBytes += sign * (memoryOfValue(value) - bytes - 1);
     this.extraBytes += sign * extraMemoryOfValue(value);
-    this.sharedBytes += sign * sharedMemoryOfValue(value);
+    this.overcountBytes += sign * overcountOfValue(value);
   }
 
   /** Adds the entry, with its current version, to the total size and to the hash. */

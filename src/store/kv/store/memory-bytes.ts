@@ -42,7 +42,14 @@ export function extraMemoryOfValue(value: Value): number {
 
 /** The part of an element's overhead that is the object of its text. */
 const TEXT_OVERHEAD = 24;
+/** A small hash or set has no index. So each of its elements after the first few takes only its texts. */
+const SMALL_MAP = { maxSize: 16, firstElements: 4, savedBytes: 64 } as const;
 
-/** Returns the memory that the figures above count for texts that take none. No result depends on this figure, so it may change. */
-export const sharedMemoryOfValue = (value: string | Collection): number =>
-  typeof value === 'string' ? 0 : TEXT_OVERHEAD * (value.sharedCount ?? 0);
+/** Returns the memory that the figures above count, but the value does not take. No result depends on this figure, so it may change. */
+export function overcountOfValue(value: string | Collection): number {
+  if (typeof value === 'string') return 0;
+  const { type, size, sharedCount = 0 } = value;
+  const isSmallMap = size <= SMALL_MAP.maxSize && (type === 'hash' || type === 'set');
+  const cheapElements = isSmallMap ? Math.max(0, size - SMALL_MAP.firstElements) : 0;
+  return TEXT_OVERHEAD * sharedCount + SMALL_MAP.savedBytes * cheapElements;
+}

@@ -76,9 +76,9 @@ export class Store {
     return this.#table.extraBytes;
   }
 
-  /** The memory that `byteSize` counts too much (`sharedMemoryOfValue`). */
-  get sharedBytes(): number {
-    return this.#table.sharedBytes;
+  /** The memory that `byteSize` counts too much (`overcountOfValue`). */
+  get overcountBytes(): number {
+    return this.#table.overcountBytes;
   }
 
   /** Hash over all entries. The time depends on the number of changes since the last call. */

@@ -73,15 +73,15 @@ function heapBytes(): number {
 }
 
 /** Returns the heap that the replica frees when it is dropped, per counted byte. */
-async function factorOf(make: () => Replica): Promise<number> {
+async function factorOf(make: () => Replica, size: 'byteSize' | 'memoryBytes' = 'byteSize', minFactor = MIN_FACTOR): Promise<number> {
   const held = [make().machine];
-  const countedBytes = held[0]?.byteSize ?? 0;
+  const countedBytes = held[0]?.[size] ?? 0;
   const before = heapBytes();
   held.pop();
   // The optimizing compiler can hold any part of the replica for a while.
-  return eventually(`the replica frees more than ${MIN_FACTOR} bytes per counted byte`, async () => {
+  return eventually(`the replica frees more than ${minFactor} bytes per counted byte`, async () => {
     const factor = (before - heapBytes()) / countedBytes;
-    return factor > MIN_FACTOR ? factor : undefined;
+    return factor > minFactor ? factor : undefined;
   });
 }
 
@@ -89,6 +89,20 @@ for (const [name, shape] of Object.entries(SHAPES)) {
   test(`the store counts the memory of ${name}`, async () => {
     const factor = await factorOf(() => filled(shape));
     assert.ok(factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per counted byte`);
+  });
+}
+
+const OVERCOUNTED: typeof SHAPES = {
+  'lists of digits': at => `rpush k${at}${' 1'.repeat(1000)}`,
+  'stream entries of digits': () => `xadd k *${' f 1'.repeat(40)}`,
+  'sets of a few members': at => `sadd k${at} ${texts(16, at)}`,
+  'hashes of a few flags': at => `hset k${at} ${texts(16, at).replaceAll(' ', ' 1 ')} 1`,
+};
+
+for (const [name, shape] of Object.entries(OVERCOUNTED)) {
+  test(`the limit auto does not overestimate ${name}`, async () => {
+    const factor = await factorOf(() => filled(shape), 'memoryBytes', 0.8);
+    assert.ok(factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per estimated byte`);
   });
 }
 
