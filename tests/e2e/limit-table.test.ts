@@ -24,7 +24,14 @@ import { HANG_MS } from '../helpers/hang-limit.js';
 import { isLong } from '../helpers/long-form.js';
 import { releasedBuild } from '../helpers/released-build.js';
 import { RELEASES } from '../helpers/releases.js';
-import { eventually, LASTING_LEADER, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
+import {
+  eventually,
+  LASTING_LEADER,
+  PATIENT_REQUESTS,
+  type Server,
+  startServer,
+  workspace,
+} from '../helpers/serve.js';
 
 const PORT = await freePorts(10);
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'] as const;
@@ -53,7 +60,12 @@ const until = (what: string, isDone: () => Promise<boolean>): Promise<true> =>
 
 class Hosts {
   readonly servers = new Map<number, Server>();
-  readonly #space = workspace(1, PORT, [PATIENT_REQUESTS, 'snapshot_entries: 200', 'idle_cores: sleep', ...LASTING_LEADER]);
+  readonly #space = workspace(1, PORT, [
+    PATIENT_REQUESTS,
+    'snapshot_entries: 200',
+    'idle_cores: sleep',
+    ...LASTING_LEADER,
+  ]);
   readonly #setting: Setting;
   readonly #script: string;
   #keys = 0;
@@ -209,6 +221,8 @@ async function emptyQueues(hosts: Hosts): Promise<void> {
   const worker = new Worker('mail', async () => {}, { connection }).on('completed', ({ name }) =>
     completed.add(name),
   );
+  // The check for stalled jobs begins with SET, so a full store refuses it.
+  worker.on('error', () => {});
   await until('the jobs of BullMQ', async () => completed.size === JOBS.length).finally(() =>
     worker.close(true),
   );

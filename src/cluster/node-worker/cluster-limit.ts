@@ -69,9 +69,13 @@ export class ClusterLimit implements StoreLimit {
       .map(address => this.#memberAt(address))
       .filter(({ limitBytes, isFull }) => limitBytes > 0 || isFull)
       .sort((one, other) => orderOf(one) - orderOf(other) || one.node - other.node);
+    const own = this.#members.find(({ node }) => node === this.#node);
+    const isStricter = ({ kind, limitBytes }: Member): boolean =>
+      own === undefined || kind !== own.kind || limitBytes < own.limitBytes;
+    const isLowestOfKind = (member: Member): boolean =>
+      member === this.#members.find(({ kind }) => kind === member.kind);
     this.#deciding = this.#members.filter(
-      ({ node, isFull, kind }, at, all) =>
-        node === this.#node || isFull || at === all.findIndex(each => each.kind === kind),
+      member => member === own || member.isFull || (isStricter(member) && isLowestOfKind(member)),
     );
   }
 
@@ -118,8 +122,10 @@ export class ClusterLimit implements StoreLimit {
   #fullMember(): Member | undefined {
     this.#followLog();
     const full = this.#deciding.find(this.#isFull);
-    if (full !== undefined) this.#seenFull = full;
-    return full;
+    if (full === undefined) return undefined;
+    // If several members are full, all nodes must name the same one.
+    this.#seenFull = this.#members.find(member => member === full || this.#isFull(member));
+    return this.#seenFull;
   }
 
   /** Returns undefined if no member has a limit. */

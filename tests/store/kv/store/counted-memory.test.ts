@@ -73,7 +73,11 @@ function heapBytes(): number {
 }
 
 /** Returns the heap that the replica frees when it is dropped, per counted byte. */
-async function factorOf(make: () => Replica, size: 'byteSize' | 'memoryBytes' = 'byteSize', minFactor = MIN_FACTOR): Promise<number> {
+async function factorOf(
+  make: () => Replica,
+  size: 'byteSize' | 'memoryBytes' = 'byteSize',
+  minFactor = MIN_FACTOR,
+): Promise<number> {
   const held = [make().machine];
   const countedBytes = held[0]?.[size] ?? 0;
   const before = heapBytes();
