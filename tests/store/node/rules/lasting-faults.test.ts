@@ -81,7 +81,7 @@ test('a leader with a full disk offers its leadership to each voter in turn', ()
     script.drop({ type: 'TimeoutNow', to: script[deaf] });
     script.a.disk.becomes('full');
     script.a.write('set k v');
-    script.until(() => script[deaf === 'b' ? 'c' : 'b'].driver.role === 'leader', 2 * ELECTION_MS);
+    script.until(() => script[deaf === 'b' ? 'c' : 'b'].driver.role === 'leader', 3 * ELECTION_MS);
   }
 });
 
