@@ -210,7 +210,7 @@ export class UiSession {
     const { settings, language, script, scriptName } = this.#options;
     for (const line of settings.start)
       this.#apply(runLine(this.#store.state, line, { language, nowMs: Date.now() }, true), 'input');
-    if (script !== null) void activities.runScript(scriptName, script);
+    if (script !== null) void activities.runScript(scriptName, script, this.#store.state.facts.isAttached);
     activities.load.prove();
   }
 

@@ -12,9 +12,9 @@ import type { OpenControlPort } from '../src/cluster/control/control-port.js';
 /** The harness is loaded on first use, because most clusters never need it. */
 export const workloadOpener =
   (config: ClusterConfig): OpenWorkload =>
-  async (nodes, seed) => {
+  async (members, seed) => {
     const { ScriptWorkload } = await import('../src/harness/script-workload.js');
-    return new ScriptWorkload({ nodes, seed, access: clientAccess(config, process.env) });
+    return new ScriptWorkload({ members, seed, access: clientAccess(config, process.env) });
   };
 
 type ControlPortSpec = Parameters<typeof import('../src/cluster/gateway/control-port.js').openControlPort>[0];

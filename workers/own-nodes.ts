@@ -16,9 +16,9 @@ const data = workerData as OwnNodesData;
 /** The harness is loaded on first use, because most clusters never need it. */
 const openWorkload =
   (control: ClusterControl, clients: ClientPort): OpenWorkload =>
-  async (nodes, seed) => {
+  async (members, seed) => {
     const { ScriptWorkloads } = await import('../tools/challenge/workloads/script-workloads.js');
-    const openStoreLoad = async () => workloadOpener(data.spec.config)(nodes, seed);
+    const openStoreLoad = async () => workloadOpener(data.spec.config)(members, seed);
     return new ScriptWorkloads({
       clients,
       status: () => control.status(),

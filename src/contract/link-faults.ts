@@ -92,6 +92,17 @@ export const hasFault = (faults: LinkFaults, name: LinkFaultName): boolean =>
 export const setFields = (faults: LinkFaults): Partial<LinkFaults> =>
   Object.fromEntries(FIELDS.filter(field => isSet(faults, field)).map(field => [field, faults[field]]));
 
+const differingNames = (one: LinkFaults, other: LinkFaults): readonly LinkFaultName[] =>
+  LINK_FAULT_NAMES.filter(name => fieldsOf(name).some(field => String(one[field]) !== String(other[field])));
+
+/** Returns the fields of each fault that must change from `now` to `wanted`. */
+export const differingFaults = (wanted: LinkFaults, now: LinkFaults): Partial<LinkFaults> =>
+  Object.fromEntries(
+    differingNames(wanted, now)
+      .flatMap(fieldsOf)
+      .map(field => [field, wanted[field]]),
+  );
+
 /** A command without its link: `NAME FROM TO VALUE`. */
 export interface LinkSetting {
   readonly name: LinkFaultName;
@@ -101,8 +112,7 @@ export interface LinkSetting {
 /** Returns the commands that change the faults of a link from `now` to `wanted`. */
 export function linkSettings(wanted: LinkFaults, now: LinkFaults = PERFECT_LINK): readonly LinkSetting[] {
   if (isPerfect(wanted) && isPerfect(now)) return [];
-  const differs = (field: Field): boolean => String(wanted[field]) !== String(now[field]);
-  return LINK_FAULT_NAMES.filter(name => fieldsOf(name).some(differs)).flatMap(name =>
+  return differingNames(wanted, now).flatMap(name =>
     rowOf(name)
       .settings(wanted, now)
       .map(value => ({ name, value })),

@@ -60,7 +60,8 @@ class HistoryChecker {
 }
 
 export interface ScriptWorkloadOptions {
-  readonly nodes: readonly NodeAddress[];
+  /** Returns the addresses of the current members. */
+  readonly members: () => readonly NodeAddress[];
   readonly seed: number;
   readonly access: Access;
   /** Present if the nodes are simulated. */
@@ -84,7 +85,7 @@ const FIRST_CALL_MS = 2_000;
 const FIRST_CALL_POLL_MS = 5;
 /** Calls per second of a simulated client without a rate. No processor limits its speed, but each call costs real time. */
 const SIMULATED_CLIENT_RATE = 100;
-const LIMIT_INTERVAL_MS = 1_000;
+const WATCH_INTERVAL_MS = 250;
 
 export class ScriptWorkload {
   readonly checkCalls = checkCalls;
@@ -93,18 +94,25 @@ export class ScriptWorkload {
   readonly #load: Load;
   readonly #isSimulated: boolean;
   readonly #used = new Set<WorkloadName>();
+  readonly #members: ScriptWorkloadOptions['members'];
+  /** The addresses that the running clients have. */
+  #known: readonly NodeAddress[] = [];
+  #isClosed = false;
   #settings: Settings | null = null;
   #running: Promise<unknown> | null = null;
   /** Checks run one after the other, because each of them stops the clients. */
   #checks: Promise<unknown> = Promise.resolve();
-  #limitTimer: NodeJS.Timeout | null = null;
+  #watchTimer: NodeJS.Timeout | null = null;
 
-  constructor({ nodes, seed, access, connect }: ScriptWorkloadOptions) {
+  constructor({ members, seed, access, connect }: ScriptWorkloadOptions) {
+    this.#members = members;
     this.#isSimulated = connect !== undefined;
     const path = join(this.#folder, 'history.jsonl');
     writeFileSync(path, '');
     this.#load = new Load({
-      nodes,
+      get nodes() {
+        return members();
+      },
       clients: 1,
       seed,
       historyPath: path,
@@ -133,7 +141,7 @@ export class ScriptWorkload {
 
   /** On a busy machine, the threads of the clients can need several seconds to start. */
   async #untilStarted(clients: number): Promise<void> {
-    let hasEnded = false;
+    let hasEnded = this.#isClosed;
     const end = (): void => {
       hasEnded = true;
     };
@@ -142,7 +150,9 @@ export class ScriptWorkload {
   }
 
   #begin(settings: Settings): void {
+    if (this.#isClosed) return;
     this.#settings = settings;
+    this.#known = this.#members();
     const { workloads, clients, rate, readShare, stale = false } = settings;
     for (const name of workloads) this.#used.add(name);
     this.#load.resume();
@@ -157,9 +167,29 @@ export class ScriptWorkload {
     this.#running = this.#load.run({ ...phase, ...pace });
     // The error is reported by the code that stops the clients.
     this.#running.catch(() => undefined);
-    this.#limitTimer ??= setInterval(() => {
+    this.#watchTimer ??= setInterval(() => {
       if (totalOf(this.#load.counts()) >= MAX_CALLS) this.#load.stop();
-    }, LIMIT_INTERVAL_MS);
+      else this.#followMembers();
+    }, WATCH_INTERVAL_MS);
+  }
+
+  /** Starts the clients again if a member is new to them. They leave a removed node by themselves. */
+  #followMembers(): void {
+    const settings = this.#settings;
+    const running = this.#running;
+    // A node that has not opened its gateway may have no port yet.
+    const isNew = ({ host, port }: NodeAddress): boolean =>
+      port !== 0 && !this.#known.some(known => known.host === host && known.port === port);
+    if (settings === null || running === null || !this.#members().some(isNew)) return;
+    this.#known = this.#members();
+    this.#load.stop();
+    // A check or `stop` may take over meanwhile. They also report an error of the clients.
+    running.then(
+      () => {
+        if (this.#running === running) this.#begin(settings);
+      },
+      () => undefined,
+    );
   }
 
   async stop(): Promise<LoadCounts> {
@@ -185,7 +215,8 @@ export class ScriptWorkload {
   }
 
   async close(): Promise<void> {
-    if (this.#limitTimer !== null) clearInterval(this.#limitTimer);
+    if (this.#watchTimer !== null) clearInterval(this.#watchTimer);
+    this.#isClosed = true;
     this.#settings = null;
     // Calls in progress end with their threads. Their outcome is not needed any more.
     await this.#load.close();

@@ -44,7 +44,7 @@ test('a workload waits for clients whose threads start slowly', async () => {
   const nodes = [{ host: '127.0.0.1', port: await portOf(cluster, 0) }];
   const { NODE_OPTIONS = '' } = process.env;
   process.env.NODE_OPTIONS = `${NODE_OPTIONS} --import data:text/javascript,${sleep}`;
-  const workload = new ScriptWorkload({ nodes, seed: 1, access: { password: PASSWORD } });
+  const workload = new ScriptWorkload({ members: () => nodes, seed: 1, access: { password: PASSWORD } });
   try {
     await workload.start({ workloads: ['register'], clients: 1, rate: null, readShare: 0.5 });
     const { ok, failed, unknown } = await workload.stop();

@@ -13,6 +13,8 @@ export const ROWS: readonly Row[] = [
   // Raft and the cluster in virtual time
   { name: 'sim', shares: 4, load: () => import('./rows/sim.js') },
   { name: 'hosts', shares: 2, load: () => import('./rows/hosts.js') },
+  { name: 'chaos', load: () => import('./rows/chaos.js') },
+  { name: 'chaos-hosts', load: () => import('./rows/chaos-hosts.js') },
   { name: 'core-schedules', load: async () => (await import('./rows/schedules.js')).schedulesOf('cores') },
   {
     name: 'driver-schedules',

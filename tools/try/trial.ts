@@ -10,11 +10,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../src/base/text/errors.js';
-import { withoutTry } from '../../src/cluster/chaos/language/command-table.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
 import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
 import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.js';
+import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.js';
 import type { ClientFaultStatus } from '../../src/cluster/control/clients/client-api.js';
 import type { CommandResult, OwnedSource } from '../../src/cluster/control/handle.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
@@ -62,8 +62,8 @@ export interface Trial extends ObservedRun {
   readonly end: ProgramEnd & ObservedRun['end'];
   /** Commands of the script that ran, with times since the start of the program. */
   readonly steps: readonly ScriptStep[];
-  /** The command of the script that failed; null: none. */
-  readonly failedStep: ScriptStep | null;
+  /** The report on the commands that ran beside the program. The end of the program interrupts them. */
+  readonly scriptReport: ScriptReport;
 }
 
 /** Thrown if a script command fails that runs before the program starts, or if a fault cannot be carried out. */
@@ -82,12 +82,14 @@ export const SCRIPT_SENDER: OwnedSource = { source: 'api', owner: 'try' };
 /** @throws ScriptFailed, ProgramMissing */
 export async function runTrial(options: TrialOptions): Promise<Trial> {
   const { cluster, script } = options;
-  const hasClients = commandsIn(script.statements).some(({ action }) => 'client' in withoutTry(action));
+  const leavesNothing = commandsIn(script.statements).every(({ action }) =>
+    ['seed', 'clients-fault'].includes(action.kind),
+  );
   try {
     return await runWithScript(options);
   } finally {
-    // A blocked client of this run must not take a job of the next.
-    if (hasClients) await cluster.execute(END_REQUEST, SCRIPT_SENDER);
+    // A blocked client of this run must not take a job of the next, and its random faults must not hit the next.
+    if (!leavesNothing) await cluster.execute(END_REQUEST, SCRIPT_SENDER);
   }
 }
 
@@ -129,9 +131,11 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
       { ...script, statements: statements.map(inStandardForm) },
       {
         execute,
-        sleep: ms => sleep(ms, undefined, signal === undefined ? {} : { signal }),
+        signal,
+        sleep: ms => sleep(ms, undefined, { signal }).catch(() => {}),
         now: () => performance.now(),
         onStep: step => {
+          if (isInterrupted(step.result)) return;
           steps.push({ ...step, atMs: step.atMs + fromMs });
           if (step.result.kind === 'done' && isFault(step.result.data)) noteFault(step.result.data, step);
         },
@@ -144,14 +148,13 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
   }
   const beganAtMs = Date.now();
   const running = run(during, 0, over.signal);
-  const ended = new Promise<null>(resolve => over.signal.addEventListener('abort', () => resolve(null)));
   const unwatch = watchForSlowRun(options, faults);
   if (options.body === undefined) options.sources?.arm(set);
   const end = await (options.body?.(set) ?? runs.run()).finally(() => {
     unwatch();
     over.abort();
   });
-  const report = await Promise.race([running.catch(unlessAborted), ended]);
+  const scriptReport = await running;
   const refusal = (await Promise.all(served)).find(error => error !== null);
   if (refusal !== undefined) throw refusal;
   const [left, recorded] = await stateAtEnd(cluster, set);
@@ -163,7 +166,6 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     .filter(fault => !(needsOperator(fault) ? operator.done.has(fault.id) : hasInjected(fault, events, left)))
     .flatMap(({ id }) => faults.get(id) ?? []);
   const isRecordComplete = !runs.hasCrashed && !set.some(changesKeys);
-  const failedStep = report?.failure ?? null;
   return {
     end,
     ...noted,
@@ -172,7 +174,7 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     missed,
     isRecordComplete,
     steps,
-    failedStep,
+    scriptReport,
     beganAtMs,
     otherFaults: steps.filter(({ action }) => action.kind !== 'seed').length - set.length,
   };
@@ -203,12 +205,6 @@ function watchForSlowRun({ cluster, program, slow }: TrialOptions, faults: Trial
   // If the cluster cannot answer, the end of the run reports that.
   const timer = setTimeout(() => void cluster.clients.calls().then(tell, () => {}), slow.afterMs);
   return () => clearTimeout(timer);
-}
-
-/** Ignores the abort of the script: the program ended first. */
-function unlessAborted(error: unknown): null {
-  if (error instanceof Error && error.name === 'AbortError') return null;
-  throw error;
 }
 
 const isTimed = (statement: Statement): boolean =>

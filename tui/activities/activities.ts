@@ -12,7 +12,6 @@ import { count } from '../../src/base/display/format.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import { readText } from '../../src/base/text/read-text.js';
 import { parseScript, type Script } from '../../src/cluster/chaos/script/script.js';
-import { ScriptClients } from '../../src/cluster/chaos/script/script-clients.js';
 import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
 import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
 import { Stage } from '../../src/explain/tour/stage.js';
@@ -182,36 +181,45 @@ export class Activities {
   }
 
   /** Runs a parsed script. Each command appears in the session panel and in the events. */
-  async runScript(name: string, script: Script): Promise<void> {
+  async runScript(name: string, script: Script, ignoresConfig: boolean): Promise<void> {
     if (this.#script !== null) {
       this.#note('bad', 'a script is running already');
       return;
     }
-    const { handle, show } = this.#context;
-    const clients = new ScriptClients(handle, 'tui');
-    const execute = (line: string): Promise<CommandResult> => this.#context.execute(line, clients.sender);
-    this.#script = new ScriptSession({ name, script, execute, show: view => show({ script: view }) });
+    const { handle: cluster, show, execute } = this.#context;
+    const session = new ScriptSession({
+      name,
+      script,
+      cluster,
+      ignoresConfig,
+      execute,
+      show: view => show({ script: view }),
+    });
+    this.#script = session;
     const resume = await this.load.pause(check => check.view.isApart === true);
-    const { state, steps } = await this.#script.run();
-    const { notes } = this.#script;
-    await clients.end();
+    const view = await session.run().catch(error => void this.#note('bad', `${name}: ${messageOf(error)}`));
     this.#script = null;
     resume();
     this.load.proveIfDue();
+    if (view === undefined) return;
+    const { state, steps } = view;
+    const { notes, verdict } = session;
     const ran = steps.reduce((sum, { runs }) => sum + runs, 0);
     const failed = steps.find(step => step.state === 'failed');
     const way = this.#guest === null ? '' : '; esc returns to your cluster';
     if (failed === undefined && notes.length > 0)
       this.#context.showText(`${name}: ${state}, with notes`, notes);
+    if (failed !== undefined) for (const note of notes) this.#note('bad', `${name}, ${note}`);
+    const doubt = state === 'failed' && verdict === 'UNDECIDED' ? ' is undecided' : '';
     if (failed === undefined) this.#note('good', `${name}: ${state}, ${count(ran, 'command')}${way}`);
-    else this.#note('bad', `${name}, line ${failed.line}: ${failed.answer}`);
+    else this.#note('bad', `${name}, line ${failed.line}${doubt}: ${failed.answer}`);
   }
 
   #run(path: string): void {
     try {
       const script = parseScript(readText(scriptFileOf(path)), { anyMessage: this.#context.isForeign() });
       if (isShippedScript(path)) void this.#runShipped(path, script);
-      else void this.runScript(basename(path), script);
+      else void this.runScript(basename(path), script, true);
     } catch (error) {
       this.#note('bad', error instanceof Error ? error.message.replaceAll('\n', '; ') : String(error));
     }
@@ -229,7 +237,7 @@ export class Activities {
       const config = withSettings(settings, name, LOCAL_CONFIG);
       const options = { nodes: nodes ?? TOUR_NODES, ...(seed === null ? {} : { seed }), config };
       await this.#invite(options, name, 'session');
-      await this.runScript(name, script);
+      await this.runScript(name, script, false);
     } catch (error) {
       this.#note('bad', messageOf(error));
     }

@@ -6,10 +6,13 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
-import { runScript } from '../../src/cluster/chaos/script/run-script.js';
+import {
+  runOnCluster,
+  type ScriptCluster,
+  type ScriptOutcome,
+} from '../../src/cluster/chaos/script/run-on-cluster.js';
 import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
-import { StepNotes } from '../../src/cluster/chaos/script/step-notes.js';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
+import type { CommandResult, Sender } from '../../src/cluster/control/handle.js';
 import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.js';
 
 function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] {
@@ -21,18 +24,22 @@ function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] 
 }
 
 /** These lines may take minutes, and need not end before their script does. */
-const ONLY_WAITS = /^(?:try )?(?:wait|expect) /;
+const ONLY_WAITS = /^(?:try )?(?:wait|expect|random) /;
 
 export interface ScriptSessionOptions {
   readonly name: string;
   readonly script: Script;
-  readonly execute: (line: string) => Promise<CommandResult>;
+  readonly cluster: ScriptCluster;
+  /** Set if the cluster was not started for this script. */
+  readonly ignoresConfig?: boolean;
+  readonly execute: (line: string, sender: Sender) => Promise<CommandResult>;
   readonly show: (view: ScriptView) => void;
 }
 
 export class ScriptSession {
   /** After the run: the checks that may have held by accident. */
   notes: readonly string[] = [];
+  verdict: ScriptOutcome['verdict'] = 'UNDECIDED';
   readonly #options: ScriptSessionOptions;
   #view: ScriptView;
   #isStopped = false;
@@ -76,34 +83,42 @@ export class ScriptSession {
     const startMs = performance.now();
     const elapsedMs = (): number => performance.now() - startMs;
     let at = -1;
-    const notes = new StepNotes(this.#options.script);
+    const { cluster, script, ignoresConfig = false } = this.#options;
     const { signal } = this.#interruption;
-    const report = await runScript(this.#options.script, {
-      signal,
-      sleep: ms => delay(ms, undefined, { signal }).catch(() => {}),
-      now: () => performance.now(),
-      onBegin: line => {
-        at = this.#view.steps.findIndex(step => step.line === line);
+    const report = await runOnCluster(
+      cluster,
+      { path: '', script },
+      {
+        // A cluster that was started for the script has the seed of `--seed`, or else that of the script.
+        seed: ignoresConfig ? undefined : (await cluster.status()).seed,
+        source: 'tui',
+        ignoresConfig,
+        signal,
+        sleep: ms => delay(ms, undefined, { signal }).catch(() => {}),
+        onBegin: line => {
+          at = this.#view.steps.findIndex(step => step.line === line);
+        },
+        execute: async (command, sender) => {
+          await this.#gate();
+          if (this.#isStopped) return { kind: 'failed', text: 'stopped', code: 'stopped', isUndecided: true };
+          this.#showStep(at, { state: 'running' }, elapsedMs());
+          this.#isChanging = !ONLY_WAITS.test(command);
+          return this.#options.execute(command, sender);
+        },
+        onStep: step => {
+          const { elapsedMs: stepMs, result } = step;
+          this.#isChanging = false;
+          if (this.#isStopped) this.#interruption.abort();
+          const runs = (this.#view.steps[at]?.runs ?? 0) + 1;
+          const state = result.kind === 'done' ? 'done' : 'failed';
+          const answer = result.text.split('\n', 1)[0] ?? '';
+          this.#showStep(at, { state, runs, elapsedMs: stepMs, answer }, elapsedMs());
+        },
       },
-      execute: async command => {
-        await this.#gate();
-        if (this.#isStopped) return { kind: 'failed', text: 'stopped', code: 'stopped' };
-        this.#showStep(at, { state: 'running' }, elapsedMs());
-        this.#isChanging = !ONLY_WAITS.test(command);
-        return this.#options.execute(command);
-      },
-      onStep: step => {
-        const { elapsedMs: stepMs, result } = step;
-        this.#isChanging = false;
-        if (this.#isStopped) this.#interruption.abort();
-        notes.add(step);
-        const runs = (this.#view.steps[at]?.runs ?? 0) + 1;
-        const state = result.kind === 'done' ? 'done' : 'failed';
-        const answer = result.text.split('\n', 1)[0] ?? '';
-        this.#showStep(at, { state, runs, elapsedMs: stepMs, answer }, elapsedMs());
-      },
-    });
-    this.notes = notes.doubts(report.ok).map(noteText);
+    );
+    // A person may pause the script.
+    this.notes = report.notes.filter(({ kind }) => kind !== 'late').map(noteText);
+    this.verdict = report.verdict;
     const state = this.#isStopped ? 'stopped' : report.ok ? 'done' : 'failed';
     this.#show({ state, isPaused: false, elapsedMs: elapsedMs() });
     return this.#view;

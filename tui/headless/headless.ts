@@ -11,9 +11,8 @@ import { textFor } from '../../src/base/text/printable.js';
 import { needsRunningTime } from '../../src/cluster/chaos/language/command-table.js';
 import { lateReplyTo, replyHeading } from '../../src/cluster/chaos/open-calls.js';
 import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
-import { runScript } from '../../src/cluster/chaos/script/run-script.js';
-import { ScriptClients } from '../../src/cluster/chaos/script/script-clients.js';
-import { StepNotes } from '../../src/cluster/chaos/script/step-notes.js';
+import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
+import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { isServing, standsStill } from '../../src/explain/view/status-facts.js';
@@ -162,37 +161,39 @@ function essence(status: ClusterStatus): string {
 /** Runs the script until its end or its first failure. Prints the replies to stdout. */
 async function run(
   script: ScriptWithTests,
-  { handle, args, print, ended }: HeadlessOptions,
+  { handle, args, facts, print, ended }: HeadlessOptions,
   runTest: RunTest,
 ): Promise<number> {
-  const clients = new ScriptClients(handle);
-  const notes = new StepNotes(script);
-  const execute = executeWithFiles(handle, clients.sender);
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  void ended.then(() => interruption.abort());
   let test: string | undefined;
-  const report = runScript(script, {
-    onBegin: line => {
-      test = script.tests.get(line);
-    },
-    execute: line => (test === undefined ? execute(line) : runTest(test)),
-    sleep: ms => new Promise(resolve => setTimeout(resolve, ms)),
-    now: () => performance.now(),
-    onStep: step => {
-      const { command, result } = step;
-      notes.add(step);
-      clients.follow(step, reply => {
-        notes.addReply(reply);
+  const outcome = runOnCluster(
+    handle,
+    { path: '', script },
+    {
+      signal,
+      seed: args.seed ?? undefined,
+      ignoresConfig: facts.isAttached,
+      onBegin: line => {
+        test = script.tests.get(line);
+      },
+      execute: (line, sender) =>
+        test === undefined ? executeWithFiles(handle, sender)(line) : runTest(test),
+      onReply: reply => {
         // Programs read one object for each line.
         if (!args.json) print(`< ${replyHeading(reply)}\n${reply.text}`);
-      });
-      const line = test ?? command;
-      print(args.json ? JSON.stringify({ line, ...result }) : `> ${line}\n${result.text || 'OK'}`);
+      },
+      onStep: ({ command, result }) => {
+        if (isInterrupted(result)) return;
+        const line = test ?? command;
+        print(args.json ? JSON.stringify({ line, ...result }) : `> ${line}\n${result.text || 'OK'}`);
+      },
     },
-  });
-  const end = await Promise.race([report, ended]);
+  );
+  const end = await Promise.race([outcome, ended]);
   if (typeof end === 'number') return end;
-  await clients.end();
-  for (const note of notes.doubts(end.ok))
-    process.stderr.write(textFor(process.stderr, `note: ${noteText(note)}\n`));
+  for (const note of end.notes) process.stderr.write(textFor(process.stderr, `note: ${noteText(note)}\n`));
   if (end.failure === null) return 0;
   return end.failure.result.kind === 'invalid' ? 2 : 1;
 }

@@ -83,7 +83,9 @@ function withChosenNodes({ action, command, result }: ScriptStep): string {
 function drawnLines(step: ScriptStep): readonly ReplayedLine[] {
   const changes = drawnFaultsOf(step)
     .flatMap(drawn => [
-      { kind: 'fault', text: drawn.line, atMs: drawn.fromMs, drawn } as const,
+      ...[drawn.line, ...(drawn.keeps ?? [])].map(
+        text => ({ kind: 'fault', text, atMs: drawn.fromMs, drawn }) as const,
+      ),
       ...drawn.repair.map(text => ({ kind: 'repair', text, atMs: drawn.toMs, drawn }) as const),
     ])
     .sort((one, other) => one.atMs - other.atMs);

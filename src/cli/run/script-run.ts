@@ -141,6 +141,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
     keeps === 'report'
       ? new Observer(controlsOf(cluster), () => monotonicMs() - startedMs, { intervalMs: POLL_INTERVAL_MS })
       : null;
+  let observed: ScriptRun['observed'] = null;
   const outcome = await runOnCluster(cluster, file, {
     seed,
     signal,
@@ -157,15 +158,17 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
       // Records the state now, because the next step may undo this one at once.
       await observer?.look();
     },
+    beforeEnd: async ({ elapsedMs }, sender) => {
+      if (observer === null) return;
+      const timeline = await observer.stop();
+      // A running workload has not written all of its calls. If none is running, the command is refused, which does no harm.
+      await cluster.execute('workload stop', sender);
+      observed = { timeline, measurements: scriptLoad(steps, startedMs, elapsedMs) };
+    },
   }).catch(async error => {
     await observer?.stop();
     throw error;
   });
   trace?.end(outcome);
-  const run = { outcome, steps, lateReplies, notes: outcome.notes.map(noteText) };
-  if (observer === null) return { ...run, observed: null };
-  const timeline = await observer.stop();
-  // A running workload has not written all of its calls. If none is running, the command is refused, which does no harm.
-  await cluster.execute('workload stop', 'script');
-  return { ...run, observed: { timeline, measurements: scriptLoad(steps, startedMs, outcome.elapsedMs) } };
+  return { outcome, steps, lateReplies, notes: outcome.notes.map(noteText), observed };
 }

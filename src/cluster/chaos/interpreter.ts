@@ -1,8 +1,8 @@
 /**
  * Runs lines of the command language against a cluster.
  *
- * All users of a cluster share one interpreter. It holds the state of the session: names set with `let`, the random generator, and the recording.
- * Named clients belong to the owner of their line.
+ * All users of a cluster share one interpreter. Named clients and random faults belong to the owner of their line.
+ * A script also has its own variables and workload.
  *
  * @module
  */
@@ -11,6 +11,7 @@ import { maskLogin } from '../../base/text/secrets.js';
 import { TYPED_LINE_LENGTH, type WriteFate } from '../common/actions/write-fate.js';
 import { MAX_COMMAND_CHARACTERS } from '../common/events/event-text.js';
 import { ControlError } from '../common/rpc/control-error.js';
+import { HANG_UP, splitTicket } from '../control/awaited-lines.js';
 import type { ClusterControl } from '../control/cluster-control.js';
 import type { CommandResult, CommandSource, EndedCall, Sender } from '../control/handle.js';
 import { runWithFaultNotes } from './fault-notes.js';
@@ -26,14 +27,15 @@ import { callOutcomeOf } from './language/commands/calls.js';
 import type { LogKind } from './language/commands/command-row.js';
 import { KvFailure } from './language/commands/kv.js';
 import { ExpectationFailure } from './language/commands/session.js';
-import type { OwnerId } from './language/execution/client-owners.js';
+import { isScript, type OwnerId } from './language/execution/client-owners.js';
 import {
   type CommandAnswer,
   ExecutionContext,
   type InterpreterOptions,
   type Recording,
 } from './language/execution/execution-context.js';
-import type { Caller } from './language/execution/session-clients.js';
+import { SenderEnd, SenderGone } from './language/execution/sender-end.js';
+import type { Caller, SessionClients } from './language/execution/session-clients.js';
 import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.js';
 import { helpOf, helpText } from './language/help.js';
 import { damagesLinks, parse, wordsOf } from './language/parse.js';
@@ -55,6 +57,8 @@ export interface Interpreter {
 export const createInterpreter = (control: ClusterControl, options: InterpreterOptions = {}): Interpreter =>
   new LineInterpreter(control, options);
 
+const DONE: CommandResult = { kind: 'done', text: '' };
+
 /** Where a line comes from. */
 interface Origin {
   /** An attached program names its own source. */
@@ -71,6 +75,8 @@ function originOf(sender: Sender, isRemote: boolean): Origin {
 /** A caller that collects what its line reports. */
 interface LineCaller extends Caller {
   readonly origin: Origin;
+  readonly context: ExecutionContext;
+  readonly ends: SenderEnd[];
   readonly notes: string[];
   call: EndedCall | null;
   fate: WriteFate | undefined;
@@ -79,17 +85,27 @@ interface LineCaller extends Caller {
 class LineInterpreter implements Interpreter {
   readonly #context: ExecutionContext;
   readonly #recorder: Recorder;
+  /** By the clients of a script's owner. */
+  readonly #scripts = new WeakMap<SessionClients, ExecutionContext>();
+  /** The connections that wait for a line, by their ticket. */
+  readonly #connections = new Map<string, SenderEnd>();
 
   constructor(control: ClusterControl, options: InterpreterOptions) {
     this.#recorder = new Recorder(() => this.#context);
     this.#context = new ExecutionContext(control, options, {
       help: name => (name === null ? helpText() : helpOf(name)),
       recorder: this.#recorder,
-      runUnlogged: async line => {
+      runUnlogged: async (line, context) => {
         const action = parse(line, { nodes: control.matrix().length });
         return action === null
           ? { text: '' }
-          : this.#run(action, this.#callerOf(originOf('api', false), line));
+          : this.#run(action, { ...this.#callerOf(originOf('api', false), line), context });
+      },
+      log: line => {
+        const action = parse(line, { anyMessage: true });
+        if (action === null) return;
+        this.#recorder.begin(action)?.(DONE, null);
+        this.#note(action, DONE, 'api');
       },
       execute: async line => {
         const { kind, text } = await this.execute(line);
@@ -99,15 +115,28 @@ class LineInterpreter implements Interpreter {
   }
 
   async execute(text: string, sender: Sender = 'api'): Promise<CommandResult> {
+    const { ticket, line } = splitTicket(text);
+    if (ticket === null) return this.#executeAs(sender, text, []);
+    if (line === HANG_UP) {
+      await this.#connections.get(ticket)?.stopTasks();
+      return DONE;
+    }
+    const connection = new SenderEnd();
+    this.#connections.set(ticket, connection);
+    return this.#executeAs(sender, line, [connection]).finally(() => this.#connections.delete(ticket));
+  }
+
+  async #executeAs(sender: Sender, text: string, ends: readonly SenderEnd[]): Promise<CommandResult> {
     const remote = sender === 'gateway' ? splitOwner(text) : null;
     const line = remote?.line ?? text;
     const origin = originOf(remote?.sender ?? sender, remote !== null);
     if (line === END_REQUEST) {
       this.#recorder.clientsEnded(await this.#context.owners.end(origin.owner));
-      return { kind: 'done', text: '' };
+      return DONE;
     }
     try {
       const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
+      caller.ends.push(...ends);
       const call = callOfReplyRequest(line);
       return await (call === null ? this.#execute(line, caller) : replyOf(call, caller));
     } catch (error) {
@@ -124,11 +153,15 @@ class LineInterpreter implements Interpreter {
   /** @throws ControlError `refused` if there are too many owners */
   #callerOf(origin: Origin, line: string, isClientOld = false): LineCaller {
     const isClient = origin.source === 'script' || origin.source === 'tui';
+    const clients = this.#context.owners.clientsOf(origin.owner, isClient);
     const caller: LineCaller = {
       origin,
       isClientOld,
       role: isClient ? 'client' : 'operator',
-      clients: this.#context.owners.clientsOf(origin.owner, isClient),
+      clients,
+      isScript: isScript(origin.owner),
+      context: isScript(origin.owner) ? this.#contextOfScript(clients) : this.#context,
+      ends: [clients.end],
       notes: [],
       typedLine: origin.source === 'tui' ? line.slice(0, TYPED_LINE_LENGTH) : undefined,
       call: null,
@@ -142,23 +175,33 @@ class LineInterpreter implements Interpreter {
     return caller;
   }
 
+  #contextOfScript(clients: SessionClients): ExecutionContext {
+    const known = this.#scripts.get(clients);
+    if (known !== undefined) return known;
+    const context = this.#context.child();
+    this.#scripts.set(clients, context);
+    clients.end.tasks.add(() => context.closeWorkload());
+    return context;
+  }
+
   /** @throws CommandSyntaxError */
   async #execute(line: string, caller: LineCaller): Promise<CommandResult> {
-    const { control, names, anyMessage } = this.#context;
+    const { control, names, anyMessage } = caller.context;
     const { source, owner } = caller.origin;
     if (control.noLinks !== undefined && damagesLinks(line))
       return { kind: 'failed', text: control.noLinks, code: 'unsupported' };
     // Programs pass their users' data through the library and CHAOS.
     const isLiteral = caller.role === 'operator' && owner.name === '';
     const action = parse(line, { nodes: control.matrix().length, names, anyMessage, isLiteral });
-    if (action === null) return { kind: 'done', text: '' };
+    if (action === null) return DONE;
     const isData = isLiteral && rowOf(withoutTry(action)).group === 'KV';
     const onNames = isData || !line.includes('$') ? null : remarkOnNames(wordsOf(line), action, names);
     if (onNames !== null) caller.note(onNames);
     const isOwnUi = source === 'tui' && owner.kind === 'local';
-    const meant = isOwnUi ? withAllClocks(action) : action;
+    const meant = isOwnUi && !caller.isScript ? withAllClocks(action) : action;
     const record = this.#recorder.begin(meant);
     const result = withRemarks(await this.#withLease(meant, caller), remarkOn(line), caller.notes);
+    if (rowOf(withoutTry(action)).group === 'nodes') this.#context.leases.forgetRepaired();
     record?.(result, caller.call);
     const isOverGateway = owner.kind !== 'local';
     this.#note(action, result, isOverGateway ? 'gateway' : source);
@@ -202,7 +245,7 @@ class LineInterpreter implements Interpreter {
     // In the terminal UI, the user can let time go on.
     const isAlone = source === 'script' && owner.name !== '';
     const mayHang = isAlone && needsRunningTime(action) && this.#context.control.status().speed === 0;
-    const work = runWithFaultNotes(action, this.#context, caller);
+    const work = runWithFaultNotes(action, caller.context, caller);
     return mayHang
       ? unlessTimeStandsStill(work, remedyForStoppedTime(action), this.#context, caller.clients)
       : work;
@@ -251,7 +294,9 @@ function failureOf(error: unknown): CommandResult {
   const code = codeOf(error);
   if (code === null) throw error;
   const isUndecided =
-    error instanceof TimeStandsStill || (error instanceof ExpectationFailure && error.isUndecided);
+    error instanceof TimeStandsStill ||
+    error instanceof SenderGone ||
+    (error instanceof ExpectationFailure && error.isUndecided);
   return { kind: 'failed', text: (error as Error).message, code, ...(isUndecided && { isUndecided }) };
 }
 

@@ -75,8 +75,9 @@ export type SupervisedAction = 'kill' | 'revive' | 'pause' | 'resume' | keyof Re
 /** Performs the actions on links. They take effect before the function returns. */
 const linkActions = (links: LinkControl) =>
   ({
-    matrix: ({ rows }) => links.setMatrix(rows),
-    link: ({ from, to, faults }) => links.setLink(from, to, faults),
+    matrix: ({ rows, layer }) => links.setMatrix(rows, layer),
+    link: ({ from, to, faults, layer }) => links.setLink(from, to, faults, layer),
+    layers: action => links.changeLayers(action),
     filter: ({ from, to, message, on }) => links.filter(from, to, message, on),
     heal: () => links.heal(),
   }) satisfies Performers;

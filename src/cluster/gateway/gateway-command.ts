@@ -43,6 +43,8 @@ export interface Client extends TapWatcher, Subscriber, CachingClient {
   endAfterReply(): void;
   /** Continues with commands that were held back. */
   resume(): void;
+  /** Calls the listener when the client closes its side of the connection. Returns a function that removes the listener. */
+  onHangUp(listener: () => void): () => void;
   /** Closes the connection immediately. */
   destroy(): void;
   /** Changes the user of the connection. Null means that the client is not authenticated, and stricter limits apply. */

@@ -55,7 +55,14 @@ export class FaultSync {
     this.#options = options;
     // The initial faults of this host count as its first change, so later changes override them.
     const links = faultyLinks(options.router);
-    if (links.length > 0) this.#table = { changes: 1, host: options.self, links, nodes: options.router.size };
+    if (links.length > 0)
+      this.#table = {
+        changes: 1,
+        host: options.self,
+        links,
+        nodes: options.router.size,
+        layers: options.router.layers.saved,
+      };
   }
 
   get table(): FaultTable {
@@ -140,6 +147,7 @@ export class FaultSync {
       host: self,
       links,
       ...(links.length > 0 && { nodes: router.size }),
+      layers: router.layers.saved,
       clients: clients.faults,
       speed: speed.get(),
       slowsClocks,

@@ -6,7 +6,8 @@
  */
 
 import type { ClientFault } from '../../contract/calls/client-fault.js';
-import { PERFECT_LINK } from '../../contract/link-faults.js';
+import { differingFaults, type LinkFaults, PERFECT_LINK } from '../../contract/link-faults.js';
+import type { SavedLayers } from '../router/fault-layers.js';
 import type { FaultyLink } from '../router/faulty-links.js';
 import { inheritedFaults } from '../router/inherited-faults.js';
 import type { Router } from '../router/router.js';
@@ -22,6 +23,8 @@ export interface FaultTable {
   readonly links: readonly FaultyLink[];
   /** Number of nodes that `links` covers. Later nodes inherit their faults. Absent without faulty links, and in older versions. */
   readonly nodes?: number;
+  /** Who has set the faults in `links`. Absent in tables from older versions. */
+  readonly layers?: SavedLayers;
   /** Faults between clients and nodes. Absent in tables from older versions. */
   readonly clients?: readonly ClientFault[];
   /** Speed of time between the nodes. Absent: 1. */
@@ -39,17 +42,25 @@ export const isSameVersion = (one: FaultTable, other: FaultTable): boolean =>
   one.changes === other.changes && one.host === other.host;
 
 /** Applies the table to every link of the router. If the table has no faults at all, all held messages are delivered. */
-export function applyFaults(router: Router, { links, nodes = router.size }: FaultTable): void {
+export function applyFaults(router: Router, { links, layers, nodes = router.size }: FaultTable): void {
   const size = Math.max(nodes, ...links.map(({ from, to }) => Math.max(from, to) + 1));
   router.grow(size);
+  if (layers === undefined) applyAsEdits(router, links, size);
+  else router.layers.load(layers);
+  if (links.length === 0) router.releaseHeld();
+}
+
+/** Sets only what an older version has changed, so that a random fault stays in its layer. */
+function applyAsEdits(router: Router, links: readonly FaultyLink[], size: number): void {
+  const set = (from: number, to: number, wanted: LinkFaults): void =>
+    router.setFaults(from, to, differingFaults(wanted, router.faults(from, to)));
   const faulty = new Map(links.map(({ from, to, faults }) => [from * size + to, faults]));
   for (let from = 0; from < size; from++) {
     for (let to = 0; to < size; to++) {
-      if (from !== to) router.setFaults(from, to, faulty.get(from * size + to) ?? PERFECT_LINK);
+      if (from !== to) set(from, to, faulty.get(from * size + to) ?? PERFECT_LINK);
     }
   }
   for (let node = size; node < router.size; node++)
     for (const { from, to, faults } of inheritedFaults(node, router.faults.bind(router)))
-      router.setFaults(from, to, faults);
-  if (links.length === 0) router.releaseHeld();
+      set(from, to, faults);
 }

@@ -29,7 +29,12 @@ export class HostClients implements ClientsControl {
 
   async add(request: ClientFaultRequest): Promise<ClientFault> {
     const added: ClientFault[] = [];
-    await this.#everywhere(() => void added.push(this.#local.faults.add(request)));
+    const list = this.#local.faults;
+    // After a conflict the change runs again, but the newer table may have the fault already.
+    await this.#everywhere(() => {
+      const own = JSON.stringify(added.at(-1));
+      if (!list.faults.some(fault => JSON.stringify(fault) === own)) added.push(list.add(request));
+    });
     const fault = added.at(-1);
     if (fault === undefined) throw new ControlError('refused', 'the fault was not set');
     return fault;

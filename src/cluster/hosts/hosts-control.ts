@@ -54,6 +54,7 @@ export class HostsControl implements ClusterControl {
       link: action => this.#everywhere(action),
       filter: action => this.#everywhere(action),
       heal: action => this.#everywhere(action),
+      layers: action => this.#everywhere(action),
       speed: action => this.#setSpeed(action),
       step: () => {
         throw new ControlError('unsupported', 'nodes of several hosts cannot be stopped at the same message');

@@ -16,7 +16,7 @@ import type {
   StepEnd,
   StepUntil,
 } from '../common/actions/action.js';
-import { demandChoice } from '../common/rpc/control-error.js';
+import { ControlError, demandChoice } from '../common/rpc/control-error.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import type { Matrix } from '../router/matrix.js';
 import { partitionMatrix } from '../router/shapes.js';
@@ -108,6 +108,8 @@ export abstract class ClusterActions {
   async partition(groups: readonly (readonly number[])[]): Promise<void> {
     const { nodes } = await this.status();
     const size = Math.max(...nodes.map(({ node }) => node)) + 1;
+    const unknown = groups.flat().find(named => !nodes.some(({ node }) => node === named));
+    if (unknown !== undefined) throw new ControlError('bad-node', `there is no node ${unknown}`);
     await this.setMatrix(partitionMatrix(size, groups));
   }
 

@@ -7,13 +7,13 @@
 import type { LinkFaults } from '../../contract/link-faults.js';
 import { outOfRange, PERFECT_LINK } from '../../contract/link-faults.js';
 import type { MessageKind } from '../../store/node/wire/frame.js';
-import type { NodeSelector } from '../common/actions/action.js';
+import type { ClusterAction, NodeSelector } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { type Matrix, validateMatrix } from './matrix.js';
 import type { Router } from './router.js';
 
 /** Owner of the links: a router, or the network of a simulation. */
-export interface Links extends Pick<Router, 'size' | 'faults' | 'setFaults' | 'releaseHeld'> {
+export interface Links extends Pick<Router, 'size' | 'faults' | 'setFaults' | 'layers' | 'releaseHeld'> {
   readonly language: Pick<Router['language'], 'numberOf'>;
 }
 
@@ -27,12 +27,19 @@ export class LinkControl {
     this.#checkNode = checkNode;
   }
 
-  setMatrix(rows: Matrix): void {
-    for (const [from, row] of validateMatrix(rows, this.#router.size).entries()) {
-      for (const [to, drop] of row.entries()) {
-        if (from !== to) this.#router.setFaults(from, to, { drop });
-      }
+  setMatrix(rows: Matrix, layer?: string): void {
+    const { layers, size } = this.#router;
+    const matrix = validateMatrix(rows, size);
+    const links = this.#links(null, null).map(([from, to]) => ({ from, to, drop: matrix[from]?.[to] ?? 0 }));
+    const isRepair = links.every(({ drop }) => drop === 0);
+    for (const { from, to, drop } of links) {
+      if (layer === undefined) layers.set(from, to, { drop }, isRepair);
+      else layers.add(layer, from, to, { drop });
     }
+  }
+
+  changeLayers({ step, name }: ClusterAction<'layers'>): void {
+    this.#router.layers[step](name);
   }
 
   matrix(): Matrix {
@@ -40,9 +47,12 @@ export class LinkControl {
     return nodes.map(from => nodes.map(to => this.#router.faults(from, to).drop));
   }
 
-  setLink(from: NodeSelector, to: NodeSelector, faults: Partial<LinkFaults>): void {
+  setLink(from: NodeSelector, to: NodeSelector, faults: Partial<LinkFaults>, layer?: string): void {
     validateFaults(faults);
-    for (const [sender, receiver] of this.#links(from, to)) this.#router.setFaults(sender, receiver, faults);
+    for (const [sender, receiver] of this.#links(from, to)) {
+      if (layer === undefined) this.#router.setFaults(sender, receiver, faults);
+      else this.#router.layers.add(layer, sender, receiver, faults);
+    }
   }
 
   filter(from: NodeSelector, to: NodeSelector, kind: string, on: boolean): void {

@@ -18,9 +18,9 @@ import { nodeIndex } from '../../store/node/peer-id.js';
 import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
 import type { DeliveredMessage } from '../common/actions/action.js';
 import type { Pace } from '../common/time/pace.js';
+import { FaultLayers } from './fault-layers.js';
 import type { Forwarded, ForwardingTable, Generation } from './forwarding-table.js';
 import { messageCount, type PackedMessage, packFrame } from './frame-pack.js';
-import { inheritedFaults } from './inherited-faults.js';
 import { DEFAULT_QUEUE_LIMITS, type QueuedMessage, type QueueLimits } from './link-queue.js';
 import { type MessageLanguage, RAFT_LANGUAGE } from './message-language.js';
 import { copiesOf, type MessageListener, MessageTap, type SeenMessages } from './message-tap.js';
@@ -88,6 +88,8 @@ export class Router {
   /** Type of message at which a step stops time. Null: any message. */
   soughtKind: string | null = null;
   #stoppedBy: DeliveredMessage | null = null;
+  /** Every change of a link's faults passes here. */
+  readonly layers: FaultLayers;
 
   constructor(options: RouterOptions) {
     this.#options = options;
@@ -96,6 +98,7 @@ export class Router {
     this.language = options.language ?? RAFT_LANGUAGE;
     this.#tap = new MessageTap(options.now, options.schedule, this.language, () => this.#tableAll());
     this.#addLinks(options.size);
+    this.layers = new FaultLayers(options.size, (from, to, faults) => this.#applyFaults(from, to, faults));
   }
 
   get size(): number {
@@ -113,11 +116,9 @@ export class Router {
 
   /** Adds the links of new nodes, with the faults that they inherit. Existing links do not change. */
   grow(size: number): void {
-    for (let node = this.size; node < size; node++) {
-      this.#addLinks(node + 1);
-      for (const { from, to, faults } of inheritedFaults(node, this.faults.bind(this)))
-        if (!isPerfect(faults)) this.setFaults(from, to, faults);
-    }
+    if (size <= this.size) return;
+    this.#addLinks(size);
+    this.layers.grow(size);
   }
 
   #addLinks(size: number): void {
@@ -210,8 +211,13 @@ export class Router {
 
   /** Changes faults of a link. When a clog or a delay ends, the link releases the messages that the other does not hold. */
   setFaults(from: number, to: number, faults: Partial<LinkFaults>): void {
+    this.layers.set(from, to, faults);
+  }
+
+  #applyFaults(from: number, to: number, faults: LinkFaults): void {
     const link = this.#link(from, to);
     const before = link.faults;
+    if (isPerfect(before) && isPerfect(faults)) return;
     link.set(faults);
     const isFaster = longestDelayMs(link.faults) < longestDelayMs(before);
     if (isFaster) link.shortenWaits(this.#pacedMs());

@@ -77,7 +77,7 @@ export class ClusterView {
 
   /** Status of a node in this process, without the node's own report. */
   localFacts(node: number): NodeFacts {
-    const { address, clock, diskFault } = this.#cluster.roster.get(node);
+    const { address, clock, diskFault, deviceChanges } = this.#cluster.roster.get(node);
     const supervised = this.#cluster.supervisor.describe(node);
     const isOutdated = supervised.state === 'faulty' && supervised.lastErrorCode === 'disk-outdated';
     const outdatedLog = isOutdated ? this.#cluster.logAtStart(node) : undefined;
@@ -92,6 +92,7 @@ export class ClusterView {
       ...supervised,
       ...(supervised.state === 'up' && this.#cluster.progress.describe(node)),
       ...(diskFault.kind === 'slow' && { diskDelayMs: diskFault.delayMs }),
+      deviceChanges,
       ...(missingBytes !== undefined && { missingBytes }),
       ...(outdatedLog !== undefined && { outdatedLog }),
       ...(clock.rate !== 1 && { clockRate: clock.rate }),

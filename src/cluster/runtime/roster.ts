@@ -12,6 +12,7 @@ import {
   nodeAddress,
   portOnHost,
 } from '../../base/config/cluster-config.js';
+import type { NodeStatus } from '../../contract/status/status.js';
 import { type HostList, hostNamed } from '../../store/kv/host-list.js';
 import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
 import type { RaftId } from '../../store/raft/types/ids.js';
@@ -32,6 +33,7 @@ export interface RosterEntry {
   readonly address: NodeAddress;
   readonly clock: ClockFault;
   readonly diskFault: DiskFault;
+  readonly deviceChanges?: NodeStatus['deviceChanges'];
   /** Files of a memory disk. They survive the node's thread. */
   readonly files: Map<string, SharedArrayBuffer>;
 }
@@ -187,10 +189,10 @@ export class Roster {
 
   /** Gives a node with refused files a new incarnation and empty files. It keeps its port, and the faults of its clock and disk. */
   rebuild(node: number, incarnation: number): void {
-    const { address, clock, diskFault } = this.get(node);
+    const { address, clock, diskFault, deviceChanges } = this.get(node);
     const keepsFiles = this.#directory !== null && !this.hasLost(node);
     this.add(node, incarnation, 'damaged');
-    this.update(node, { address, clock, diskFault });
+    this.update(node, { address, clock, diskFault, deviceChanges });
     this.onRebuild(node, keepsFiles);
   }
 

@@ -80,7 +80,12 @@ export class RuntimeControl extends SupervisedControl {
    * fault from the roster at its next start.
    */
   async #sendToNode(action: ClusterAction<'clock' | 'disk'>): Promise<void> {
-    const process = this.#runtime.supervisor.process(action.node);
+    const { roster, supervisor } = this.#runtime;
+    const counts = roster.get(action.node).deviceChanges ?? {};
+    roster.update(action.node, {
+      deviceChanges: { ...counts, [action.kind]: (counts[action.kind] ?? 0) + 1 },
+    });
+    const process = supervisor.process(action.node);
     if (process === null) return;
     const performed = asControlError(performIn(process, action)).catch((error: ControlError) => {
       if (error.code !== 'timeout' && error.code !== 'node-down') throw error;

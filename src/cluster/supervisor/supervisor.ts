@@ -44,6 +44,7 @@ interface SupervisedNode<Process> {
   restarts: number;
   lastError: string | null;
   lastErrorCode?: string | null;
+  hasCrashed?: boolean;
   process: Process | null;
   /** Set while `fail` ends the process. It takes the place of the process's own exit. */
   imposedExit?: NodeExit | null;
@@ -65,8 +66,15 @@ export class Supervisor<Process extends SupervisedProcess> {
   }
 
   describe(node: number): Supervised {
-    const { state, sinceMs, restarts, lastError, lastErrorCode } = this.#record(node);
-    return { state, sinceMs, restarts, lastError, ...(lastErrorCode == null ? {} : { lastErrorCode }) };
+    const { state, sinceMs, restarts, lastError, lastErrorCode, hasCrashed } = this.#record(node);
+    return {
+      state,
+      sinceMs,
+      restarts,
+      lastError,
+      ...(lastErrorCode == null ? {} : { lastErrorCode }),
+      ...(hasCrashed === true && { hasCrashed }),
+    };
   }
 
   /** Returns the process of a node that is starting, up or paused, otherwise null. */
@@ -255,6 +263,7 @@ export class Supervisor<Process extends SupervisedProcess> {
 
   #change(node: number, record: SupervisedNode<Process>, state: NodeState, event: LifecycleEvent): void {
     record.state = state;
+    record.hasCrashed = 'error' in event;
     record.sinceMs = this.#options.now();
     this.#options.onEvent(node, event);
   }

@@ -119,7 +119,7 @@ export class FaultGenerator {
         return { kind, words: [kind, '*', '*', (20 + random.below(50)) / 100] };
       case 'one-way':
       case 'clog': {
-        const node = hitsLeader ? 'leader' : this.#drawMember(cluster);
+        const node = hitsLeader ? 'leader' : this.#drawRunning(cluster);
         const ends = random.next() < 0.5 ? [node, '*'] : ['*', node];
         return { kind, words: [kind === 'clog' ? 'clog' : 'cut', ...ends] };
       }
@@ -160,10 +160,8 @@ export class FaultGenerator {
     }
   }
 
-  #drawMember(cluster: Cluster): number | 'random' {
-    return (
-      this.#random.any(cluster?.nodes.filter(({ state }) => state !== 'removed') ?? [])?.node ?? 'random'
-    );
+  #drawRunning(cluster: Cluster): number | 'random' {
+    return this.#random.any(cluster?.nodes.filter(({ state }) => state === 'up') ?? [])?.node ?? 'random';
   }
 
   /** Skips a node whose disk or clock has a fault, because the repair would remove that fault too. */

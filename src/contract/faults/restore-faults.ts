@@ -3,27 +3,36 @@
  *
  * @module
  */
+import { linkSettings, PERFECT_LINK } from '../link-faults.js';
+import type { ClusterStatus } from '../status/status.js';
 import { type ActiveFaults, activeFaultsOf, faultsOf, lineOf, linesOf } from './active-faults.js';
 import type { ClusterControls } from './controls.js';
 
-/** Heals all links, and then sets the wanted faults of links. */
+/** Leaves the wanted faults of links in place. After a `heal`, a clog would have lost its messages, and a lease would take them for new. */
 export async function restoreLinks(
   controls: ClusterControls,
   wanted: ActiveFaults,
   nodes: number,
 ): Promise<void> {
-  await controls.execute('heal');
-  for (const line of linesOf(faultsOf(wanted, 'links'), nodes)) await controls.execute(line);
+  const faults = faultsOf(wanted, 'links');
+  const status = faults.length === 0 ? null : await controls.status();
+  const lines = status === null ? ['heal', ...linesOf(faults, nodes)] : linkChanges(status, wanted);
+  for (const line of lines) await controls.execute(line);
 }
 
-/** Repairs the disks and clocks that have no wanted fault. */
-export async function restoreDevices(controls: ClusterControls, wanted: ActiveFaults): Promise<void> {
-  const status = await controls.status();
-  for (const [key, { name, target }] of status === null ? [] : activeFaultsOf(status)) {
-    if (wanted.has(key)) continue;
-    if (name === 'disk') await controls.execute(`disk ${target} ok`);
-    if (name === 'clock') await controls.execute(`clock ${target} 0`);
-  }
+function linkChanges(status: ClusterStatus, wanted: ActiveFaults): readonly string[] {
+  const nodes = status.nodes.map(({ node }) => node);
+  const rows = nodes.map(from => nodes.map(to => wanted.get(`edit ${from} ${to}`)?.value ?? 0).join(' '));
+  const unwanted = status.links.flatMap(({ from, to, faults }) =>
+    linkSettings(PERFECT_LINK, faults)
+      .map(setting => ({ domain: 'links', target: `${from} ${to}`, ...setting }) as const)
+      .filter(
+        fault =>
+          !wanted.has(`${fault.name} ${fault.target}`) && !wanted.has(lineOf(fault).replace(/off$/, 'on')),
+      ),
+  );
+  const others = [...unwanted, ...faultsOf(wanted, 'links')].filter(({ name }) => name !== 'edit');
+  return [`matrix ${rows.join('; ')}`, ...linesOf(others, nodes.length)];
 }
 
 /** Revives and resumes the nodes that have no wanted fault, and sets the wanted faults that are missing. */

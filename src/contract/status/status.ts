@@ -85,6 +85,8 @@ export interface NodeStatus extends NodeFigures {
   readonly lastError: string | null;
   /** Code of that error, if it has one. */
   readonly lastErrorCode?: string;
+  /** Present while the node is not up because of that error, and not because of a command. */
+  readonly hasCrashed?: true;
   /** Present for a faulty node whose files are intact, but out of date: the last entry that they had at its start. */
   readonly outdatedLog?: LogEnd;
   /** Present for a faulty node whose rebuild waits until this much more space is free on its disk. */
@@ -96,6 +98,8 @@ export interface NodeStatus extends NodeFigures {
   readonly diskFault: string | null;
   /** Delay of each sync, while `diskFault` is `slow`. */
   readonly diskDelayMs?: number;
+  /** How often a command has set the disk and the clock. An undo thus tells its own fault from an equal, later one. */
+  readonly deviceChanges?: { readonly disk?: number; readonly clock?: number };
   /** Present while the node has not applied an entry that was committed some seconds ago. */
   readonly isBehind?: true;
   /** Last lines of the standard error output, if the node is an external program. */

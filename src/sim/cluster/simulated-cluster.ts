@@ -55,7 +55,7 @@ export function withSimulatedCluster<Result>(
     now: time.now,
     sleep: time.sleep,
     openWorkload: async (_, seed) =>
-      new ScriptWorkload({ nodes: members(), seed, access: {}, connect: connectInThread }),
+      new ScriptWorkload({ members, seed, access: {}, connect: connectInThread }),
   });
   const handle: ScriptCluster = {
     execute: (line, source) => interpreter.execute(line, source),

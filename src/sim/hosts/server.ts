@@ -4,7 +4,7 @@
  * @module
  */
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { createInterpreter } from '../../cluster/chaos/interpreter.js';
+import { createInterpreter, type Interpreter } from '../../cluster/chaos/interpreter.js';
 import type { CommandResult } from '../../cluster/control/handle.js';
 import { DataDirectoryError } from '../../cluster/data/data-directory-error.js';
 import { openGateway } from '../../cluster/gateway/open-gateway.js';
@@ -77,6 +77,7 @@ export class Server implements VirtualProcess {
   readonly #hasOneThread: boolean;
   readonly #isStray: boolean;
   #opened: OpenRuntime | null = null;
+  #interpreter: Interpreter | null = null;
   #isStopping = false;
 
   constructor(time: VirtualTime, checks: HostChecks, start: ServerStart) {
@@ -111,7 +112,10 @@ export class Server implements VirtualProcess {
 
   /** Runs a line of the command language. */
   readonly execute = (line: string): Promise<CommandResult> =>
-    this.call(() => createInterpreter(this.host.control).execute(line, 'gateway'));
+    this.call(() => {
+      this.#interpreter ??= createInterpreter(this.host.control);
+      return this.#interpreter.execute(line, 'gateway');
+    });
 
   /** Begins a clean stop. */
   stop(): void {

@@ -281,7 +281,8 @@ test('a failover within the timeout of a request is available, for a window and 
 });
 
 test('an outage at the end of a window counts', async () => {
-  const cutAfter500Ms = ['partition 0 | 1 | 2', 'lease cut 500ms', 'heal'];
+  // The lease takes back the tiny loss, which has replaced the partition.
+  const cutAfter500Ms = ['partition 0 | 1 | 2', 'lease cut 500ms', 'edit * * 0.000001'];
   await assertVerdict(cutAfter500Ms, 'available for 400ms', 'PASS');
   await assertVerdict(cutAfter500Ms, 'available for 900ms', 'FAIL');
   await assertVerdict(cutAfter500Ms, 'value of a is 1 for 900ms', 'UNDECIDED');

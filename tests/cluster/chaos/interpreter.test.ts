@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
@@ -237,36 +238,6 @@ test('a recording is a script with times, without what only looks', async () => 
       '',
     ].join('\n'),
   });
-});
-
-test('random faults are lifted, and the matrix is as before', async () => {
-  let now = 0;
-  const control = new FakeControl();
-  const interpreter = createInterpreter(control, {
-    seed: 3,
-    now: () => now,
-    sleep: async ms => {
-      now += ms;
-    },
-  });
-  await interpreter.execute('edit 0 1 0.3');
-  const line = 'random kill,pause,isolate,partition,drop,delay,duplicate,reorder,clog every 1s for 60s';
-  assert.is((await interpreter.execute(line)).text, '60 random faults, all lifted');
-  assert.is(now, 60_000);
-  assert.equal(control.states, ['up', 'up', 'up', 'up', 'up']);
-  const faulty = control
-    .status()
-    .links.filter(({ faults }) => JSON.stringify(faults) !== JSON.stringify(PERFECT_LINK));
-  assert.equal(
-    faulty.map(({ from, to, faults }) => [from, to, faults.drop]),
-    [[0, 1, 0.3]],
-  );
-  for (const verb of ['kill', 'pause', 'matrix']) {
-    assert.ok(
-      control.calls.some(call => call.startsWith(verb)),
-      verb,
-    );
-  }
 });
 
 test('`say` escapes the codes of a terminal', async () => {

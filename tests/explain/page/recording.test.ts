@@ -220,7 +220,15 @@ test('the introduction stands apart, a conclusion ends the film, and what only p
   writeFileSync(path, FIGURE_8.split('\n').slice(0, 20).join('\n').concat('\n'));
   const trace = new ScriptTrace(path, script);
   for (const line of [2, 3, 4]) trace.begin(line);
-  trace.end({ ok: true, expectations: 0, failure: null, steps: 3, elapsedMs: 1 });
+  trace.end({
+    verdict: 'PASS',
+    unreached: [],
+    ok: true,
+    expectations: 0,
+    failure: null,
+    steps: 3,
+    elapsedMs: 1,
+  });
   const film = await filmOf(readFileSync(path, 'utf8'));
   const told = film.moments.times.flatMap((_, at) => film.moments.notesAt(at));
   const said = told.filter(([kind]) => kind === 'caption').map(([, , text]) => text);

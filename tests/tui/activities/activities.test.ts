@@ -11,6 +11,7 @@ import { parseLocal } from '../../../tui/prompt/local-commands.js';
 import type { State } from '../../../tui/state/state.js';
 import { andThen } from '../../../tui/state/step.js';
 import { update } from '../../../tui/update.js';
+import { FakeControl } from '../../cluster/chaos/fake-control.js';
 import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
 import { screenLines } from '../screen-lines.js';
 
@@ -178,10 +179,16 @@ test('an unknown write may have happened or not: both are linearizable', async (
   }
 });
 
+const IDLE_CLUSTER = {
+  execute: async (): Promise<CommandResult> => ({ kind: 'done', text: '' }),
+  status: async () => new FakeControl().status(),
+};
+
 function scripted(text: string) {
   const ran: string[] = [];
   const views: ScriptView[] = [];
   const session = new ScriptSession({
+    cluster: IDLE_CLUSTER,
     name: 't.chaos',
     script: parseScript(text),
     execute: async (line): Promise<CommandResult> => {
@@ -248,6 +255,7 @@ for (const line of ['wait 60m', 'at 60m put a 2', 'expect leader for 60m', 'try 
   test(`a cancelled script does not wait for the end of \`${line}\``, async () => {
     const ran: string[] = [];
     const session = new ScriptSession({
+      cluster: IDLE_CLUSTER,
       name: 'long',
       script: parseScript(`${line}\nput a 3\n`),
       execute: command => new Promise(() => ran.push(command)),
@@ -264,6 +272,7 @@ for (const line of ['wait 60m', 'at 60m put a 2', 'expect leader for 60m', 'try 
 test('a cancelled script gets the result of the change that it has begun', async () => {
   let end = (): void => {};
   const session = new ScriptSession({
+    cluster: IDLE_CLUSTER,
     name: 'change',
     script: parseScript('restart 1\nwait 60m\n'),
     execute: () =>

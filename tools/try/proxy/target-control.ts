@@ -28,6 +28,7 @@ const REFUSED: AllPerformers<'kill' | 'revive' | 'kv'> = {
   filter: noLinks,
   // There are no faults of links that could end.
   heal: () => undefined,
+  layers: () => undefined,
   speed: () => refuse('cannot be slowed down; CHAOS clients delay has the same effect on its clients'),
   step: () => refuse('cannot be slowed down'),
   follow: () => refuse('cannot be slowed down'),

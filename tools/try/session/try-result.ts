@@ -64,6 +64,8 @@ export interface TryResult {
   readonly failedSites: readonly FailedSite[];
   /** Lines of a script whose faults never struck. */
   readonly missed: readonly string[];
+  /** The lines of a script that the last run has ignored, or has not finished. */
+  readonly notes: readonly string[];
   /** The calls of a race in two columns; empty if the failure needs no held call. */
   readonly race: readonly string[];
   /** Lines that say what the faults of a failed run did. */
@@ -120,7 +122,7 @@ interface Session {
   readonly verdict: Verdict;
   readonly findings: readonly TryFinding[];
   /** The run that has ended the session without a finding: the program has failed without faults, or a line of the script has. */
-  readonly broken: { readonly trial: Trial; readonly text: string } | null;
+  readonly broken: { readonly trial: Trial; readonly text: string; readonly isUndecided?: boolean } | null;
   /** The last run under faults. */
   readonly last: { readonly trial: Trial; readonly seed: number } | null;
   /** The user's script. */
@@ -128,7 +130,7 @@ interface Session {
   readonly repeat: (script: string | null, test?: string) => string;
   readonly about: Pick<
     TryResult,
-    'command' | 'nodes' | 'coverage' | 'suite' | 'calledOff' | 'calm' | 'elapsedMs' | 'acceptedFile'
+    'command' | 'notes' | 'nodes' | 'coverage' | 'suite' | 'calledOff' | 'calm' | 'elapsedMs' | 'acceptedFile'
   >;
 }
 
@@ -147,7 +149,8 @@ export function resultOf({
   const [first] = broken === null ? open : [];
   const shown = broken?.trial ?? (first && judged.findings[0]?.run);
   const isCutShort = about.calledOff && first === undefined;
-  const verdict = broken !== null ? 'fail' : isCutShort ? 'undecided' : judged.verdict;
+  const ofBroken = broken?.isUndecided === true ? 'undecided' : 'fail';
+  const verdict = broken !== null ? ofBroken : isCutShort ? 'undecided' : judged.verdict;
   const { end } = shown ?? last?.trial ?? {};
   const script = first?.script ?? session.script;
   // The seed is not a fault; it only makes the faults repeatable.
@@ -156,7 +159,7 @@ export function resultOf({
   return {
     ok: verdict === 'pass',
     verdict,
-    doubt: verdict !== 'undecided' ? null : isCutShort ? INTERRUPTED : judged.doubt,
+    doubt: verdict !== 'undecided' ? null : (broken?.text ?? (isCutShort ? INTERRUPTED : judged.doubt)),
     failure: verdict === 'fail' ? (broken?.text ?? first?.text ?? null) : null,
     ...about,
     failedSites: sitesOf(judged.findings),

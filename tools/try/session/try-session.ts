@@ -9,6 +9,12 @@ import { OperationFailed } from '../../../src/base/console/cli-error.js';
 import { print, printError } from '../../../src/base/console/terminal.js';
 import { plainCount } from '../../../src/base/text/count.js';
 import { shellCommand } from '../../../src/base/text/shell.js';
+import {
+  ignoredLines,
+  skippedText,
+  unreachedLines,
+} from '../../../src/cluster/chaos/script/skipped-lines.js';
+import { isInterrupted } from '../../../src/cluster/chaos/script/until-abort.js';
 import type { ProgramOptions } from '../program.js';
 import { callsIn } from '../search/calls.js';
 import { stepsLeft } from '../search/coverage.js';
@@ -86,7 +92,7 @@ export class TrySession {
   /** The last run under faults. */
   #last: { readonly trial: Trial; readonly seed: number } | null = null;
   /** The run that has ended the session without a finding. */
-  #broken: { readonly trial: Trial; readonly text: string } | null = null;
+  #broken: { readonly trial: Trial; readonly text: string; readonly isUndecided?: boolean } | null = null;
   /** Set if a job has thrown an error. */
   #hasThrown = false;
   #reported: readonly ObservedRun[] = [];
@@ -359,9 +365,14 @@ export class TrySession {
     if (this.#runSignal.aborted) return null;
     this.#maySeeHang ||= hasHung(trial);
     if (isSearch) this.#last = { trial, seed: request.seed };
-    if (trial.failedStep === null) return trial;
-    const { line, command, result } = trial.failedStep;
-    this.#broken = { trial, text: `line ${line}: ${command}: ${result.text}` };
+    const { failure, verdict } = trial.scriptReport;
+    if (failure === null || isInterrupted(failure.result)) return trial;
+    const { line, command, result } = failure;
+    this.#broken = {
+      trial,
+      text: `line ${line}: ${command}: ${result.text}`,
+      isUndecided: verdict === 'UNDECIDED',
+    };
     return null;
   }
 
@@ -429,6 +440,7 @@ export class TrySession {
         nodes: this.#environment.nodes.length,
         coverage,
         suite: this.#suite?.summary ?? null,
+        notes: this.#skippedLines(this.#broken?.trial ?? this.#last?.trial),
         calledOff,
         calm,
         elapsedMs: performance.now() - startedAt,
@@ -445,6 +457,20 @@ export class TrySession {
       },
       script: this.#flags.script ?? null,
     });
+  }
+
+  #skippedLines(trial: Trial | undefined): readonly string[] {
+    const { script, nodes } = this.#environment;
+    if (script === null || trial === undefined) return [];
+    const { failure, unreached } = trial.scriptReport;
+    const isRedis = this.#flags.target !== undefined || this.#flags.spawn !== undefined;
+    return [
+      ...Array.from(ignoredLines(script, nodes.length, isRedis), skippedText),
+      ...(failure !== null && isInterrupted(failure.result)
+        ? [`line ${failure.line}: the program ended before \`${failure.command}\` had a result`]
+        : []),
+      ...unreachedLines(unreached).map(skippedText),
+    ];
   }
 
   #repeat(script: string | null, test?: string): string {

@@ -124,6 +124,7 @@ export function verdictText(result: TryResult): string {
   if (doubt !== null && !isOpen && !findings.some(each => each.doubt === doubt)) lines.push(`  ${doubt}`);
   for (const line of result.missed) lines.push(`  never struck: ${line}`);
   if (failure !== null && !findings.some(({ text }) => text === failure)) lines.push(`  ${failure}`);
+  for (const note of result.notes) lines.push(`  note: ${note}`);
   const head = [...folded(title), ...proofsSummary(result)];
   const coverage = lines.flatMap(folded);
   const foot = [...acceptedText(result).flatMap(folded), ...(ok || isOpen ? [] : nextSteps(result))];

@@ -20,6 +20,8 @@ export interface DrawnFault {
   readonly kind: RandomFaultKind;
   /** The command that sets the same fault on the same nodes. */
   readonly line: string;
+  /** The commands that must follow `line`, because that plain command would weaken other faults. */
+  readonly keeps?: readonly string[];
   /** The commands that remove the fault. */
   readonly repair: readonly string[];
   readonly fromMs: number;

@@ -79,4 +79,8 @@ export interface WorkloadAddress {
   readonly port: number;
 }
 
-export type OpenWorkload = (nodes: readonly WorkloadAddress[], seed: number) => Promise<WorkloadRunner>;
+/** @param members returns the addresses of the current members */
+export type OpenWorkload = (
+  members: () => readonly WorkloadAddress[],
+  seed: number,
+) => Promise<WorkloadRunner>;

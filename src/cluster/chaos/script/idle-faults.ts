@@ -18,7 +18,7 @@ export interface IdleFault {
 interface Suspect extends IdleFault {
   /** The links that still have the fault, as they were before it. */
   links: readonly LinkStatus[];
-  /** A filter must drop a message. For any other fault, a message on its link is enough. */
+  /** A filter and a partial loss must drop a message. For any other fault, a message on its link is enough. */
   readonly counter: 'dropped' | 'sent';
   readonly clientFaults: number[];
 }
@@ -48,7 +48,9 @@ export class IdleFaults {
         !isPerfect(link.faults) && linkSettings(link.faults, sameLink(this.#links, link)?.faults).length > 0,
     );
     const { line, command, action, result } = step;
-    const counter = action.kind === 'filter' ? 'dropped' : 'sent';
+    const isLoss =
+      ['edit', 'matrix', 'upload'].includes(action.kind) && changed.every(({ faults }) => faults.drop < 1);
+    const counter = action.kind === 'filter' || isLoss ? 'dropped' : 'sent';
     // A message may have been dropped between the step and its status.
     const watched = counter === 'sent' ? changed : changed.map(link => sameLink(this.#links, link) ?? link);
     this.#look(links);

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { tableLines } from '../../../base/display/table.js';
 import { plainCount } from '../../../base/text/count.js';
 import { excerpt } from '../../../base/text/found.js';
@@ -16,6 +17,7 @@ import type { IdleFault } from './idle-faults.js';
 import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.js';
 import type { ScriptStep } from './run-script.js';
 import type { ScriptReply } from './script-clients.js';
+import { skippedText } from './skipped-lines.js';
 
 /** A value may have megabytes. A longer line or answer is marked as cut. */
 const MAX_CHARACTERS = 400;
@@ -105,6 +107,10 @@ export function noteText(note: ScriptNote): string {
       return `line ${note.line}: no read of the workload was answered, so the check could not find a stale value`;
     case 'few-calls':
       return `line ${note.line}: the check saw only ${plainCount(note.calls, 'acknowledged call')}: let the workload run longer`;
+    case 'ignored-nodes':
+    case 'ignored-config':
+    case 'unreached':
+      return skippedText(note);
     case 'ambiguous':
       return `line ${note.line}: ${note.remark}`;
   }

@@ -83,8 +83,8 @@ function linesOf(
   if (end === null) return [];
   const { result } = end;
   if (plain.kind === 'random')
-    return drawnFaultsOf({ action: plain, result }).flatMap(({ line, repair, fromMs, toMs }) => [
-      { atMs: atMs + fromMs, text: `try ${line}` },
+    return drawnFaultsOf({ action: plain, result }).flatMap(({ line, keeps = [], repair, fromMs, toMs }) => [
+      ...[line, ...keeps].map(text => ({ atMs: atMs + fromMs, text: `try ${text}` })),
       ...repair.map(text => ({ atMs: atMs + toMs, text: text.replace(/^(try )?/, 'try ') })),
     ]);
   const targets =

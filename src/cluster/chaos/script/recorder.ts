@@ -42,8 +42,8 @@ export class Recorder {
     return this.#take?.path ?? null;
   }
 
-  start(path: string): void {
-    const context = this.#context();
+  /** @param context has the seed and the variables with which the script begins */
+  start(path: string, context: ExecutionContext): void {
     const { leader, term } = context.control.status();
     this.#take = {
       path,

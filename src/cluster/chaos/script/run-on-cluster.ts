@@ -1,12 +1,13 @@
 /**
- * Runs one script on a cluster, and gives its verdict. `raftkv run` and a series both use this runner, in real and in virtual time.
+ * Runs one script on a cluster, adds the notes to its verdict, and ends what the script has started.
+ * `raftkv run`, a series and the terminal UI use this runner, in real and in virtual time.
  *
  * @module
  */
 
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import type { ClientsStatus } from '../../control/clients/client-api.js';
-import type { ClusterHandle, CommandResult } from '../../control/handle.js';
+import type { ClusterHandle, CommandResult, OwnedSource } from '../../control/handle.js';
 import { isOfHistory } from '../language/condition.js';
 import type { WorkloadCounts } from '../language/workload.js';
 import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.js';
@@ -18,6 +19,7 @@ import { commandsIn, type Script } from './script.js';
 import { ScriptClients, type ScriptReply } from './script-clients.js';
 import { scriptExecutor } from './script-executor.js';
 import type { ScriptFile } from './script-files.js';
+import { ignoredLines, type SkippedLines, unreachedLines } from './skipped-lines.js';
 import { type StepNote, StepNotes } from './step-notes.js';
 
 export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
@@ -29,6 +31,14 @@ export interface RunOptions extends Partial<Pick<ScriptContext, 'signal' | 'slee
   readonly onFault?: ((step: ScriptStep, status: ClusterStatus) => void) | undefined;
   /** Called when a call that `start` has left open gets its outcome. */
   readonly onReply?: ((reply: ScriptReply) => void) | undefined;
+  /** Set if the cluster was not started with the `config` lines of the script. */
+  readonly ignoresConfig?: boolean;
+  /** Default: `script`. The terminal UI fetches the replies to open calls itself, and each can be fetched once. */
+  readonly source?: OwnedSource['source'];
+  /** Replaces the way in which the lines of the script reach the cluster. */
+  readonly execute?: (line: string, sender: OwnedSource) => Promise<CommandResult>;
+  /** Called after the last line, while the workload of the script and its history still exist. */
+  readonly beforeEnd?: (outcome: ScriptOutcome, sender: OwnedSource) => Promise<void>;
   /** Wraps the execution of each command, and may skip it. */
   readonly around?: (line: number, execute: () => Promise<CommandResult>) => Promise<CommandResult>;
 }
@@ -50,12 +60,12 @@ export type ScriptNote =
   /** `line` starts the workload, or is its first fault after the last check. */
   | { readonly kind: 'unchecked-history'; readonly line: number }
   | BlindCheck
+  | SkippedLines
   | StepNote
   /** A history was refuted, and `line` has asked for stale reads. */
   | { readonly kind: 'stale-reads'; readonly line: number };
 
 export interface ScriptOutcome extends ScriptReport {
-  readonly verdict: 'PASS' | 'FAIL' | 'UNDECIDED';
   readonly notes: readonly ScriptNote[];
   readonly faults: readonly LoggedFault[];
   /** The cluster when the script ended. */
@@ -72,9 +82,11 @@ export async function runOnCluster(
   file: Pick<ScriptFile, 'path' | 'script'>,
   options: RunOptions,
 ): Promise<ScriptOutcome> {
-  const clients = new ScriptClients(cluster);
+  const clients = new ScriptClients(cluster, options.source);
   try {
-    return await runWithClients(cluster, clients, file, options);
+    const outcome = await runWithClients(cluster, clients, file, options);
+    await options.beforeEnd?.(outcome, clients.sender);
+    return outcome;
   } finally {
     await clients.end();
   }
@@ -87,10 +99,18 @@ async function runWithClients(
   options: RunOptions,
 ): Promise<ScriptOutcome> {
   const { seed, around = (_, execute) => execute() } = options;
-  const execute = scriptExecutor(cluster, path, clients.sender);
+  const direct = scriptExecutor(cluster, path, clients.sender);
+  const execute = (line: string) => options.execute?.(line, clients.sender) ?? direct(line);
   const withSeed = (command: string): string =>
     seed !== undefined && command === `seed ${script.seed}` ? `seed ${seed}` : command;
-  const idle = new IdleFaults((await cluster.status()).links);
+  const first = await cluster.status();
+  let latest = first;
+  // An attached script may have killed every node that it can ask.
+  const look = async (): Promise<ClusterStatus> => {
+    latest = await cluster.status().catch(() => latest);
+    return latest;
+  };
+  const idle = new IdleFaults(first.links);
   const disks = new IdleDisks();
   // Virtual time replaces the global timer, but not that of `node:timers/promises`.
   const sleep = (ms: number): Promise<void> => new Promise(resolve => setTimeout(resolve, ms));
@@ -114,38 +134,43 @@ async function runWithClients(
       if (step.result.kind === 'done' && (startsFault(step.action) || endsFault(step.action))) {
         faults.push(...loggedFaultsOf(step));
         faults.splice(0, faults.length - MAX_LOGGED_FAULTS);
-        const status = await cluster.status();
+        const status = await look();
         options.onFault?.(step, status);
         idle.add(step, status.links);
         disks.add(step, status);
       }
-      if (isHistoryCheck(step)) blind.addCheck(step, await cluster.status());
+      if (isHistoryCheck(step)) blind.addCheck(step, await look());
       else blind.add(step);
       await options.onStep?.(step);
+      if (options.source === 'tui') return;
       clients.follow(step, reply => {
         ofSteps.addReply(reply);
         options.onReply?.(reply);
       });
     },
   });
-  const status = await cluster.status();
-  const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(execute) : null);
+  const status = await look();
+  const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(direct) : null);
   disks.look(status);
   if (disks.isWatching) {
     await sleep(LAST_REPORT_MS);
-    disks.look(await cluster.status());
+    disks.look(await look());
   }
   const notes: ScriptNote[] = [...idleFaults, ...disks.idleFaults].map(fault => ({
     kind: 'idle-fault',
     ...fault,
   }));
   notes.push(...notesOnLines(script, report), ...ofSteps.notes(report.ok));
+  const members = first.nodes.filter(({ state }) => state !== 'removed').length;
+  notes.push(
+    ...ignoredLines(script, members, options.ignoresConfig === true),
+    ...unreachedLines(report.unreached),
+  );
   if (report.ok && history.fromLine !== null)
     notes.push({ kind: 'unchecked-history', line: history.fromLine });
   if (report.ok && blind.note !== null) notes.push(blind.note);
   return {
     ...report,
-    verdict: verdictOf(report),
     notes: notes.sort((a, b) => a.line - b.line),
     faults,
     status,
@@ -153,16 +178,11 @@ async function runWithClients(
 }
 
 function* notesOnLines({ statements }: Script, report: ScriptReport): Iterable<ScriptNote> {
-  const failed = verdictOf(report) === 'FAIL' ? report.failure?.action : undefined;
+  const failed = report.verdict === 'FAIL' ? report.failure?.action : undefined;
   const isRefuted = failed?.kind === 'expect' && failed.condition.kind === 'linearizable';
   for (const { line, action } of commandsIn(statements)) {
     if (isRefuted && action.kind === 'workload' && action.settings.stale) yield { kind: 'stale-reads', line };
   }
-}
-
-function verdictOf({ failure }: ScriptReport): ScriptOutcome['verdict'] {
-  if (failure === null) return 'PASS';
-  return failure.result.kind === 'failed' && failure.result.isUndecided === true ? 'UNDECIDED' : 'FAIL';
 }
 
 function loggedFaultsOf(step: ScriptStep): readonly LoggedFault[] {

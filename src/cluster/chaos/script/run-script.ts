@@ -1,12 +1,12 @@
 /**
- * Runs a parsed script, statement by statement, until its end or the first failure.
+ * Runs a parsed script, statement by statement, until its end or the first failure. Every verdict on a script comes from here.
  *
  * @module
  */
 import type { CommandResult } from '../../control/handle.js';
 import { type PlainAction, withoutTry } from '../language/command-table.js';
 import { print } from '../language/print.js';
-import type { CommandStatement, Script, Statement } from './script.js';
+import { type CommandStatement, commandsIn, type Script, type Statement } from './script.js';
 import { untilAbort } from './until-abort.js';
 
 export interface ScriptContext {
@@ -40,7 +40,10 @@ export interface ScriptStep {
 }
 
 export interface ScriptReport {
+  readonly verdict: 'PASS' | 'FAIL' | 'UNDECIDED';
   readonly ok: boolean;
+  /** The numbers of the lines that never began. */
+  readonly unreached: readonly number[];
   readonly steps: number;
   /** Number of `expect` commands that succeeded. */
   readonly expectations: number;
@@ -53,7 +56,11 @@ export const runScript = async (script: Script, context: ScriptContext): Promise
   const run = new ScriptRun(context);
   const failure = await run.block(script.statements);
   return {
+    verdict: verdictOf(failure),
     ok: failure === null,
+    unreached: commandsIn(script.statements)
+      .map(({ line }) => line)
+      .filter(line => !run.reached.has(line)),
     steps: run.steps,
     expectations: run.expectations,
     elapsedMs: run.elapsedMs(),
@@ -61,7 +68,14 @@ export const runScript = async (script: Script, context: ScriptContext): Promise
   };
 };
 
+function verdictOf(failure: ScriptStep | null): ScriptReport['verdict'] {
+  if (failure === null) return 'PASS';
+  const { result } = failure;
+  return result.kind === 'failed' && result.isUndecided === true ? 'UNDECIDED' : 'FAIL';
+}
+
 class ScriptRun {
+  readonly reached = new Set<number>();
   steps = 0;
   expectations = 0;
   readonly #context: ScriptContext;
@@ -112,6 +126,7 @@ class ScriptRun {
       elapsedMs: now() - began,
       result,
     };
+    this.reached.add(statement.line);
     this.steps++;
     if (action.kind === 'expect' && result.kind === 'done') this.expectations++;
     await onStep?.(step);

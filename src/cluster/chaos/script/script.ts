@@ -53,6 +53,8 @@ export interface ScriptSetting {
 export interface Script {
   /** Cluster size that the script needs. Null: any size. */
   readonly nodes: number | null;
+  /** Line number of `nodes`. */
+  readonly nodesLine?: number;
   /** Seed of the random choices. If the seed comes before the first command, the cluster uses it too. */
   readonly seed: number | null;
   /** `config KEY VALUE` lines. The program that starts the cluster interprets them. */
@@ -116,6 +118,7 @@ class ScriptParser {
   readonly #blocks: Block[] = [{ line: 0, times: 1, body: [], lastAtMs: 0 }];
   readonly #settings: ScriptSetting[] = [];
   #nodes: number | null = null;
+  #nodesLine = 0;
   #seed: number | null = null;
   /** Whether the script has had a command other than `seed`. */
   #hasCommands = false;
@@ -141,6 +144,7 @@ class ScriptParser {
     if (this.#errors.length > 0) throw new ScriptError(this.#errors);
     return {
       nodes: this.#nodes,
+      ...(this.#nodes !== null && { nodesLine: this.#nodesLine }),
       seed: this.#seed,
       settings: this.#settings,
       statements: this.#blocks[0]?.body ?? [],
@@ -169,7 +173,7 @@ class ScriptParser {
     const tokens = wordsOf(text);
     if (tokens.length === 0) return;
     const reader = new ArgumentReader(tokens, this.#parseContext());
-    if (reader.keyword('nodes')) this.#readNodes(reader);
+    if (reader.keyword('nodes')) this.#readNodes(reader, line);
     else if (reader.keyword('config')) this.#readSetting(reader, line);
     else if (reader.keyword('repeat')) this.#openRepeat(reader, line);
     else if (reader.keyword('end')) this.#closeRepeat(reader);
@@ -205,7 +209,8 @@ class ScriptParser {
     return this.#blocks.length === 1 && !this.#hasCommands;
   }
 
-  #readNodes(reader: ArgumentReader): void {
+  #readNodes(reader: ArgumentReader, line: number): void {
+    this.#nodesLine = line;
     if (!this.#isHeader()) reader.fail(0, 'nodes before the first command', 'nodes');
     if (this.#nodes !== null) reader.fail(0, 'nodes only once', 'nodes');
     this.#nodes = reader.integer(1, MAX_SCRIPT_NODES, 'a number of nodes');

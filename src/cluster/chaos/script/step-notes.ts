@@ -92,13 +92,6 @@ export class StepNotes {
     yield* this.#ofHistory;
   }
 
-  /** Returns the notes that do not concern the schedule, for a runner that a person may pause. */
-  doubts(hasEnded: boolean): readonly StepNote[] {
-    return [...this.notes(hasEnded)]
-      .filter(({ kind }) => kind !== 'late')
-      .sort((one, other) => one.line - other.line);
-  }
-
   #addDraws(line: number, outcome: RandomOutcome): void {
     const { drawn = 0, planned = 0 } = this.#draws.get(line) ?? {};
     this.#draws.set(line, { drawn: drawn + outcome.drawn, planned: planned + outcome.planned });

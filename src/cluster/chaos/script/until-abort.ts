@@ -28,3 +28,5 @@ export function untilAbort(
       .finally(() => signal.removeEventListener('abort', abort));
   });
 }
+
+export const isInterrupted = (result: CommandResult): boolean => result === INTERRUPTED;

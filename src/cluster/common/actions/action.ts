@@ -112,6 +112,11 @@ interface OnNode {
   readonly node: number;
 }
 
+interface InLayer {
+  /** If set, the change weakens no other fault, and ends when this layer is removed. */
+  readonly layer?: string;
+}
+
 /** Parameters and result of an action. */
 type Does<Parameters, Result = void> = readonly [Parameters, Result];
 
@@ -135,13 +140,15 @@ export interface Actions {
   >;
 
   /** Replaces all drop probabilities, or none if one is invalid. */
-  readonly matrix: Does<{ readonly rows: readonly (readonly number[])[] }>;
+  readonly matrix: Does<InLayer & { readonly rows: readonly (readonly number[])[] }>;
   /** Changes the given faults of all selected links, except for the link from a node to itself. */
-  readonly link: Does<{
-    readonly from: NodeSelector;
-    readonly to: NodeSelector;
-    readonly faults: Partial<LinkFaults>;
-  }>;
+  readonly link: Does<
+    InLayer & {
+      readonly from: NodeSelector;
+      readonly to: NodeSelector;
+      readonly faults: Partial<LinkFaults>;
+    }
+  >;
   /** Makes the selected links drop all messages of one type, or stops this. */
   readonly filter: Does<{
     readonly from: NodeSelector;
@@ -151,6 +158,8 @@ export interface Actions {
   }>;
   /** Removes the faults of all links and delivers the messages that they hold. */
   readonly heal: Does<unknown>;
+  /** Takes back faults of links, or prepares that. `router/fault-layers.ts` explains the steps. */
+  readonly layers: Does<{ readonly step: 'save' | 'rollback' | 'remove'; readonly name: string }>;
 
   /**
    * Sets the speed of time between the nodes, for ticks and messages alike, from 0 (time stands still) to 1. Null

@@ -13,7 +13,7 @@ import { lastInheritedIndex } from './conditions.js';
  * An idle cluster becomes equal up to the last entry within this time, and `isConverged` detects that. This check only
  * starts afterwards.
  */
-const WAIT_TIMEOUT_MS = 1_000;
+export const WAIT_TIMEOUT_MS = 1_000;
 
 export class CaughtUp {
   #atMs = 0;

@@ -42,6 +42,7 @@ export interface NodeFacts extends Supervised {
   readonly clockRate?: number;
   readonly diskFault: string | null;
   readonly diskDelayMs?: number;
+  readonly deviceChanges?: NodeStatus['deviceChanges'];
   readonly isBehind?: true;
   readonly isStalled?: true;
   readonly mailboxDepth: number;
@@ -263,7 +264,9 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(isUp && report?.dataLimit !== undefined && { dataLimit: report.dataLimit }),
     ...(isUp && facts.isBehind === true && { isBehind: true }),
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
+    ...(facts.deviceChanges !== undefined && { deviceChanges: facts.deviceChanges }),
     ...(facts.lastErrorCode !== undefined && { lastErrorCode: facts.lastErrorCode }),
+    ...(facts.hasCrashed && { hasCrashed: true }),
     ...(facts.outdatedLog !== undefined && { outdatedLog: facts.outdatedLog }),
     ...(facts.missingBytes !== undefined && { missingBytes: facts.missingBytes }),
     ...(facts.clockRate !== undefined && { clockRate: facts.clockRate }),
@@ -313,6 +316,7 @@ export interface Supervised {
   readonly restarts: number;
   readonly lastError: string | null;
   readonly lastErrorCode?: string;
+  readonly hasCrashed?: true;
 }
 
 /** Number of events to keep. Older events are dropped. */

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
+import { AwaitedLines } from '../../control/awaited-lines.js';
 import type { CommandResult } from '../../control/handle.js';
 import type { BackupSource } from '../../node-worker/backups.js';
 import { AS_JSON, lineOf } from '../chaos-line.js';
@@ -41,6 +43,13 @@ export async function runChaos(args: readonly string[], gateway: Control): Promi
   if (args[0] !== AS_JSON) return runLine(lineOf(args), gateway);
   const result = await execute(lineOf(args.slice(1)), gateway);
   return result === null ? NO_CONTROL : toWire(JSON.stringify(result));
+}
+
+async function runAwaited(client: Client, args: readonly string[], { admin }: Control): Promise<Reply> {
+  if (admin === null) return NO_CONTROL;
+  const { execute, hangUp } = new AwaitedLines(line => admin.execute(line, 'gateway'));
+  const forget = client.onHangUp(hangUp);
+  return runChaos(args, { admin: { execute, status: () => admin.status() } }).finally(forget);
 }
 
 /** Like `runLine`, but replies with the data as JSON if the command returns data. */
@@ -103,7 +112,7 @@ export const RAFT_COMMANDS: readonly GatewayCommand[] = [
     role: 'admin',
     summary: 'Runs a line of the command language: CHAOS kill leader, CHAOS partition 0,1 | 2,3,4',
     order: 'exclusive',
-    run: (_client, args, gateway) => runChaos(args, gateway),
+    run: runAwaited,
   },
 ];
 

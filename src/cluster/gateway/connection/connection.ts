@@ -371,6 +371,12 @@ export class Connection implements Client {
     this.#balance();
   }
 
+  onHangUp(listener: () => void): () => void {
+    if (this.#hasInputEnded) queueMicrotask(listener);
+    this.#socket.on('end', listener).on('close', listener);
+    return () => void this.#socket.off('end', listener).off('close', listener);
+  }
+
   #receiveEnd(): void {
     this.#hasInputEnded = true;
     // As in Redis, a blocked client that closes its side of the connection counts as disconnected and receives no element.

@@ -38,6 +38,8 @@ export class FaultyDisk implements Disk {
   #rates: FaultRates = NO_FAULTS;
   /** Whether no operation can fail or take longer, which is nearly always the case. */
   #isSound = true;
+  /** The syncs that `slow` delays, oldest first. */
+  readonly #delayed = new Set<() => void>();
 
   constructor(inner: Disk, source: FaultSource) {
     this.#inner = inner;
@@ -48,7 +50,11 @@ export class FaultyDisk implements Disk {
     return this.#fault;
   }
 
+  /** A shorter delay also applies to the syncs that have begun. */
   setFault(fault: DiskFault): void {
+    const delayMs = fault.kind === 'slow' ? fault.ms : 0;
+    if (this.#fault.kind === 'slow' && delayMs < this.#fault.ms)
+      for (const finish of this.#delayed) this.#delay(delayMs, finish);
     this.#fault = fault;
     this.#isSound = fault.kind === 'ok' && this.#rates === NO_FAULTS;
   }
@@ -134,8 +140,15 @@ export class FaultyDisk implements Disk {
       if (error === null) sync(done);
       else done(error);
     };
-    if (this.#fault.kind === 'slow') this.#source.schedule(this.#fault.ms, finish);
+    if (this.#fault.kind === 'slow') this.#delay(this.#fault.ms, finish);
     else finish();
+  }
+
+  #delay(ms: number, finish: () => void): void {
+    this.#delayed.add(finish);
+    this.#source.schedule(ms, () => {
+      if (this.#delayed.delete(finish)) finish();
+    });
   }
 
   syncNow(file: DiskFile): void {

@@ -201,7 +201,6 @@ const ERRORS: readonly (readonly [line: string, column: number, expected: string
   ],
   ['partition 0,1 | 2,9', 19, 'a node 0–4', '9'],
   ['partition 0,1 | 1,2,3,4', 17, 'each node once', '1'],
-  ['partition 0,1 | 2,3', 20, 'every node in a group, also 4', 'the end of the line'],
   ['partition 0,1 |', 16, 'a node 0–4', 'the end of the line'],
   ['partition | 0', 11, 'a node 0–4', '|'],
   ['matrix 0 0', 11, '5 values in row 0', 'the end of the line'],

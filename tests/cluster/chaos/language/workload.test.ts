@@ -54,8 +54,8 @@ const start = () => {
   const opened: unknown[] = [];
   const interpreter = createInterpreter(new FakeControl(3), {
     seed: 9,
-    openWorkload: (nodes, seed) => {
-      opened.push([nodes.length, seed]);
+    openWorkload: (members, seed) => {
+      opened.push([members().length, seed]);
       return Promise.resolve(runner);
     },
   });

@@ -131,10 +131,7 @@ function nodeOf(
 ): number | null {
   if (pick === null) return null;
   const bound = client === null ? null : (clients.named(client)?.boundTo ?? null);
-  const { nodes, leader } = context.control.status();
-  const fits = pick.kind === 'random' || (pick.kind === 'follower' && bound !== leader);
-  const stays = fits && nodes.some(({ node, state }) => node === bound && state === 'up');
-  return resolvePick(pick, context, ({ node, state }) => state === 'up' && (!stays || node === bound));
+  return resolvePick(pick, context, { prefers: ({ node, state }) => node === bound && state === 'up' });
 }
 
 async function runCall(call: CallAction, context: ExecutionContext, caller: Caller): Promise<CommandAnswer> {

@@ -68,7 +68,7 @@ export const CLUSTER_COMMANDS = {
     run: async (action, context) => {
       // The node may not exist yet, so its number is not checked against the existing nodes.
       const pick = action.node ?? { kind: 'node', node: nextNode(context) };
-      const node = pick.kind === 'node' ? pick.node : resolvePick(pick, context, () => true);
+      const node = pick.kind === 'node' ? pick.node : resolvePick(pick, context, { command: 'add' });
       await context.control.perform({ ...action, node });
       await untilItVotes(node, context);
       return { text: `node ${node} is a member` };

@@ -258,7 +258,7 @@ export const KV_COMMANDS = {
     },
     print: ({ node, action }) => words('via', printPick(node), printKv(action)),
     run: ({ node, action }, context, caller) =>
-      runAwaited(null, () => ({ action, node: resolvePick(node, context, () => true) }), caller),
+      runAwaited(null, () => ({ action, node: resolvePick(node, context) }), caller),
     logs: { via: 'kv' },
   }),
 };

@@ -28,12 +28,12 @@ function readLease(reader: ArgumentReader): LeaseAction {
 }
 
 async function runLease({ name, step, speed }: LeaseAction, context: ExecutionContext): Promise<void> {
-  const { leases, speedLeases, control } = context;
+  const { leases, speedLeases } = context;
   const holding = speedLeases.has(name) ? speedLeases : leases;
-  if (step === 'off') holding.end(name);
+  if (step === 'off') await holding.end(name);
   else if (step === 'renew') holding.renew(name);
   else if (step === 'expire') await holding.expire(name);
-  else if (speed === undefined) leases.begin(name, step, control.status());
+  else if (speed === undefined) await leases.begin(name, step);
   else speedLeases.begin(name, step, speed);
 }
 

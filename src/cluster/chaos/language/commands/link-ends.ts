@@ -7,7 +7,7 @@ import type { LinkFaults } from '../../../../contract/link-faults.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { resolveEnd } from '../execution/resolve-nodes.js';
+import { resolvePicks } from '../execution/resolve-nodes.js';
 import { type NodePick, printLinkEnd, readLinkEnd } from '../selector.js';
 
 /** `null` selects every node. */
@@ -33,8 +33,12 @@ export const printEnds = (from: Ends['from'], to: Ends['to']): string =>
 
 /** @throws ControlError `bad-value` for a link from a node to itself */
 export const resolveLink = (ends: Ends, context: ExecutionContext) => {
-  const from = resolveEnd(ends.from, context);
-  const to = resolveEnd(ends.to, context);
+  const nodes = resolvePicks(
+    [ends.from, ends.to].filter(end => end !== null),
+    context,
+  );
+  const from = ends.from === null ? null : (nodes.at(0) ?? null);
+  const to = ends.to === null ? null : (nodes.at(-1) ?? null);
   if (from !== null && from === to) {
     throw new ControlError('bad-value', `node ${from} has no link to itself`);
   }

@@ -10,7 +10,7 @@ import { ControlError, type ControlErrorCode } from '../../../common/rpc/control
 import { type ArgumentReader, printDuration } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { faultTargets } from '../execution/fault-targets.js';
-import { isMember, isUp, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
+import { CANDIDATES, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
 import { words } from '../quote.js';
 import { type NodeSet, printNodeSet, printPick, readNodeSet, readPick } from '../selector.js';
 import { command, takesLong } from './command-row.js';
@@ -32,7 +32,7 @@ const readDiskAction = (reader: ArgumentReader): DiskAction => {
 
 const damageDisk = async (action: Picked<'damage'>, context: ExecutionContext): Promise<CommandAnswer> => {
   const { damage } = action;
-  const node = resolvePick(action.node, context, isMember);
+  const node = resolvePick(action.node, context);
   await context.control.perform({ ...action, node });
   return {
     text: `disk of ${node}: ${damage === 'lose' ? 'lost' : 'corrupted'}`,
@@ -60,15 +60,15 @@ interface VerbRule {
 }
 
 const VERBS: Readonly<Record<Verb, VerbRule>> = {
-  kill: { from: ['up', 'starting', 'paused'], otherwise: 'node-down', done: 'killed' },
-  revive: { from: ['down', 'faulty'], otherwise: 'node-up', done: 'revived' },
-  pause: { from: ['up'], otherwise: 'node-down', done: 'paused' },
-  resume: { from: ['paused'], otherwise: 'node-up', done: 'resumed' },
+  kill: { from: CANDIDATES.kill.all, otherwise: 'node-down', done: 'killed' },
+  revive: { from: CANDIDATES.revive.all, otherwise: 'node-up', done: 'revived' },
+  pause: { from: CANDIDATES.pause.all, otherwise: 'node-down', done: 'paused' },
+  resume: { from: CANDIDATES.resume.all, otherwise: 'node-up', done: 'resumed' },
 };
 
 const onNodes = async (verb: Verb, set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
-  const { from, done } = VERBS[verb];
-  const nodes = resolveSet(set, context, node => from.includes(node.state));
+  const { done } = VERBS[verb];
+  const nodes = resolveSet(set, context, verb);
   if (nodes.length === 0) return { text: `no node to ${verb}` };
   await applyTo(verb, nodes, context);
   return { text: `${done}: ${nodes.join(',')}`, data: { ...faultTargets(verb, nodes), done } };
@@ -139,7 +139,7 @@ export const NODE_COMMANDS = {
     parse: reader => ({ kind: 'restart', nodes: readNodeSet(reader) }),
     print: printOnNodes,
     run: async (action, context) => {
-      const nodes = resolveSet(action.nodes, context, ({ state }) => VERBS.kill.from.includes(state));
+      const nodes = resolveSet(action.nodes, context, 'kill');
       if (nodes.length === 0) return { text: 'no node to restart' };
       checkStates('restart', VERBS.kill, nodes, context);
       for (const node of nodes) {
@@ -189,7 +189,7 @@ export const NODE_COMMANDS = {
     run: async (action, context) => {
       const { control } = context;
       const { leader } = control.status();
-      const nodes = resolveSet(action.nodes, context, node => isUp(node) && node.node !== leader);
+      const nodes = resolveSet(action.nodes, context, 'timeout');
       if (leader !== null && nodes.includes(leader)) {
         throw new ControlError('refused', `node ${leader} leads: a leader has no election timeout`);
       }
@@ -219,7 +219,10 @@ export const NODE_COMMANDS = {
     print: ({ node, offsetMs, rate }) =>
       words('clock', printPick(node), printDuration(offsetMs), rate === 1 ? '' : rate),
     run: async (action, context) => {
-      const node = resolvePick(action.node, context, isMember);
+      const isRepair = action.offsetMs === 0 && action.rate === 1;
+      const node = resolvePick(action.node, context, {
+        prefers: ({ clockOffsetMs, clockRate = 1 }) => isRepair && (clockOffsetMs !== 0 || clockRate !== 1),
+      });
       await context.control.perform({ ...action, node });
       return { text: `clock of ${node}: offset ${action.offsetMs} ms, rate ${action.rate}` };
     },
@@ -242,7 +245,9 @@ export const NODE_COMMANDS = {
     run: async (action, context) => {
       if (action.kind === 'damage') return damageDisk(action, context);
       const { fault } = action;
-      const node = resolvePick(action.node, context, isMember);
+      const node = resolvePick(action.node, context, {
+        prefers: ({ diskFault }) => fault.kind === 'ok' && diskFault !== null,
+      });
       await context.control.perform({ ...action, node });
       return {
         text: `disk of ${node}: ${fault.kind}${fault.kind === 'slow' ? ` ${fault.delayMs} ms` : ''}`,

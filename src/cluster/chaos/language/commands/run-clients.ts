@@ -12,7 +12,7 @@ import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClientsStatus, ConnectedClient } from '../../../control/clients/client-api.js';
 import { type ClientPick, printClientPick } from '../client-pick.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { isMember, resolvePick } from '../execution/resolve-nodes.js';
+import { resolvePick } from '../execution/resolve-nodes.js';
 import { type ClientAction, faultText, printClients } from './print-clients.js';
 
 /** @throws ControlError */
@@ -43,7 +43,7 @@ export const runClients = async (action: ClientAction, context: ExecutionContext
 };
 
 const patternOf = ({ node, ...texts }: ClientPick, context: ExecutionContext): ClientPattern =>
-  node === undefined ? texts : { ...texts, node: resolvePick(node, context, isMember) };
+  node === undefined ? texts : { ...texts, node: resolvePick(node, context) };
 
 const nobody = (pick: ClientPick): string => `no client ${printClientPick(pick)}`.trimEnd();
 

@@ -11,12 +11,24 @@ import {
   withoutLeader,
 } from '../../../../contract/faults/fault-generator.js';
 import { FAULT_TABLE, type RandomFaultKind } from '../../../../contract/faults/fault-kinds.js';
-import { isPerfect, linkSettings } from '../../../../contract/link-faults.js';
+import { hasFault, type LinkFaultName, linkSettings } from '../../../../contract/link-faults.js';
 import type { LinkStatus } from '../../../../contract/status/status.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { FaultTargets } from '../../../control/handle.js';
-import { withLaterNodes } from '../../../router/inherited-faults.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
+import type { RunningRandom } from '../execution/fault-leases.js';
+import {
+  changeLayers,
+  inLayer,
+  linkIn,
+  type NodeFault,
+  newLayerName,
+  nodeFaultsOf,
+  repairsOf,
+  whereReached,
+} from '../execution/fault-undo.js';
+import { resolvePick } from '../execution/resolve-nodes.js';
+import { type SenderEnd, SenderGone } from '../execution/sender-end.js';
 import type { DrawnFault, RandomOutcome } from '../random-fault.js';
 import { membersOf } from './shape-links.js';
 
@@ -29,10 +41,9 @@ export interface RandomFaults {
   readonly overlaps?: true;
 }
 
-type Lift = () => void | Promise<void>;
-
-interface AppliedFault extends Pick<DrawnFault, 'line' | 'repair'> {
-  readonly lift: Lift;
+interface AppliedFault extends Pick<DrawnFault, 'line' | 'keeps'> {
+  /** Takes the fault back, and returns commands with the same effect. */
+  readonly lift: () => Promise<readonly string[]>;
 }
 
 /** The answer lists this many faults. Of more, it lists the last ones. */
@@ -42,17 +53,29 @@ const MAX_LISTED = 10_000;
 export const runRandomFaults = async (
   action: RandomFaults,
   context: ExecutionContext,
+  ends: readonly SenderEnd[],
 ): Promise<CommandAnswer> => {
   const run = new RandomRun(action, context);
-  context.randomRuns.add(run.stop);
+  let isAbandoned = false;
+  const abandon = (): Promise<void> => {
+    isAbandoned = true;
+    return run.stop();
+  };
+  context.randomRuns.add(run);
+  for (const end of ends) end.tasks.add(abandon);
   try {
-    return await run.run();
+    const answer = await run.answer;
+    if (isAbandoned) throw new SenderGone(`${answer.text}, because their sender was gone or silent`);
+    return answer;
   } finally {
-    context.randomRuns.delete(run.stop);
+    context.randomRuns.delete(run);
+    for (const end of ends) end.tasks.delete(abandon);
   }
 };
 
-class RandomRun {
+class RandomRun implements RunningRandom {
+  readonly held = new Set<NodeFault>();
+  readonly answer: Promise<CommandAnswer>;
   readonly #action: RandomFaults;
   readonly #context: ExecutionContext;
   readonly #generator: FaultGenerator;
@@ -71,14 +94,16 @@ class RandomRun {
       context.random.below(2 ** 31),
     );
     this.#startedAt = context.now();
+    this.answer = this.#run();
   }
 
-  readonly stop = (): void => {
+  async stop(): Promise<void> {
     this.#isStopped = true;
     this.#wake();
-  };
+    await this.answer.catch(() => {});
+  }
 
-  async run(): Promise<CommandAnswer> {
+  async #run(): Promise<CommandAnswer> {
     const { everyMs, forMs, overlaps } = this.#action;
     let planned = 0;
     let drawn = 0;
@@ -98,19 +123,52 @@ class RandomRun {
   /** Applies a fault, waits until `endMs`, and removes the fault. Returns false if it could not be applied. */
   async #hold(fault: RandomFault | null, endMs: number, addsSecond: boolean): Promise<boolean> {
     const fromMs = this.#elapsedMs();
-    const applied = fault === null || this.#isStopped ? null : await tryApply(fault, this.#context);
+    const applied = fault === null || this.#isStopped ? null : await this.#apply(fault).catch(skip);
     const setAtMs = this.#elapsedMs();
-    if (fault !== null && addsSecond) {
-      await this.#sleepUntil((fromMs + endMs) / 2);
-      await this.#hold(this.#generator.beside(fault.kind, this.#context.control.status()), endMs, false);
-    } else await this.#sleepUntil(endMs);
-    if (fault === null || applied === null) return false;
-    const toMs = FAULT_TABLE[fault.kind].changes === 'nothing' ? setAtMs : this.#elapsedMs();
-    this.#applied++;
-    this.#faults.push({ kind: fault.kind, line: applied.line, repair: applied.repair, fromMs, toMs });
-    if (this.#faults.length > MAX_LISTED) this.#faults.shift();
-    await applied.lift();
-    return true;
+    try {
+      if (fault !== null && addsSecond) {
+        await this.#sleepUntil((fromMs + endMs) / 2);
+        await this.#hold(this.#generator.beside(fault.kind, this.#context.control.status()), endMs, false);
+      } else await this.#sleepUntil(endMs);
+    } finally {
+      if (fault !== null && applied !== null) {
+        const toMs = FAULT_TABLE[fault.kind].changes === 'nothing' ? setAtMs : this.#elapsedMs();
+        const { lift, ...lines } = applied;
+        this.#applied++;
+        this.#faults.push({ kind: fault.kind, ...lines, repair: await lift(), fromMs, toMs });
+        if (this.#faults.length > MAX_LISTED) this.#faults.shift();
+      }
+    }
+    return applied !== null;
+  }
+
+  async #apply(fault: RandomFault): Promise<AppliedFault> {
+    const { control } = this.#context;
+    const { links, leader } = control.status();
+    const drawnLine = faultLine(withNamedNode(leader === null ? withoutLeader(fault) : fault, this.#context));
+    const layer = newLayerName();
+    const layered = this.#context.child(inLayer(control, layer));
+    const { data } = await whereReached(layered.runUnlogged(drawnLine), { text: '' });
+    const { line = drawnLine, groups = [] } = (data ?? {}) as Partial<FaultTargets>;
+    const nodes = groups.flat();
+    control.note({ code: 'random-fault', message: line }, nodes.length === 1 ? nodes[0] : undefined);
+    const { changes } = FAULT_TABLE[fault.kind];
+    if (changes === 'links') {
+      const keeps = keptLines(fault.kind, links, control.status().links);
+      return { line, ...(keeps.length > 0 && { keeps }), lift: () => changeLayers(control, 'remove', layer) };
+    }
+    const own = nodeFaultsOf(control.status()).filter(({ node, part, repair }) =>
+      part === 'process' ? changes === 'nodes' && nodes.includes(node) : fault.repair?.includes(repair),
+    );
+    for (const each of own) this.held.add(each);
+    return { line, lift: async () => (await Promise.all(own.map(each => this.#lift(each)))).flat() };
+  }
+
+  async #lift(fault: NodeFault): Promise<readonly string[]> {
+    const repairs = repairsOf(fault, this.#context.control.status());
+    for (const line of repairs) await this.#context.runUnlogged(line);
+    this.held.delete(fault);
+    return repairs;
   }
 
   #elapsedMs(): number {
@@ -127,84 +185,43 @@ class RandomRun {
 }
 
 /** Ends every running `random` command. Each one removes its current fault. @throws ControlError `refused` if none runs */
-export const stopRandomFaults = ({ randomRuns }: ExecutionContext): string => {
+export function stopRandomFaults({ randomRuns }: ExecutionContext): CommandAnswer {
   if (randomRuns.size === 0) throw new ControlError('refused', 'no random command is running');
-  for (const stop of randomRuns) stop();
-  return 'the random faults end';
-};
-
-const tryApply = async (fault: RandomFault, context: ExecutionContext): Promise<AppliedFault | null> => {
-  try {
-    return await applyFault(fault, context);
-  } catch (error) {
-    if (error instanceof ControlError) return null;
-    throw error;
-  }
-};
-
-const applyFault = async (fault: RandomFault, context: ExecutionContext): Promise<AppliedFault> => {
-  const { links, leader } = context.control.status();
-  const drawnLine = faultLine(leader === null ? withoutLeader(fault) : fault);
-  const { data } = await whereReached(context.runUnlogged(drawnLine), { text: '' });
-  const { line = drawnLine, groups = [] } = (data ?? {}) as Partial<FaultTargets>;
-  const nodes = groups.flat();
-  context.control.note({ code: 'random-fault', message: line }, nodes.length === 1 ? nodes[0] : undefined);
-  const { changes } = FAULT_TABLE[fault.kind];
-  if (changes === 'links') return linkFault(line, links, context);
-  if (changes === 'nodes') {
-    const [verb, liftOne] = fault.kind === 'kill' ? ['revive', reviveUnlessUp] : ['resume', resumeIfPaused];
-    const lift = async () => void (await Promise.all(nodes.map(node => liftOne(node, context))));
-    return { line, repair: [`${verb} ${nodes.join()}`], lift };
-  }
-  const { repair = [] } = fault;
-  const lift = async (): Promise<void> => {
-    for (const step of repair) await context.runUnlogged(step);
-  };
-  return { line, repair, lift };
-};
-
-/** Ignores hosts that cannot be reached: they receive the change when they are back. @returns `otherwise` if a host was not reached */
-const whereReached = async <T>(change: T | Promise<T>, otherwise: T): Promise<T> => {
-  try {
-    return await change;
-  } catch (error) {
-    if (error instanceof ControlError && error.code === 'hosts-missed') return otherwise;
-    throw error;
-  }
-};
-
-/** Describes a fault that has just changed the links from `before`. */
-const linkFault = (
-  line: string,
-  before: readonly LinkStatus[],
-  { control }: ExecutionContext,
-): AppliedFault => ({
-  line,
-  repair: repairOf(before, control.status().links),
-  lift: async () => {
-    const changes = withLaterNodes(before, control.matrix().length)
-      .filter(({ from, to }) => from !== to)
-      .map(({ from, to, faults }) => Promise.resolve(control.perform({ kind: 'link', from, to, faults })));
-    await whereReached(Promise.all(changes), []);
-  },
-});
-
-function repairOf(before: readonly LinkStatus[], now: readonly LinkStatus[]): readonly string[] {
-  if (before.every(({ faults }) => isPerfect(faults))) return ['heal'];
-  return before.flatMap(({ from, to, faults }, place) =>
-    linkSettings(faults, now[place]?.faults).map(({ name, value }) => `${name} ${from} ${to} ${value}`),
-  );
+  for (const run of randomRuns) void run.stop();
+  return { text: 'the random faults end' };
 }
 
-const stateOf = (node: number, { control }: ExecutionContext) =>
-  control.status().nodes.find(status => status.node === node)?.state;
+/** The answers of `cut` and `clog` have no line that repeats them, so their node is chosen here. */
+function withNamedNode(fault: RandomFault, context: ExecutionContext): RandomFault {
+  if (fault.kind !== 'one-way' && fault.kind !== 'clog') return fault;
+  const words = fault.words.map(kind =>
+    kind === 'leader' || kind === 'random' ? resolvePick({ kind }, context) : kind,
+  );
+  return { ...fault, words };
+}
 
-/** Revives the node, unless another user has revived it already. */
-const reviveUnlessUp = async (node: number, context: ExecutionContext): Promise<void> => {
-  const state = stateOf(node, context);
-  if (state === 'down' || state === 'faulty') await context.control.perform({ kind: 'revive', node });
+function skip(error: unknown): null {
+  if (error instanceof ControlError) return null;
+  throw error;
+}
+
+/** The fault that the plain command of a kind replaces on every link. */
+const REPLACED: Partial<Record<RandomFaultKind, LinkFaultName>> = {
+  partition: 'edit',
+  drop: 'edit',
+  delay: 'delay',
+  duplicate: 'duplicate',
+  reorder: 'reorder',
 };
 
-const resumeIfPaused = async (node: number, context: ExecutionContext): Promise<void> => {
-  if (stateOf(node, context) === 'paused') await context.control.perform({ kind: 'resume', node });
-};
+function keptLines(
+  kind: RandomFaultKind,
+  before: readonly LinkStatus[],
+  now: readonly LinkStatus[],
+): readonly string[] {
+  return before.flatMap(link =>
+    linkSettings((linkIn(now, link) ?? link).faults)
+      .filter(({ name }) => name === REPLACED[kind] && hasFault(link.faults, name))
+      .map(({ name, value }) => `${name} ${link.from} ${link.to} ${value}`),
+  );
+}

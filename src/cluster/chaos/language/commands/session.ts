@@ -295,8 +295,8 @@ export const SESSION_COMMANDS = {
       const times = `every ${printDuration(everyMs)} for ${printDuration(forMs)}`;
       return words('random', kinds, times, action.overlaps ? 'overlap' : '');
     },
-    run: (action, context) =>
-      action.kind === 'random' ? runRandomFaults(action, context) : { text: stopRandomFaults(context) },
+    run: (action, context, { ends }) =>
+      action.kind === 'random' ? runRandomFaults(action, context, ends) : stopRandomFaults(context),
     logs: { random: 'command', 'random-stop': 'command' },
     isOnceOnly: true,
     takesMs: action => (action.kind === 'random' ? action.forMs + action.everyMs : 0),
@@ -361,11 +361,12 @@ export const SESSION_COMMANDS = {
       if (action.kind === 'record-stop') return 'record stop';
       return words('record', action.path === 'stop' ? '"stop"' : quoteText(action.path));
     },
-    run: (action, { recorder }) => {
+    run: (action, context) => {
+      const { recorder } = context;
       if (action.kind === 'record') {
         if (recorder.path !== null)
           throw new ControlError('refused', `already recording to ${recorder.path}`);
-        recorder.start(action.path);
+        recorder.start(action.path, context);
         return { text: `recording to ${action.path}` };
       }
       const recording = recorder.stop();

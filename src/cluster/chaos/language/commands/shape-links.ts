@@ -10,7 +10,7 @@ import type { Matrix } from '../../../router/matrix.js';
 import { partitionMatrix } from '../../../router/shapes.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { faultTargets } from '../execution/fault-targets.js';
-import { isMember, leaderOf, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
+import { isMember, leaderOf, resolvePicks, resolveSet } from '../execution/resolve-nodes.js';
 import type { NodePick, NodeSet } from '../selector.js';
 
 /** One side of a partition. */
@@ -47,7 +47,7 @@ export const partition = async (shape: PartitionShape, context: ExecutionContext
 };
 
 export const isolate = async (set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
-  const nodes = resolveSet(set, context, isMember);
+  const nodes = resolveSet(set, context);
   await onEveryLink(nodes, { drop: 1 }, context);
   return {
     text: `isolated: ${nodes.join(',')}`,
@@ -123,9 +123,10 @@ const withLeader = (
     );
   }
   const leader = centerOf(context, members);
-  const others = members.filter(node => node !== leader);
-  const inside = [leader, ...others.slice(0, count - 1)].toSorted((one, other) => one - other);
-  return [inside, others.slice(count - 1)].filter(group => group.length > 0);
+  // A majority of dead nodes could not commit.
+  const runningFirst = new Set([leader, ...resolveSet({ kind: 'followers' }, context), ...members]);
+  const inside = [...runningFirst].slice(0, count).toSorted((one, other) => one - other);
+  return [inside, members.filter(node => !inside.includes(node))].filter(group => group.length > 0);
 };
 
 const randomHalves = (
@@ -143,7 +144,8 @@ const resolveGroups = (
   context: ExecutionContext,
   members: readonly number[],
 ): readonly (readonly number[])[] => {
-  const resolved = groups.map(group => [...new Set(group.map(pick => resolvePick(pick, context, isMember)))]);
+  const nodes = resolvePicks(groups.flat(), context);
+  const resolved = groups.map(group => [...new Set(nodes.splice(0, group.length))]);
   const taken = new Set<number>();
   for (const node of resolved.flat()) {
     if (taken.has(node)) throw new ControlError('bad-value', `node ${node} is in two groups`);

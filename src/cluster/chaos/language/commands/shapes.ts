@@ -8,7 +8,7 @@ import { PERFECT_LINK } from '../../../../contract/link-faults.js';
 import { bridgeMatrix, ringMatrix, SMALLEST_RING } from '../../../router/shapes.js';
 import { ArgumentReader } from '../argument-reader.js';
 import { faultTargets } from '../execution/fault-targets.js';
-import { isMember, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
+import { resolvePick, resolveSet } from '../execution/resolve-nodes.js';
 import { restInPieces } from '../matrix-argument.js';
 import { words } from '../quote.js';
 import {
@@ -71,7 +71,7 @@ const readGroups = (reader: ArgumentReader): readonly Group[] => {
     group.push(...picksIn(reader, text, start, seen));
   }
   if (groups.at(-1)?.length === 0) reader.fail(end, reader.nodeExpectation(), 'the end of the line');
-  checkCoverage(reader, groups, end);
+  checkSecondGroup(reader, groups, end);
   return groups;
 };
 
@@ -91,34 +91,20 @@ const picksIn = (
   let at = from;
   for (const part of bare.split(',')) {
     if (seen.has(part)) reader.fail(at, 'each node once', part);
-    seen.set(part, true);
+    if (!/^(follower|random)$/i.test(part)) seen.set(part, true);
     at += part.length + 1;
   }
   return picks;
 };
 
-/**
- * Checks groups that consist of plain node numbers only. Two or more groups must contain every node. A single group must leave out at least one node.
- */
-const checkCoverage = (reader: ArgumentReader, groups: readonly Group[], end: number): void => {
-  const { nodes } = reader.context;
-  if (nodes === undefined) return;
-  const named = new Set<number>();
-  for (const pick of groups.flat()) {
-    if (pick.kind !== 'node') return;
-    named.add(pick.node);
-  }
-  const missing = Array.from({ length: nodes }, (_, node) => node).find(node => !named.has(node));
-  if (groups.length === 1) {
-    if (missing === undefined)
-      reader.fail(
-        end,
-        'a second group after a bar, as in 0,1 | 2: all nodes are in this one',
-        'the end of the line',
-      );
-  } else if (missing !== undefined) {
-    reader.fail(end, `every node in a group, also ${missing}`, 'the end of the line');
-  }
+/** A single group must leave out a node. Only the running cluster knows whether several groups cover its members. */
+const checkSecondGroup = (reader: ArgumentReader, [first, second]: readonly Group[], end: number): void => {
+  if (second === undefined && first?.length === reader.context.nodes)
+    reader.fail(
+      end,
+      'a second group after a bar, as in 0,1 | 2: all nodes are in this one',
+      'the end of the line',
+    );
 };
 
 const printPartition = (shape: PartitionShape): string => {
@@ -165,7 +151,7 @@ export const SHAPE_COMMANDS = {
       const members = membersOf(context);
       if (members.length < 3) throw needs('a bridge', 3);
       const middle = members[Math.floor(members.length / 2)] ?? 0;
-      const bridge = node === null ? middle : resolvePick(node, context, isMember);
+      const bridge = node === null ? middle : resolvePick(node, context);
       await setMatrix(size => bridgeMatrix(size, members, bridge), context);
       return {
         text: `two halves see each other only through node ${bridge}`,
@@ -203,7 +189,7 @@ export const SHAPE_COMMANDS = {
         await context.control.perform({ kind: 'heal' });
         return { text: 'all links are perfect' };
       }
-      const nodes = resolveSet(set, context, isMember);
+      const nodes = resolveSet(set, context, 'heal');
       await onEveryLink(nodes, PERFECT_LINK, context);
       return { text: `links of ${nodes.join(',')} are perfect` };
     },

@@ -62,14 +62,27 @@ export class CallLog {
     };
   }
 
-  /** Returns the calls so far. @param owner leaves out the reads of other owners; null: none */
-  snapshot(probe: (args: readonly string[]) => Promise<KvResult>, owner: object | null): ScriptCalls {
+  /**
+   * Returns the calls so far.
+   *
+   * @param owner leaves out the reads of other owners; null: none
+   * @param since leaves out the calls that had ended before the first call of this owner; null: none
+   */
+  snapshot(
+    probe: (args: readonly string[]) => Promise<KvResult>,
+    owner: object | null,
+    since: object | null,
+  ): ScriptCalls {
+    const fromNs =
+      since === null ? 0 : (this.#calls[this.#owners.indexOf(since)]?.callNs ?? Number.POSITIVE_INFINITY);
+    const isEarlier = ({ end }: ScriptCall): boolean => end !== null && end.atNs < fromNs;
     const isRead = ([name = '']: readonly string[]): boolean => commandNamed(name)?.access === 'read';
     return {
       calls: this.#calls.filter(
-        ({ args }, at) => owner === null || this.#owners[at] === owner || !isRead(args),
+        (call, at) =>
+          !isEarlier(call) && (owner === null || this.#owners[at] === owner || !isRead(call.args)),
       ),
-      startsEmpty: this.#startsEmpty,
+      startsEmpty: this.#startsEmpty && !this.#calls.some(isEarlier),
       dropped: this.#dropped,
       read: async args => {
         const callNs = this.#nextNs();

@@ -15,14 +15,16 @@ import type { Caller } from './session-clients.js';
 export async function checkHistory(
   question: HistoryQuestion,
   context: ExecutionContext,
-  { role, clients }: Caller,
+  { role, clients, isScript }: Caller,
 ): Promise<Observation> {
   const { log } = context.owners;
   const owner = role === 'client' ? clients : null;
   const hasCalls = log !== null && !log.isEmpty && owner?.hasCalls !== false;
   if (!context.hasWorkload && log !== null && !hasCalls)
     return undecided('no key command was sent, and no workload was started');
-  const calls = hasCalls ? log.snapshot(args => probeCluster(args, context), owner) : null;
+  const calls = hasCalls
+    ? log.snapshot(args => probeCluster(args, context), owner, isScript ? clients : null)
+    : null;
   const own = calls && ((await (await context.workload()).checkCalls?.(calls, question)) ?? null);
   if (own !== null && (own.isRefuted === true || !context.hasWorkload)) return observationOf(own);
   const workload = await context.existingWorkload();

@@ -19,6 +19,7 @@ export interface OwnerId {
 
 interface Owner {
   readonly kind: OwnerId['kind'];
+  readonly isScript: boolean;
   readonly clients: SessionClients;
   /** Whether the owner needs the log of calls. */
   isClient: boolean;
@@ -40,6 +41,9 @@ const MAX_OWNERS = 256;
 const MAX_EXPIRED = 16;
 /** A paused node closes its connections only when it runs again. */
 const CLOSE_LIMIT_MS = 1_000;
+
+/** An attached program names its typed lines `PROGRAM/`, and each of its scripts `PROGRAM/RUN`. */
+export const isScript = ({ name }: OwnerId): boolean => name !== '' && !name.endsWith('/');
 
 const keyOf = ({ kind, name }: OwnerId): string => `${kind} ${name}`;
 
@@ -90,6 +94,7 @@ export class ClientOwners implements SharedByOwners {
     const { names } = owner.clients;
     const closed = owner.clients.close('all', 'the call was still open when its client ended');
     if (names.length > 0) await Promise.race([closed, this.#clock.sleep(CLOSE_LIMIT_MS)]);
+    await owner.clients.end.stopTasks();
     return names;
   }
 
@@ -105,6 +110,7 @@ export class ClientOwners implements SharedByOwners {
       throw new ControlError('refused', `${MAX_OWNERS} programs are attached already`);
     const owner: Owner = {
       kind: id.kind,
+      isScript: isScript(id),
       clients: new SessionClients(this),
       isClient: false,
       renewedAtMs: 0,
@@ -150,7 +156,8 @@ export class ClientOwners implements SharedByOwners {
     owner.isClient = false;
     void owner.clients.close('all', reason(leaseMs));
     this.#dropUnusedLog();
-    if (owner.clients.names.length === 0) this.#owners.delete(key);
+    if (isRemote) void owner.clients.end.stopTasks();
+    if (owner.clients.names.length === 0 && !owner.isScript) this.#owners.delete(key);
     const expired = [...this.#owners].filter(([, { kind, isWatched }]) => kind === 'remote' && !isWatched);
     for (const [oldest] of expired.slice(0, -MAX_EXPIRED)) this.#owners.delete(oldest);
   }

@@ -1,5 +1,7 @@
 /**
- * The context in which commands execute: the cluster, the clock, and the state of the session.
+ * The context in which commands execute: the cluster, the clock, the variables and the workload.
+ *
+ * All single lines share one context, so that they can build on each other. Each script has a child of it.
  *
  * @module
  */
@@ -13,7 +15,8 @@ import type { NodePick, NodeSet } from '../selector.js';
 import type { Word } from '../word.js';
 import type { OpenWorkload, WorkloadRunner } from '../workload.js';
 import { ClientOwners } from './client-owners.js';
-import { FaultLeases } from './fault-leases.js';
+import { FaultLeases, type RunningRandom } from './fault-leases.js';
+import { SenderGone } from './sender-end.js';
 import { SpeedLeases } from './speed-leases.js';
 
 /** The answer of a command that succeeded. */
@@ -50,13 +53,15 @@ export interface SessionTools {
   /** Runs another line. */
   readonly execute: (line: string) => Promise<ControlAnswer>;
   /** Runs a valid line as a part of another command: the event log and the recording do not get it. @throws ControlError */
-  readonly runUnlogged: (line: string) => Promise<CommandAnswer>;
+  readonly runUnlogged: (line: string, context: ExecutionContext) => Promise<CommandAnswer>;
+  /** Adds a line to the event log and to the recording, and does not run it. */
+  readonly log: (line: string) => void;
   /** Returns the help of one command, or of all. Null: there is no such command. */
   readonly help: (command: string | null) => string | null;
   readonly recorder: {
     /** Null: nothing is being recorded. */
     readonly path: string | null;
-    start(path: string): void;
+    start(path: string, context: ExecutionContext): void;
     /** Returns null if no recording was running. */
     stop(): Recording | null;
   };
@@ -67,45 +72,66 @@ const MAX_NAMES = 1000;
 
 export class ExecutionContext {
   readonly control: ClusterControl;
-  readonly runUnlogged: SessionTools['runUnlogged'];
   readonly help: SessionTools['help'];
   readonly recorder: SessionTools['recorder'];
   readonly now: () => number;
   readonly sleep: (ms: number) => Promise<void>;
   random: Random;
   seed: number;
-  /** For each running `random` command, the function that stops it. */
-  readonly randomRuns = new Set<() => void>();
+  readonly randomRuns: Set<RunningRandom>;
   readonly leases: FaultLeases;
   readonly speedLeases: SpeedLeases;
   readonly owners: ClientOwners;
   /** The nodes that chance has chosen for the selectors of a command, for its recording. */
-  readonly chosen = new WeakMap<object, NodePick | NodeSet>();
+  readonly chosen: WeakMap<object, NodePick | NodeSet>;
   /** Whether a `workload` command has started clients. */
   hasWorkload = false;
   /** The values are bytes. */
   readonly #names = new Map<string, string>();
   readonly anyMessage: boolean;
-  readonly #openWorkload: OpenWorkload | null;
+  readonly #options: InterpreterOptions;
+  readonly #tools: SessionTools;
+  /** All contexts of the cluster whose workload is open. */
+  readonly #withWorkload: Set<ExecutionContext>;
   #workload: Promise<WorkloadRunner> | null = null;
 
-  constructor(control: ClusterControl, options: InterpreterOptions, tools: SessionTools) {
+  constructor(
+    control: ClusterControl,
+    options: InterpreterOptions,
+    tools: SessionTools,
+    parent?: ExecutionContext,
+  ) {
     this.control = control;
-    this.runUnlogged = tools.runUnlogged;
+    this.#options = options;
+    this.#tools = tools;
     this.help = tools.help;
     this.recorder = tools.recorder;
-    this.#openWorkload = options.openWorkload ?? null;
     this.anyMessage = options.anyMessage ?? false;
     this.now = options.now ?? (() => performance.now());
     this.sleep = options.sleep ?? (ms => new Promise(resolve => setTimeout(resolve, ms)));
-    this.seed = options.seed ?? control.status().seed;
-    this.random = new Random(this.seed);
-    this.owners = new ClientOwners(control, this);
-    this.leases = new FaultLeases({ execute: tools.execute, status: async () => control.status() }, this);
-    this.speedLeases = new SpeedLeases(
-      { get: () => control.status().speed ?? 1, set: speed => tools.execute(`speed ${speed}`) },
-      this,
-    );
+    this.seed = parent?.seed ?? options.seed ?? control.status().seed;
+    this.random = parent?.random ?? new Random(this.seed);
+    this.chosen = parent?.chosen ?? new WeakMap();
+    this.randomRuns = parent?.randomRuns ?? new Set();
+    this.#withWorkload = parent === undefined ? new Set() : parent.#withWorkload;
+    this.owners = parent?.owners ?? new ClientOwners(control, this);
+    const { now, sleep, randomRuns } = this;
+    this.leases = parent?.leases ?? new FaultLeases({ ...tools, control, now, sleep, randomRuns });
+    this.speedLeases =
+      parent?.speedLeases ??
+      new SpeedLeases(
+        { get: () => control.status().speed ?? 1, set: speed => tools.execute(`speed ${speed}`) },
+        this,
+      );
+  }
+
+  /** Returns a context without variables and without a workload. It shares the random generator until its own `seed`. */
+  child(control = this.control): ExecutionContext {
+    return new ExecutionContext(control, this.#options, this.#tools, this);
+  }
+
+  runUnlogged(line: string): Promise<CommandAnswer> {
+    return this.#tools.runUnlogged(line, this);
   }
 
   reseed(seed: number): void {
@@ -143,14 +169,20 @@ export class ExecutionContext {
 
   /** Returns the workload runner of this session, and opens it on first use. @throws ControlError `unsupported` if the cluster has no workloads */
   workload(): Promise<WorkloadRunner> {
-    if (this.#openWorkload === null) throw new ControlError('unsupported', 'there are no workloads here');
-    const { nodes } = this.control.status();
-    const members = nodes.filter(({ state }) => state !== 'removed');
+    const { openWorkload } = this.#options;
+    if (openWorkload === undefined) throw new ControlError('unsupported', 'there are no workloads here');
     if (this.#workload === null) {
-      const opened = this.#openWorkload(
-        members.map(({ host, port }) => ({ host, port })),
-        this.seed,
-      );
+      if (this.hasWorkload)
+        throw new SenderGone(
+          'the server has ended the workload of this script, because its program was silent',
+        );
+      const members = () =>
+        this.control
+          .status()
+          .nodes.filter(({ state }) => state !== 'removed')
+          .map(({ host, port }) => ({ host, port }));
+      const opened = openWorkload(members, this.seed);
+      this.#withWorkload.add(this);
       this.#workload = opened;
       // If opening fails, the next `workload` command tries again.
       opened.catch(() => {
@@ -162,17 +194,23 @@ export class ExecutionContext {
 
   /** @throws ControlError `refused` if no workload was started */
   existingWorkload(): Promise<WorkloadRunner> {
-    if (this.#workload === null || !this.hasWorkload)
-      throw new ControlError('refused', 'no workload was started');
-    return this.#workload;
+    if (!this.hasWorkload) throw new ControlError('refused', 'no workload was started');
+    return this.workload();
+  }
+
+  /** Stops the workload, and deletes its history. */
+  async closeWorkload(): Promise<void> {
+    const opened = this.#workload;
+    this.#workload = null;
+    this.#withWorkload.delete(this);
+    await (await opened?.catch(() => null))?.close();
   }
 
   async close(): Promise<void> {
     this.owners.endAll();
     this.leases.endAll();
     this.speedLeases.endAll();
-    const runner = await this.#workload?.catch(() => null);
-    await runner?.close();
+    await Promise.all([...this.#withWorkload].map(context => context.closeWorkload()));
   }
 
   /** Draws `count` different items, or all items if there are fewer. Returns them in the order drawn. */

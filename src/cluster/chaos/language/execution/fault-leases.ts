@@ -1,15 +1,20 @@
 /**
- * Leases on faults. If its holder stops renewing a lease, the cluster returns to the faults that it had when the lease began. So a test
+ * Leases on faults. If its holder stops renewing a lease, the cluster removes the faults that were set since it began. So a test
  * that is killed, or that loses its network, leaves no node dead.
  *
  * @module
  */
 
-import { type ActiveFaults, activeFaultsOf } from '../../../../contract/faults/active-faults.js';
-import type { ClusterControls } from '../../../../contract/faults/controls.js';
-import { restoreDevices, restoreLinks, restoreNodes } from '../../../../contract/faults/restore-faults.js';
-import type { ClusterStatus } from '../../../../contract/status/status.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
+import type { ClusterControl } from '../../../control/cluster-control.js';
+import {
+  changeLayers,
+  isSameFault,
+  isSamePart,
+  type NodeFault,
+  newLayerName,
+  nodeFaultsOf,
+} from './fault-undo.js';
 
 /** If this many leases exist, a new one replaces the oldest expired one. If none has expired, the new one is refused. */
 export const MAX_LEASES = 64;
@@ -17,8 +22,10 @@ export const MAX_LEASES = 64;
 export const LOOK_EVERY_MS = 250;
 
 interface Lease {
-  readonly faults: ActiveFaults;
-  readonly nodes: number;
+  readonly savepoint: string;
+  /** The faults of nodes from before the lease that nobody has repaired since. */
+  earlier: readonly NodeFault[];
+  readonly earlierRuns: WeakSet<RunningRandom>;
   readonly durationMs: number;
   /** Null after the lease has expired. */
   endsAtMs: number | null;
@@ -29,27 +36,46 @@ export interface LeaseClock {
   readonly sleep: (ms: number) => Promise<void>;
 }
 
+/** A `random` command that has not ended. */
+export interface RunningRandom {
+  /** The faults of nodes that the command will take back itself. */
+  readonly held: ReadonlySet<NodeFault>;
+  /** Resolves when the command has removed its faults. Never rejects. */
+  stop(): Promise<void>;
+}
+
+interface LeasedCluster extends LeaseClock {
+  readonly control: ClusterControl;
+  readonly randomRuns: ReadonlySet<RunningRandom>;
+  readonly execute: (line: string) => Promise<unknown>;
+  /** Adds a line to the event log and to the recording, and does not run it. */
+  readonly log: (line: string) => void;
+}
+
 export class FaultLeases {
-  readonly #controls: ClusterControls;
-  readonly #clock: LeaseClock;
+  readonly #cluster: LeasedCluster;
+  /** Oldest first. */
   readonly #leases = new Map<string, Lease>();
 
-  constructor(controls: ClusterControls, clock: LeaseClock) {
-    this.#controls = controls;
-    this.#clock = clock;
+  constructor(cluster: LeasedCluster) {
+    this.#cluster = cluster;
   }
 
   /** @throws ControlError `refused` if there are too many leases */
-  begin(name: string, durationMs: number, status: ClusterStatus): void {
-    this.#leases.delete(name);
-    if (this.#leases.size >= MAX_LEASES) this.#dropExpired();
-    this.#leases.set(name, {
-      faults: activeFaultsOf(status),
-      nodes: status.nodes.length,
+  async begin(name: string, durationMs: number): Promise<void> {
+    const isFull = this.#leases.size >= MAX_LEASES && !this.#leases.has(name);
+    const ended = this.end(isFull ? this.#oldestExpired() : name);
+    const lease = {
+      savepoint: newLayerName(),
+      earlier: this.#plainFaults(),
+      earlierRuns: new WeakSet(this.#cluster.randomRuns),
       durationMs,
       endsAtMs: null,
-    });
+    };
+    this.#leases.set(name, lease);
+    const saved = this.#changeLinks('save', lease);
     this.renew(name);
+    await Promise.all([ended, saved]);
   }
 
   /** Also starts an expired lease again, because its holder may only have been stalled. @throws ControlError `bad-value` */
@@ -57,48 +83,90 @@ export class FaultLeases {
     const lease = this.#leases.get(name);
     if (lease === undefined) throw new ControlError('bad-value', `there is no lease ${name}`);
     const isWatched = lease.endsAtMs !== null;
-    lease.endsAtMs = this.#clock.now() + lease.durationMs;
+    lease.endsAtMs = this.#cluster.now() + lease.durationMs;
     if (!isWatched) void this.#watch(name, lease);
   }
 
   /** Ends the lease, and leaves the faults as they are. */
-  end(name: string): void {
+  async end(name: string): Promise<void> {
+    const lease = this.#leases.get(name);
     this.#leases.delete(name);
+    if (lease !== undefined) await this.#changeLinks('remove', lease);
   }
 
   /** Removes the faults now, and ends the lease. */
   async expire(name: string): Promise<void> {
     const lease = this.#leases.get(name);
-    this.#leases.delete(name);
-    if (lease?.endsAtMs != null) await this.#restore(lease);
+    if (lease?.endsAtMs != null) await this.#undo(lease);
+    if (this.#leases.get(name) === lease) await this.end(name);
   }
 
   endAll(): void {
     this.#leases.clear();
   }
 
-  #dropExpired(): void {
-    const [name] = [...this.#leases].find(([, { endsAtMs }]) => endsAtMs === null) ?? [];
-    if (name === undefined) throw new ControlError('refused', `${MAX_LEASES} leases are in use already`);
-    this.#leases.delete(name);
+  /** Call this after a command on nodes. The timer of a lease notices the repairs that come from elsewhere. */
+  forgetRepaired(): void {
+    const leases = [...this.#leases.values()].filter(({ earlier }) => earlier.length > 0);
+    if (leases.length === 0) return;
+    const status = this.#cluster.control.status();
+    const faults = nodeFaultsOf(status);
+    // The nodes of a host that has just reconnected count as starting, until it reports them.
+    const mayRemain = (old: NodeFault): boolean =>
+      faults.some(fault => isSamePart(fault, old)) ||
+      status.nodes.some(({ node, state }) => node === old.node && state === 'starting');
+    for (const lease of leases) lease.earlier = lease.earlier.filter(mayRemain);
   }
 
-  async #restore({ faults, nodes }: Lease): Promise<void> {
-    await restoreLinks(this.#controls, faults, nodes);
-    await restoreDevices(this.#controls, faults);
-    await restoreNodes(this.#controls, faults);
+  #oldestExpired(): string {
+    const [name] = [...this.#leases].find(([, { endsAtMs }]) => endsAtMs === null) ?? [];
+    if (name === undefined) throw new ControlError('refused', `${MAX_LEASES} leases are in use already`);
+    return name;
+  }
+
+  #plainFaults(): readonly NodeFault[] {
+    const { control, randomRuns } = this.#cluster;
+    const held = [...randomRuns].flatMap(run => [...run.held]);
+    return nodeFaultsOf(control.status()).filter(fault => !held.some(other => isSameFault(fault, other)));
+  }
+
+  /** An error concerns only other hosts, which get the change with the next table of faults. */
+  #changeLinks(step: 'save' | 'rollback' | 'remove', { savepoint }: Lease): Promise<readonly string[]> {
+    return changeLayers(this.#cluster.control, step, savepoint).catch(() => []);
+  }
+
+  async #undo(lease: Lease): Promise<void> {
+    const { randomRuns, execute, log } = this.#cluster;
+    lease.endsAtMs = null;
+    await Promise.all([...randomRuns].filter(run => !lease.earlierRuns.has(run)).map(run => run.stop()));
+    for (const line of await this.#changeLinks('rollback', lease)) log(line);
+    const { earlier } = lease;
+    for (const fault of this.#plainFaults()) {
+      const replaced = earlier.find(old => isSamePart(old, fault));
+      for (const line of linesBack(fault, replaced)) await execute(`try ${line}`);
+    }
+    const leases = [...this.#leases.values()];
+    if (leases.includes(lease))
+      for (const later of leases.slice(leases.indexOf(lease))) later.earlier = earlier;
+    this.forgetRepaired();
   }
 
   async #watch(name: string, lease: Lease): Promise<void> {
-    const { now, sleep } = this.#clock;
-    while (this.#leases.get(name) === lease) {
-      const leftMs = (lease.endsAtMs ?? 0) - now();
-      if (leftMs <= 0) {
-        lease.endsAtMs = null;
-        await this.#restore(lease);
-        return;
-      }
+    const { now, sleep } = this.#cluster;
+    while (this.#leases.get(name) === lease && lease.endsAtMs !== null) {
+      this.forgetRepaired();
+      const leftMs = lease.endsAtMs - now();
+      if (leftMs <= 0) return this.#undo(lease);
       await sleep(Math.min(leftMs, LOOK_EVERY_MS));
     }
   }
+}
+
+/** Returns the commands that take back a fault, and put back the one that it has replaced. */
+function linesBack(fault: NodeFault, replaced: NodeFault | undefined): readonly string[] {
+  if (replaced === undefined) return [fault.repair];
+  if (replaced.line === fault.line) return [];
+  if (fault.part !== 'process') return [replaced.line];
+  // A kill can replace a pause, but only a revived node can be paused.
+  return replaced.line === `pause ${fault.node}` ? [fault.repair, replaced.line] : [fault.repair];
 }

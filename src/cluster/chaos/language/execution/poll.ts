@@ -7,12 +7,13 @@
  * @module
  */
 
-import { CaughtUp } from '../../../control/status/caught-up.js';
 import { reportsReach } from '../../../control/status/conditions.js';
 import type { Condition } from '../condition.js';
 import { checkCondition } from './check-condition.js';
 import type { ExecutionContext } from './execution-context.js';
+import { LaggingReplicas } from './lagging-replicas.js';
 import { type Observation, undecided } from './observation.js';
+import { VacantRole } from './resolve-nodes.js';
 import type { Caller } from './session-clients.js';
 
 const INTERVAL_MS = 25;
@@ -132,20 +133,27 @@ export async function pollFor(
   return poll.last ?? silence(`no answer in this time${hasLeader ? '' : ', and there is no leader'}`);
 }
 
+/** A condition on the leader does not hold during an election, but may hold after it. */
+function notYet(error: unknown): Observation {
+  if (error instanceof VacantRole) return { holds: false, seen: error.message };
+  throw error;
+}
+
 function checkOf(
   condition: Condition,
   until: Until,
   context: ExecutionContext,
   caller: Caller,
 ): () => Promise<Observation> {
-  const underLoad = condition.kind === 'converged' ? new CaughtUp() : null;
+  const underLoad = condition.kind === 'converged' ? new LaggingReplicas(context) : null;
   const applied = underLoad !== null && until === 'holds' ? context.control.appliedIndex?.() : undefined;
   const isFresh = applied === undefined ? () => true : reportsReach(applied);
   return async () => {
     if (applied !== undefined) await applied;
     if (!isFresh(context.control.status())) return STALE;
-    const observation = await checkCondition(condition, context, caller);
-    const index = observation.holds ? null : (underLoad?.look(context.control.status()) ?? null);
+    const observation = await checkCondition(condition, context, caller).catch(notYet);
+    if (observation.holds || underLoad === null) return observation;
+    const index = until === 'holds' ? underLoad.haveCaughtUp() : await underLoad.willCatchUp();
     if (index === null) return observation;
     const at = index === 0 ? '' : `, and their states were equal at entry ${index}`;
     return { holds: true, seen: `all have applied what was committed before${at}` };

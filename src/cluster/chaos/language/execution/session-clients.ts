@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
 import type { ConnectionAnswer, KvResult } from '../../../common/actions/action.js';
 import { unanswered, unsent } from '../../../common/actions/unanswered.js';
@@ -12,6 +13,7 @@ import type { ClusterControl } from '../../../control/cluster-control.js';
 import type { EndedCall } from '../../../control/handle.js';
 import type { CallLog } from './call-log.js';
 import { askConnection, NamedClient } from './named-client.js';
+import { SenderEnd } from './sender-end.js';
 
 /** Who runs a line. */
 export interface Caller {
@@ -21,6 +23,10 @@ export interface Caller {
    */
   readonly role: 'client' | 'operator';
   readonly clients: SessionClients;
+  /** Whether the line belongs to a script, whose history has no earlier calls. */
+  readonly isScript: boolean;
+  /** A line that goes on injecting faults stops at the first of these. */
+  readonly ends: readonly SenderEnd[];
   /** Whether the owner has used the named client of the line before, perhaps at another server. */
   readonly isClientOld: boolean;
   /** The beginning of the line, if a user of the terminal UI has typed it. */
@@ -77,6 +83,8 @@ const MAX_OPEN_CALLS = 10_000;
 export class SessionClients {
   /** The last change that `start` has begun, until a fault follows it. */
   startedChange: { readonly line: string; readonly hasEnded: () => boolean } | null = null;
+  /** What ends with the owner, apart from its clients. */
+  readonly end = new SenderEnd();
   readonly #shared: SharedByOwners;
   readonly #named = new Map<string, NamedClient>();
   /** The key null has the newest call of all. */

@@ -1,0 +1,117 @@
+/** @module Sends true, false and late lines through every program that runs a script. All must give the same verdict. */
+import * as assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { test } from 'uvu';
+import { parseScript } from '../../../src/cluster/chaos/script/script.js';
+import { type Cluster, startCluster } from '../../../src/index.js';
+import { ScriptSession } from '../../../tui/activities/script-session.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
+import { RAFTKV } from '../../helpers/serve.js';
+
+const TUI = fileURLToPath(new URL('../../../../scripts/raftkv-tui.js', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+let cluster: Cluster;
+
+test.before(async () => {
+  cluster = await startCluster({ nodes: 1, threads: 'one' });
+});
+test.after(async () => {
+  await cluster.stop();
+  rmSync(folder, { recursive: true });
+});
+
+/** Reads until the script has set the key `end`, and a moment longer. The run without faults has no key `begun`. */
+const PROGRAM = `
+const { hostname, port } = new URL(process.env.REDIS_URL);
+const socket = require('node:net').connect(port, hostname, () => socket.write('EXISTS begun end\\r\\n'));
+socket.on('data', reply => {
+  if (reply.includes('1')) setTimeout(() => socket.write('EXISTS begun end\\r\\n'), 50);
+  else setTimeout(() => socket.end(), reply.includes('2') ? 1500 : 0);
+});`;
+
+interface Ran {
+  readonly isPass: boolean;
+  readonly output: string;
+}
+
+function program(lines: readonly string[], ...args: readonly string[]): Ran {
+  writeFileSync(join(folder, 'a.chaos'), lines.join('\n'));
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd: folder,
+    encoding: 'utf8',
+    timeout: HANG_MS,
+  });
+  return { isPass: status === 0, output: stdout + stderr };
+}
+
+const ENTRIES = {
+  'run on threads': lines => program(lines, RAFTKV, 'run', 'a.chaos'),
+  'run --simulated': lines => program(lines, RAFTKV, 'run', 'a.chaos', '--simulated'),
+  try: lines => program(lines, RAFTKV, 'try', '--script', 'a.chaos', '--', process.execPath, '-e', PROGRAM),
+  attached: async lines => {
+    const { host, port } = (await cluster.status()).nodes[0] ?? assert.fail();
+    return program(lines, TUI, '--connect', `${host}:${port}`, '--script', 'a.chaos');
+  },
+  'terminal UI': async lines => {
+    const script = parseScript(lines.join('\n'));
+    const session = new ScriptSession({
+      name: 'a',
+      script,
+      cluster,
+      execute: (line, sender) => cluster.execute(line, sender),
+      show: () => {},
+    });
+    const { steps } = await session.run();
+    return {
+      isPass: session.verdict === 'PASS',
+      output: [...steps.map(({ answer }) => answer), ...session.notes].join('\n'),
+    };
+  },
+} satisfies Record<string, (lines: readonly string[]) => Ran | Promise<Ran>>;
+
+const HEAD = ['nodes 1', 'clients delay 1ms', 'put begun 1'];
+const TABLE = [
+  // Stopped time does not stop a TTL.
+  {
+    isPass: true,
+    lines: ['set t 1 px 900', 'speed 0', 'wait 1s', 'speed 1', 'expect value of t is missing', 'put end 1'],
+  },
+  {
+    isPass: false,
+    lines: ['wait 10ms', 'put end 1', 'expect up = 7', 'put a 1'],
+    says: /up is 1[\s\S]*line 7: never ran/,
+  },
+];
+
+for (const [name, run] of Object.entries(ENTRIES))
+  for (const { isPass, lines, says = /./ } of TABLE)
+    test(`${name}: a ${isPass} line`, async () => {
+      const ran = await run([...HEAD, ...lines]);
+      assert.equal(ran.isPass, isPass, ran.output);
+      assert.match(ran.output, says);
+    });
+
+test('the library gives the same results line by line', async () => {
+  for (const { isPass, lines } of TABLE) {
+    const kinds = [];
+    for (const line of lines) kinds.push((await cluster.execute(line)).kind);
+    assert.equal(kinds.includes('failed'), !isPass);
+  }
+  await assert.rejects(cluster.partition([[0], [1]]), { code: 'bad-node' });
+});
+
+test('try names the lines that come too late for its program', () => {
+  const { output } = ENTRIES.try([...HEAD, 'put end 1', 'at 9m expect up = 7', 'heal']);
+  assert.match(output, /line 5: the program ended before `expect up = 7`[\s\S]*line 6: never ran/);
+});
+
+test('an attached script names the lines that describe another cluster', async () => {
+  const { output } = await ENTRIES.attached(['nodes 5', 'config reads lease', 'status']);
+  assert.match(output, /line 1: `nodes 5` was ignored.*\n.*line 2: `config reads` was ignored/);
+});
+
+test.run();

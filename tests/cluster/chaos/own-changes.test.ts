@@ -1,0 +1,184 @@
+/** @module Tests in virtual time what the model of `generated/` does not see: held messages and syncs, crashes, workloads and histories. */
+import * as assert from 'node:assert/strict';
+import { test } from 'uvu';
+import { connect } from '../../../src/base/client/connection.js';
+import { controlsOf } from '../../../src/cluster/chaos/harness-controls.js';
+import { withOwner } from '../../../src/cluster/chaos/owner-requests.js';
+import { drawnFaultsOf } from '../../../src/cluster/chaos/script/fault-periods.js';
+import { noteText } from '../../../src/cluster/chaos/script/outcome-text.js';
+import {
+  type RunOptions,
+  runOnCluster,
+  type ScriptCluster,
+} from '../../../src/cluster/chaos/script/run-on-cluster.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.js';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
+import { activeFaultsOf, lineOf } from '../../../src/contract/faults/active-faults.js';
+import { restoreLinks } from '../../../src/contract/faults/restore-faults.js';
+import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
+import { withThreeHosts } from '../hosts/simulated-hosts.js';
+
+const fileOf = (lines: string) => ({ path: '', script: parseScript(lines.replaceAll('; ', '\n')) });
+
+const toolsOf = (handle: ScriptCluster) => ({
+  handle,
+  script: (lines: string, options: RunOptions = {}) => runOnCluster(handle, fileOf(lines), options),
+  /** Sends single lines, which must succeed. */
+  chaos: async (lines: string): Promise<void> => {
+    for (const line of lines.split('; ')) {
+      const { kind, text } = await handle.execute(line, 'gateway');
+      assert.equal(kind, 'done', `${line}: ${text}`);
+    }
+  },
+  faults: async () => [...activeFaultsOf(await handle.status()).values()].map(lineOf),
+});
+
+function simulated(name: string, use: (tools: ReturnType<typeof toolsOf>) => Promise<void>): void {
+  const file = { ...fileOf('status'), text: '', nodes: 3, config: LOCAL_CONFIG };
+  test(name, () => withSimulatedCluster({ plan: scriptPlan(file, 1) }, ({ handle }) => use(toolsOf(handle))));
+}
+
+for (const [name, lines] of Object.entries({
+  'a faster disk ends the sync that has begun':
+    'transfer 0; disk 1 slow 9m; put a 1; wait 100ms; disk 1 slow 1ms; kill 2; expect available within 2s',
+  'an expired lease leaves the messages in an earlier clog':
+    'transfer 0; clog 0 1; lease t 1s; put a 1; delay 2 0 5ms; lease t expire; wait 50ms; expect value of a at 1 is missing',
+  'a partition needs only the members': 'add 3; remove 1; partition 0,2 | 3',
+  'the roles of a partition are different nodes':
+    'partition follower | leader | follower; expect no leader within 3s',
+  'a majority consists of running nodes': 'transfer 2; kill 0; partition majority; expect available for 1s',
+  'a wait outlasts an election': 'pause leader; wait until available via leader',
+  'single lines build on each other':
+    'let n = follower; workload counter rate 50; kill $n; wait 1s; expect linearizable',
+  'a healthy cluster stays converged under load': 'workload counter rate 100; expect converged for 1s',
+}))
+  simulated(name, ({ chaos }) => chaos(lines));
+
+simulated('a follower that stays seconds behind has not converged', async ({ script }) => {
+  for (const limit of ['within 8s', 'for 1s']) {
+    const { failure } = await script(
+      `transfer 0; workload counter rate 20; delay 0 1 3s; wait 1s; expect converged ${limit}`,
+    );
+    assert.equal(failure?.line, 5);
+  }
+});
+
+simulated(
+  'random faults of every kind leave the earlier faults, and so does their replay',
+  async ({ chaos, script, faults }) => {
+    await chaos('edit 0 1 0.3; delay 1 2 90ms; cut 2 1');
+    const before = await faults();
+    const lines: string[] = [];
+    const { failure } = await script('random all every 400ms for 8s', {
+      onStep: step =>
+        void lines.push(
+          ...drawnFaultsOf(step).flatMap(({ line, keeps = [], repair }) => [line, ...keeps, ...repair]),
+        ),
+    });
+    assert.deepEqual([failure, await faults()], [null, before]);
+    for (const line of lines) await chaos(line.replace(/^(try )?/, 'try '));
+    assert.deepEqual(await faults(), before);
+  },
+);
+
+simulated('overlapping kills and disk faults all end', async ({ chaos, faults }) => {
+  await chaos(
+    'workload counter rate 5; random kill,pause,disk-error,disk-full every 500ms for 40s overlap; wait 2s',
+  );
+  assert.deepEqual(await faults(), []);
+});
+
+for (const [kind, own] of [
+  ['disk-error', 'kill N'],
+  ['disk-error', 'pause N'],
+  ['disk-full', 'disk N full'],
+] as const)
+  simulated(`the end of a random ${kind} leaves a later \`${own}\``, async ({ chaos, faults }) => {
+    await chaos('wait 1s');
+    const random = chaos(`random ${kind} every 2s for 2s`);
+    await chaos('wait 500ms');
+    const line = own.replace('N', /\d/.exec((await faults()).join())?.[0] ?? '');
+    await chaos(line);
+    await random;
+    assert.deepEqual(await faults(), [line]);
+  });
+
+simulated("the lease of a killed test leaves the user's faults", async ({ handle, chaos, faults }) => {
+  await chaos('edit * * 0.1; clog 0 1; filter 1 2 PreVote; lease t 1s');
+  const [before, wanted] = [await faults(), activeFaultsOf(await handle.status())];
+  await chaos('partition 0 | 1,2; clog 0 *; filter 1 2 Heartbeat; delay * * 5ms');
+  await restoreLinks(controlsOf(handle), wanted, 3);
+  assert.deepEqual(await faults(), before);
+  await chaos('partition 1 | 0,2; wait 2s');
+  assert.deepEqual(await faults(), before);
+});
+
+for (const end of ['its client leaves', 'its node dies'])
+  simulated(
+    `\`CHAOS random\` ends when ${end}, and a plain fault stays`,
+    async ({ handle, chaos, faults }) => {
+      const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+      const client = await connect({ host, port, timeoutMs: 60_000 });
+      await client.execute(['CHAOS', 'cut 1 2']);
+      void client.execute(['CHAOS', ...'random delay every 1s for 9m'.split(' ')]);
+      await chaos('wait 1500ms');
+      assert.equal((await faults()).length, 7);
+      if (end === 'its node dies') await chaos('restart 0');
+      else client.close();
+      await chaos('wait 200ms');
+      assert.deepEqual(await faults(), ['edit 1 2 1']);
+    },
+  );
+
+simulated(
+  'a script inherits no calls, even while a terminal UI keeps their log',
+  async ({ handle, script }) => {
+    await handle.execute('status', 'tui');
+    assert.equal((await script('put a 1; workload counter rate 50; wait 1s')).verdict, 'PASS');
+    assert.equal((await script('expect linearizable')).verdict, 'UNDECIDED');
+    const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+    await (await connect({ host, port, timeoutMs: 5_000 })).command(['FLUSHALL']);
+    assert.equal(
+      (await script('put b 1; wait 1s; expect no acknowledged write lost; expect keys = 1')).failure,
+      null,
+    );
+  },
+);
+
+simulated('a suspended script learns that its workload has ended', async ({ handle, chaos }) => {
+  const owned = (line: string): string => withOwner({ source: 'script', owner: 'program/run' }, line);
+  await chaos(`${['workload counter rate 20', 'put a 1', 'get a'].map(owned).join('; ')}; wait 6s`);
+  const result = await handle.execute(owned('expect linearizable'), 'gateway');
+  assert.ok(result.kind === 'failed' && result.isUndecided, result.text);
+});
+
+simulated('the clients of a workload reach every member', async ({ handle, chaos }) => {
+  await chaos('workload counter rate 50; add 3; remove 0; add 4; wait 2s');
+  const { nodes } = await handle.status();
+  assert.deepEqual(
+    nodes.filter(({ state, clients }) => state === 'up' && clients > 0).map(({ node }) => node),
+    [1, 2, 3, 4],
+  );
+  await chaos('expect linearizable; expect no acknowledged write lost');
+});
+
+simulated('a loss that has dropped no message gets a note', async ({ script }) => {
+  const { notes } = await script('edit * * 0.00001; wait 1s; edit * * 0; edit * * 0.5; wait 1s');
+  assert.deepEqual(notes.map(noteText), ['line 1: the fault `edit * * 0.00001` never hit a message']);
+});
+
+test('client faults that three hosts set at the same time exist once each', () =>
+  withThreeHosts({}, async ({ room, a }) => {
+    for (let round = 0; round < 30; round++) {
+      const set = room.servers.map(async ({ execute }, host) => {
+        await room.time.sleep(room.random.unit());
+        return execute(`clients named host-${host} delay 1ms`);
+      });
+      await room.time.finish(Promise.all(set));
+      assert.equal((await a.call(({ clients }) => clients.status())).faults.length, 3, `round ${round}`);
+      await a.run('clients heal');
+    }
+  }));
+
+test.run();
