@@ -184,7 +184,7 @@ export class ScriptWorkload {
     this.#known = this.#members();
     this.#load.stop();
     // A check or `stop` may take over meanwhile. They also report an error of the clients.
-    running.then(
+    Promise.all([running, this.#load.stopMarkers()]).then(
       () => {
         if (this.#running === running) this.#begin(settings);
       },

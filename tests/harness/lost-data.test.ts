@@ -64,7 +64,7 @@ for (const [turn, loss] of LOSSES.entries()) {
 
   test(`the workload of a script has lost writes after ${loss}`, () =>
     withLoss(loss, async (store, lose) => {
-      const workload = new ScriptWorkload({ ...store, seed: 1 });
+      const workload = new ScriptWorkload({ ...store, members: () => store.nodes, seed: 1 });
       await workload.start({ workloads: ['register'], clients: 2, rate: 200, readShare: 0 });
       await pause(500);
       assert.ok((await workload.checkNothingLost()).holds);

@@ -20,7 +20,7 @@ test('the summary fits 100 columns, and its first line says that the search was 
     coverage: new Search(USUAL_FAULTS, events).coverage,
     suite: { tests: 1, struck: 0, leftOut: [{ test: 'x'.repeat(250), reason: 'fails without faults' }] },
     calm: { elapsedMs: 100 },
-    ...{ findings: [], failedSites: [], missed: [], race: [], runs: 1, seed: 1, elapsedMs: 200 },
+    ...{ findings: [], failedSites: [], missed: [], notes: [], race: [], runs: 1, seed: 1, elapsedMs: 200 },
     ...{ doubt: null, failure: null, acceptedFile: null },
   };
   const lines = verdictText(result as unknown as TryResult).split('\n');
