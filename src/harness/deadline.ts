@@ -1,6 +1,6 @@
 /**
  * The one deadline of everything that a test does after its load. It moves on while the store answers, so a slow store gets all the time
- * that it needs. A store that is dead or frozen, or Ctrl-C, ends the test in two stages: `waiting`, and then `working`.
+ * that it needs. A store that is dead or frozen, or Ctrl-C, ends the test in two stages: first `waiting`, then `working` and `checking`.
  *
  * @module
  */
@@ -55,9 +55,12 @@ class Alarm {
 export class Deadline {
   readonly #waiting = new Alarm();
   readonly #working = new Alarm();
+  readonly #checking = new Alarm();
   /** Ends the open calls, the wait for the nodes to converge, and the final reads. */
   readonly waiting = this.#waiting.signal;
-  /** Ends the clean-up and the check. The test then reports what it knows. */
+  /** Ends the check. The test then reports what it knows. */
+  readonly checking = this.#checking.signal;
+  /** Ends the clean-up at the same time, unless the store keeps answering. */
   readonly working = this.#working.signal;
   /** Whether the store's silence has ended the wait. After Ctrl-C, a missing reply says nothing about the store. */
   hasGivenUp = false;
@@ -69,7 +72,7 @@ export class Deadline {
       if (this.#state !== 'patient') return;
       this.#state = 'ending';
       this.hasGivenUp = true;
-      this.#working.set(WORK_AFTER_SILENCE_MS);
+      this.#endWithin(WORK_AFTER_SILENCE_MS);
     });
   }
 
@@ -97,13 +100,16 @@ export class Deadline {
   interrupt(): void {
     this.#state = 'ending';
     this.#waiting.set(Math.min(this.#waiting.leftMs, WAIT_AFTER_INTERRUPT_MS));
-    this.#working.set(Math.min(this.#working.leftMs, WORK_AFTER_INTERRUPT_MS));
+    this.#endWithin(WORK_AFTER_INTERRUPT_MS);
+  }
+
+  #endWithin(ms: number): void {
+    for (const alarm of [this.#working, this.#checking]) alarm.set(Math.min(alarm.leftMs, ms));
   }
 
   close(): void {
     this.#state = 'closed';
-    this.#waiting.clear();
-    this.#working.clear();
+    for (const alarm of [this.#waiting, this.#working, this.#checking]) alarm.clear();
   }
 
   /** Returns controls whose calls end with `working`. */

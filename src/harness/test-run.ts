@@ -400,7 +400,7 @@ export class TestRun {
     const startedAt = performance.now();
     const [{ check, lost, checkedWrites = 0, guarantees, checkMs }, measurements] = await Promise.all([
       this.#judge().then(judgement => ({ ...judgement, checkMs: performance.now() - startedAt })),
-      measureHistoryUntil(this.#deadline.working, historyPath, untilMs, {
+      measureHistoryUntil(this.#deadline.checking, historyPath, untilMs, {
         speedPhases: hasProbes ? this.#phasesWithoutProbes : [],
       }),
     ]);
@@ -464,7 +464,7 @@ export class TestRun {
   /** The checker rejects a reply that its command cannot have. The store has sent that reply, so the test fails. */
   async #judge(): Promise<Judgement> {
     const { historyPath, check } = this.options;
-    const signal = this.#deadline.working;
+    const signal = this.#deadline.checking;
     try {
       return await judgeChecked(
         historyPath,

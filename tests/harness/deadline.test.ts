@@ -99,6 +99,19 @@ test('after Ctrl-C, the test still checks and deletes its keys', () =>
     assert.equal([guarantees[1]?.status, await store.ask('DBSIZE')], ['held', 0]);
   }));
 
+test('after Ctrl-C, the test deletes its keys from a store that recovers too late for the reads', () =>
+  withOutage(FAILURES.dies, async (store, state) => {
+    const interrupt = new AbortController();
+    const onLoadEnd = async (): Promise<void> => {
+      state.isDown = true;
+      interrupt.abort();
+      setTimeout(() => Object.assign(state, { isDown: false }), 2_500);
+    };
+    const options = { onLoadEnd, signal: interrupt.signal };
+    const result = await runVirtualTest({ ...store, controls: null }, SEQUENTIAL, options);
+    assert.equal([result.isUndecided, result.leftKeys], [true, undefined]);
+  }));
+
 test('a signal ends an endless computation', async () => {
   function* endless(): Steps<number> {
     for (;;) yield;

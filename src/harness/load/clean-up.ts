@@ -5,6 +5,7 @@
  */
 import type { ClusterUnderTest } from '../cluster-under-test.js';
 import type { Deadline } from '../deadline.js';
+import { pause } from '../pause.js';
 import { connectTo } from './socket-client.js';
 
 /** Keys that the store has not deleted for certain. Some of them may never have existed. */
@@ -20,6 +21,7 @@ const BATCH = 500;
 /** The timeout of the load is too short for a batch on a busy machine. */
 const TIMEOUT_MS = 10_000;
 const ROUNDS = 2;
+const RETRY_MS = 50;
 
 /** Returns null if all keys are gone. After an error, the next node gets the remaining keys. */
 export async function deleteKeys(
@@ -30,7 +32,11 @@ export async function deleteKeys(
 ): Promise<LeftKeys | null> {
   let deleted = 0;
   let error = 'the store accepts no connection';
-  for (let turn = 0; turn < ROUNDS * nodes.length && deleted < keys.length; turn++) {
+  // After Ctrl-C, the test has not waited for the cluster to recover from its last fault.
+  const mayRecover = (): boolean =>
+    deadline.waiting.aborted && !deadline.hasGivenUp && !deadline.working.aborted;
+  for (let turn = 0; (turn < ROUNDS * nodes.length || mayRecover()) && deleted < keys.length; turn++) {
+    if (turn >= nodes.length) await pause(RETRY_MS, deadline.working);
     const connection = await connectTo(nodes[turn % nodes.length], {
       access,
       timeoutMs: TIMEOUT_MS,

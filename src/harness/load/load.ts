@@ -117,6 +117,8 @@ export class Load {
   readonly #counters = new LoadCounters();
   /** Number of client numbers used so far. Each phase gets new ones. */
   #numbers = 0;
+  /** The final reads strain the store no more than the last phase did. */
+  #readers = 1;
   readonly #abandoning = new AbortController();
   readonly #markers: Markers;
   #marking: { readonly ending: AbortController; readonly done: Promise<void> } | null = null;
@@ -183,6 +185,7 @@ export class Load {
     const clients = phase.clients ?? this.#options.clients;
     const first = this.#numbers;
     this.#numbers += clients;
+    this.#readers = Math.max(1, Math.min(MAX_READERS, clients));
     const numbers = Array.from({ length: clients }, (_, index) => first + index);
     const task: Omit<LoadTask, 'clientNumbers'> = {
       nodes,
@@ -268,7 +271,7 @@ export class Load {
    */
   async readAll(workloads: readonly WorkloadName[], deadline?: Deadline): Promise<readonly string[]> {
     const writer = new HistoryWriter(this.#options.historyPath);
-    const readers = Array.from({ length: Math.min(MAX_READERS, this.#options.clients) }, () =>
+    const readers = Array.from({ length: this.#readers }, () =>
       this.#openClient(this.#numbers++, operation => writer.write(operation)),
     );
     const keys = [...this.#markers.toRead, ...writtenKeysOf(this.#keySpaces(workloads))];
