@@ -42,7 +42,7 @@ const JOBS = Array.from({ length: 10 }, (_, at) => `job${at}`);
 /** Each script adds some hundred KiB to its key. */
 const SHAPES = {
   'wide stream entries':
-    "for i = 1, 500 do local t = {} for f = 1, 20 do t[2*f-1] = 'f' .. f t[2*f] = 100 + f end redis.call('xadd', KEYS[1], '*', unpack(t)) end",
+    "local t = {} for f = 1, 20 do t[2*f-1] = 'f' .. f t[2*f] = 100 + f end for i = 1, 500 do redis.call('xadd', KEYS[1], '*', unpack(t)) end",
   'single digits':
     "local t = {} for i = 1, 5000 do t[i] = i % 10 end for i = 1, 4 do redis.call('rpush', KEYS[1], unpack(t)) end",
   'large jobs': "for i = 1, 10 do redis.call('rpush', KEYS[1], string.rep('x', 50000) .. i) end",
