@@ -15,8 +15,8 @@ export interface ClusterControl {
   /** Message for commands that change links, if the cluster has none. */
   readonly noLinks?: string;
   status(): ClusterStatus;
-  /** Asks the nodes for the highest index that they have applied. Absent if the cluster cannot know more than its status. */
-  appliedIndex?(): Promise<number>;
+  /** Asks the nodes for the highest index that they have applied. Each node has `timeoutMs` to answer. Absent if the cluster cannot know more than its status. */
+  appliedIndex?(timeoutMs?: number): Promise<number>;
   /** Returns the drop probabilities of all links. */
   matrix(): Matrix;
   /** Either succeeds completely, or throws a `ControlError` and changes nothing. */

@@ -105,7 +105,7 @@ export function exposeCluster(
       },
       execute: (line, source) => cluster().interpreter.execute(line, source),
       status: () => control().status(),
-      appliedIndex: async () => (await control().appliedIndex?.()) ?? 0,
+      appliedIndex: async timeoutMs => (await control().appliedIndex?.(timeoutMs)) ?? 0,
       watch(intervalMs) {
         cluster().setWatched(intervalMs !== null);
         cluster().feed.watch(intervalMs);

@@ -216,7 +216,7 @@ async function openLocked(
     lock?.keepOwner();
     if (options.waitForLeader ?? true) {
       const leaderLimitMs = 20 * spec.config.electionTimeoutMaxMs + 5_000;
-      await awaitFirstLeader(cluster, isAlone ? leaderLimitMs : LONGEST_TIMER_MS);
+      await awaitFirstLeader(cluster, runtime, isAlone ? leaderLimitMs : LONGEST_TIMER_MS);
       if (spec.hosts !== null) await awaitLoaded(cluster, spec.hosts.self);
       // A new cluster in memory has nothing to load.
       if (!isAlone || spec.dataDirectory !== null) {
@@ -240,19 +240,30 @@ async function openLocked(
 
 /**
  * Waits as long as the nodes replay their logs, and then for `timeoutMs`.
- * @param replayed number of entries that the nodes had applied together when the wait began
+ * @param replayed progress of the replay when the wait began
  * @throws ControlError `timeout`, with the errors of the nodes that crashed meanwhile
  */
-async function awaitFirstLeader(cluster: Cluster, timeoutMs: number, replayed = 0): Promise<void> {
+async function awaitFirstLeader(
+  cluster: Cluster,
+  runtime: RuntimeProcess,
+  timeoutMs: number,
+  replayed = 0,
+): Promise<void> {
   try {
     await cluster.waitForLeader({ timeoutMs });
   } catch (error) {
     if (!(error instanceof ControlError) || error.code !== 'timeout') throw error;
-    const status = await cluster.status();
+    // A node reports nothing while it executes a script. It answers this call when the script has ended.
+    const newest = await runtime.rpc.call('appliedIndex', [LONGEST_TIMER_MS], LONGEST_TIMER_MS);
+    const status = await runtime.rpc.call('status', [], LONGEST_TIMER_MS);
     const { nodes } = status;
-    const applied = nodes.reduce((sum, { raft }) => sum + (raft?.applied ?? 0), 0);
+    const applied = nodes.reduce((sum, { raft }) => sum + (raft?.applied ?? 0), newest);
+    const isReplaying = nodes.some(
+      ({ state, raft }) => state === 'up' && raft !== null && raft.applied < raft.commit,
+    );
     const hasCrashed = nodes.every(({ lastError }) => lastError !== null);
-    if (applied > replayed && !hasCrashed) return awaitFirstLeader(cluster, timeoutMs, applied);
+    if ((applied > replayed || isReplaying) && !hasCrashed)
+      return awaitFirstLeader(cluster, runtime, timeoutMs, applied);
     const crashes = nodes.flatMap(({ node, lastError }) =>
       lastError === null ? [] : [`node ${node} crashed: ${lastError}`],
     );

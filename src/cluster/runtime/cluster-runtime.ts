@@ -370,9 +370,11 @@ export class ClusterRuntime {
   }
 
   /** Asks the running nodes of this process for the highest index that they have applied. Their reports can be older. */
-  async appliedIndex(): Promise<number> {
+  async appliedIndex(timeoutMs?: number): Promise<number> {
     const running = this.supervisor.nodes.flatMap(node => this.supervisor.process(node) ?? []);
-    const asked = running.filter(({ isPaused }) => !isPaused).map(({ rpc }) => rpc.call('appliedIndex', []));
+    const asked = running
+      .filter(({ isPaused }) => !isPaused)
+      .map(({ rpc }) => rpc.call('appliedIndex', [], timeoutMs));
     const replies = await Promise.allSettled(asked);
     return Math.max(0, ...replies.flatMap(reply => (reply.status === 'fulfilled' ? [reply.value] : [])));
   }

@@ -37,8 +37,8 @@ export class RuntimeControl extends SupervisedControl {
     this.#runtime = runtime;
   }
 
-  appliedIndex(): Promise<number> {
-    return this.#runtime.appliedIndex();
+  appliedIndex(timeoutMs?: number): Promise<number> {
+    return this.#runtime.appliedIndex(timeoutMs);
   }
 
   protected readonly actions: AllPerformers<SupervisedAction> = {

@@ -88,7 +88,7 @@ export interface RuntimeApi {
   perform(action: AnyAction): unknown;
   status(): ClusterStatus;
   /** Highest index that a running node has applied now, or 0 if the nodes cannot tell. The status can be older. */
-  appliedIndex(): Promise<number>;
+  appliedIndex(timeoutMs?: number): Promise<number>;
   clients(method: ClientMethod, args: readonly unknown[]): unknown;
   /** Resolves when every node's port is open. */
   start(): Promise<void>;
