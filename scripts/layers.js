@@ -95,8 +95,9 @@ export const ENTRY_POINTS = [
 /** Stricter rules inside the layers. They keep the core pure. */
 export const PARTS = [
   { folder: 'src/store/raft', imports: '' },
-  { folder: 'src/store/lua', imports: '' },
-  { folder: 'src/store/kv', imports: 'src/store/lua src/store/thresholds' },
+  { folder: 'src/store/math', imports: '' },
+  { folder: 'src/store/lua', imports: 'src/store/math' },
+  { folder: 'src/store/kv', imports: 'src/store/lua src/store/math src/store/thresholds' },
   { folder: 'src/store/storage', imports: 'src/store/thresholds node:' },
   { folder: 'src/store/node', imports: 'src/store/kv src/store/raft src/store/storage src/store/thresholds' },
   { folder: 'src/sim/spec', imports: '' },

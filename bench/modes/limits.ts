@@ -4,10 +4,12 @@
  *
  * @module
  */
+
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags } from '../flags.js';
+import { BUILT_IN_CALLS, CALL_DATA } from '../loads/built-in-calls.js';
 import type { JobsOptions, JobsResult } from '../loads/bullmq-jobs.js';
 import { usageOf } from '../process-usage.js';
 import { say } from '../results.js';
@@ -54,22 +56,29 @@ export async function benchLimits(flags: BenchFlags): Promise<void> {
   const store = await serve({ nodes: 3, durable: true, portStart: flags.port });
   try {
     if (isWanted('undo')) await measureUndo(store, flags);
-    if (isWanted('endless')) await measureEndless(store, flags);
+    if (isWanted('endless')) await measureEndless(store, flags, ENDLESS, 'local i, t = 0, {}');
+    // This part takes about ten minutes, so it runs only if it is named.
+    if (flags.names.includes('built-ins')) await measureEndless(store, flags, BUILT_IN_CALLS, CALL_DATA);
   } finally {
     await store.stop();
   }
   process.stdout.write(`${flags.targets.table()}\n`);
 }
 
-async function measureEndless({ ports }: Served, { targets }: BenchFlags): Promise<void> {
+async function measureEndless(
+  { ports }: Served,
+  { targets }: BenchFlags,
+  bodies: readonly string[],
+  variables: string,
+): Promise<void> {
   const [looping, writer] = ports.slice(0, 2).map(port => new Redis({ port })) as [Redis, Redis];
   const term = async (): Promise<number> => Number(/raft_term:(\d+)/.exec(await writer.info())?.[1]);
   try {
     await writer.flushall();
     const firstTerm = await term();
     let longest = 0;
-    for (const body of ENDLESS) {
-      const seconds = await delayBeside(body, looping, writer);
+    for (const body of bodies) {
+      const seconds = await delayBeside(`${variables} while true do i = i + 1 ${body} end`, looping, writer);
       longest = Math.max(longest, seconds);
       say(`${seconds.toFixed(1)} s, term ${await term()}: ${body}`);
     }
@@ -86,9 +95,9 @@ async function measureEndless({ ports }: Served, { targets }: BenchFlags): Promi
 }
 
 /** Returns the longest time of a write in seconds. */
-async function delayBeside(body: string, looping: Redis, writer: Redis): Promise<number> {
+async function delayBeside(script: string, looping: Redis, writer: Redis): Promise<number> {
   let reply: unknown = null;
-  void looping.eval(`local i, t = 0, {} while true do i = i + 1 ${body} end`, 0).catch((error: unknown) => {
+  void looping.eval(script, 0).catch((error: unknown) => {
     reply = error;
   });
   let longestMs = 0;
@@ -97,7 +106,7 @@ async function delayBeside(body: string, looping: Redis, writer: Redis): Promise
     await writer.incr('writes');
     longestMs = Math.max(longestMs, performance.now() - startMs);
   }
-  if (!/changed nothing|^ReplyError: OOM/.test(String(reply))) throw new Error(`${body}: ${String(reply)}`);
+  if (!/changed nothing|^ReplyError: OOM/.test(String(reply))) throw new Error(`${script}: ${String(reply)}`);
   return longestMs / 1000;
 }
 

@@ -50,6 +50,8 @@ export const DATA_COST_LEVEL = 13;
 export const ACL_CHECK_LEVEL = 14;
 /** Level from which the state machine, not the gateway, refuses RAFT.ONCE in a full store. Only the state machine can recognize a retry. */
 export const FULL_ONCE_LEVEL = 13;
+/** Level from which arithmetic does not depend on Node.js, and scripts run in the `revised` edition of Lua (`../lua/machine.ts`). */
+export const PORTABLE_MATH_LEVEL = 14;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

@@ -20,6 +20,7 @@ export class ArgumentReader {
   /** Returns a string argument. A number is converted to a string. */
   text(args: Args, at: number): string {
     const value = args[at];
+    this.operations.machine.chargeFlattening(value);
     if (typeof value === 'string') return value;
     this.operations.machine.chargeDigits(value);
     if (typeof value === 'number') return numberText(value);

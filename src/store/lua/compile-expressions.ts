@@ -17,7 +17,6 @@ import {
   isTrue,
   modulo,
   type Operations,
-  power,
   SLOT_BYTES,
   TABLE_BYTES,
   TABLE_STEPS,
@@ -50,6 +49,8 @@ export type CompileFunction = (body: FunctionBody, outerFrames: number) => (fram
 const BLOCK_FRAMES = 2;
 /** Limit on the frames of all enclosing blocks, expressions and functions. The compiler recurses as deep as they are. */
 const MAX_FRAMES = 1000;
+/** `LFIELDS_PER_FLUSH` of Lua 5.1. */
+const ITEMS_A_GROUP = 50;
 
 export class ExpressionCompiler {
   readonly operations: Operations;
@@ -282,15 +283,20 @@ export class ExpressionCompiler {
    * value is unknown or nil.
    */
   constantOf(expression: Expression): Value {
+    const value = this.#currentValueOf(expression);
+    // A table that is not read-only, such as ARGV, belongs to one run. The compiled code outlives that run.
+    if (!(value instanceof LuaTable) || value.isReadOnly) return value;
+    // Old log entries keep their results: the legacy edition kept `ARGV`, and the bounded one kept `_G.ARGV`.
+    const { edition } = this.machine;
+    return edition === 'legacy' || (edition === 'bounded' && expression.kind === 'index') ? value : undefined;
+  }
+
+  #currentValueOf(expression: Expression): Value {
     switch (expression.kind) {
       case 'constant':
         return expression.value;
-      case 'global': {
-        const value = this.globals.isFixed ? this.globals.table.get(expression.name) : undefined;
-        // A table that is not read-only, such as ARGV, belongs to one run. The compiled code outlives that run.
-        const isOfRun = value instanceof LuaTable && !value.isReadOnly;
-        return isOfRun && !this.machine.isLegacy ? undefined : value;
-      }
+      case 'global':
+        return this.globals.isFixed ? this.globals.table.get(expression.name) : undefined;
       case 'index': {
         const table = this.constantOf(expression.object);
         if (!(table instanceof LuaTable) || !table.isReadOnly || expression.key.kind !== 'constant')
@@ -362,7 +368,7 @@ export class ExpressionCompiler {
         return frame => {
           const a = left(frame);
           const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? power(a, b) : slow('^', a, b);
+          return typeof a === 'number' && typeof b === 'number' ? operations.power(a, b) : slow('^', a, b);
         };
       case '==':
         return frame => {
@@ -461,12 +467,13 @@ export class ExpressionCompiler {
   ): (keys: readonly Value[], values: readonly Value[]) => LuaTable {
     const { machine, operations } = this;
     const site = this.site(line);
-    const hasKeys = fields.some(field => field.key !== null);
+    const keyCount = fields.filter(field => field.key !== null).length;
     return (keys, values) => {
       machine.takeSteps(TABLE_STEPS);
       machine.takeBytes(TABLE_BYTES + SLOT_BYTES * values.length);
-      if (!hasKeys) return new LuaTable(values as Value[]);
+      if (keyCount === 0) return new LuaTable(values as Value[]);
       machine.sites[machine.depth] = site;
+      if (machine.isRevised && values.length > keyCount) return this.#mixedTable(fields, keys, values);
       const array: Value[] = [];
       const table = new LuaTable(array);
       for (let at = 0; at < values.length; at++) {
@@ -476,6 +483,23 @@ export class ExpressionCompiler {
       }
       return table;
     };
+  }
+
+  /** Lua stores the items without keys in groups. So an item replaces a field with the same index, unless that field comes after the item's group. */
+  #mixedTable(fields: readonly TableField[], keys: readonly Value[], values: readonly Value[]): LuaTable {
+    const isItem = (at: number): boolean => at >= fields.length || fields[at]?.key === null;
+    const items = values.filter((_, at) => isItem(at));
+    const table = new LuaTable(items.slice());
+    let itemsBefore = 0;
+    for (let at = 0; at < values.length; at++) {
+      const key = keys[at];
+      const stored = itemsBefore - (itemsBefore % ITEMS_A_GROUP);
+      const isReplaced =
+        typeof key === 'number' && Number.isInteger(key) && key > stored && key <= items.length;
+      if (isItem(at)) itemsBefore++;
+      else if (!isReplaced) this.operations.rawSet(table, key, values[at]);
+    }
+    return table;
   }
 
   #table(fields: readonly TableField[], line: number): Evaluate {

@@ -160,6 +160,11 @@ export class StatementCompiler {
     throw machine.error(`'for' ${what === 'initial' ? 'initial value' : what} must be a number`);
   }
 
+  /** Lua subtracts the step from the start, and adds it again. That can change the last digit of a fraction. */
+  loopStart(start: number, step: number): number {
+    return this.expressions.machine.isRevised ? start - step + step : start;
+  }
+
   #local(variables: readonly Variable[], values: readonly Expression[]): ExecuteBlock {
     const stores = variables.map(variable => this.declare(variable));
     const [variable] = variables;
@@ -296,7 +301,7 @@ export class StatementCompiler {
       const start = this.loopNumber(values[0], 'initial', site);
       const limit = this.loopNumber(values[1], 'limit', site);
       const step = this.loopNumber(values[2], 'step', site);
-      for (let at = start; step > 0 ? at <= limit : limit <= at; at += step) {
+      for (let at = this.loopStart(start, step); step > 0 ? at <= limit : limit <= at; at += step) {
         if (--machine.steps < 0) machine.refill(0);
         frame[slot] = isCaptured ? { value: at } : at;
         const signal = block(frame);

@@ -343,7 +343,7 @@ export class YieldingCompiler {
       const start = statements.loopNumber(found[0], 'initial', site);
       const limit = statements.loopNumber(found[1], 'limit', site);
       const step = statements.loopNumber(found[2], 'step', site);
-      for (let at = start; step > 0 ? at <= limit : limit <= at; at += step) {
+      for (let at = statements.loopStart(start, step); step > 0 ? at <= limit : limit <= at; at += step) {
         machine.takeSteps(TURN_STEPS);
         store(frame, at);
         const signal = yield* block(frame);

@@ -96,6 +96,7 @@ function convert(reader: ArgumentReader, args: Args, at: number, conversion: Con
     case 'f':
     case 'g':
     case 'G':
+      reader.operations.machine.surcharge(CALL_STEPS + (precision ?? 0));
       return padNumber(floating(reader.number(args, at), conversion), conversion, true);
     case 'q':
       return quoted(reader.operations.machine, reader.text(args, at));

@@ -9,19 +9,21 @@ import { compileChunk } from './compile-function.js';
 import { addBase } from './libraries/base.js';
 import { bitLibrary } from './libraries/bits.js';
 import { coroutineLibrary } from './libraries/coroutines.js';
-import { jsonLibrary } from './libraries/json.js';
+import { type JsonLibrary, jsonLibrary } from './libraries/json.js';
 import { mathLibrary, RandomNumbers } from './libraries/mathematics.js';
 import { messagePackLibrary } from './libraries/message-pack.js';
 import { stringLibrary } from './libraries/strings.js';
 import { structLibrary } from './libraries/structures.js';
 import { tableLibrary } from './libraries/tables.js';
-import { type Limits, Machine } from './machine.js';
+import { type Edition, type Limits, Machine } from './machine.js';
 import { Operations } from './operations.js';
 import { MAX_TOKENS, parse } from './parser.js';
 import type { LuaFunction, Value } from './value.js';
 import { LuaTable } from './value.js';
 
 export interface InterpreterOptions {
+  /** Default: `revised`. */
+  readonly edition?: Edition;
   /** Converts a caught error to the value that `pcall` returns. Default: the error value itself. */
   readonly caught?: (value: Value) => Value;
 }
@@ -36,16 +38,19 @@ const TOKEN_BYTES = 256;
 const TOKEN_STEPS = 10;
 
 export class Interpreter {
-  readonly machine = new Machine();
-  readonly operations = new Operations(this.machine);
-  readonly reader = new ArgumentReader(this.operations);
+  readonly machine: Machine;
+  readonly operations: Operations;
   readonly #random = new RandomNumbers();
-  readonly #json = jsonLibrary(this.reader);
+  readonly #json: JsonLibrary;
   readonly globals = new LuaTable();
   #names: Globals = { table: this.globals, isFixed: false };
 
-  constructor({ caught = value => value }: InterpreterOptions = {}) {
-    const { globals, reader } = this;
+  constructor({ edition = 'revised', caught = value => value }: InterpreterOptions = {}) {
+    this.machine = new Machine(edition);
+    this.operations = new Operations(this.machine);
+    const reader = new ArgumentReader(this.operations);
+    this.#json = jsonLibrary(reader);
+    const { globals } = this;
     // Creating the libraries does not count towards the limits of any program.
     this.machine.begin({ steps: 0, bytes: 0 });
     addBase(globals, reader, {

@@ -25,7 +25,7 @@ export function replaceCharged(
       matches++;
       return by(match);
     });
-    machine.chargeSteps(matches >>> 2);
+    machine.chargeSteps(machine.isRevised ? matches : matches >>> 2);
     machine.chargeBytes(replaced.length - piece.length);
     result += replaced;
   }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../math/math-functions.js';
 import { type CallSite, LuaError, type Value, type VariableName } from './value.js';
 
 export interface Limits {
@@ -12,6 +13,15 @@ export interface Limits {
   /** Maximum memory of all strings and tables that a script creates, including those it no longer uses. */
   readonly bytes: number;
 }
+
+/**
+ * The results and the charges of a released version never change, because old log entries must keep their results.
+ *
+ * - `legacy` charges only a part of the work.
+ * - `bounded` charges all work, and uses the arithmetic of the engine.
+ * - `revised` has portable arithmetic, follows Redis in more details, and charges only the touched part of a string.
+ */
+export type Edition = 'legacy' | 'bounded' | 'revised';
 
 /**
  * Stack size in MB that a thread needs for legacy runs, whose calls are all on the JavaScript stack. The system provides memory only for the part of
@@ -33,6 +43,10 @@ const CALLBACK_STEPS = 10;
 const LONGEST_STRING = 2 ** 29 - 24;
 /** Length from which the time to read a string counts. */
 const LONG_STRING = 128;
+/** Length from which a concatenation does not pay for its longer operand at once. */
+const SHARED_STRING = 256;
+/** Memory of such a concatenation: the engine's pair of references, and the entry in `#unpaidBytes`. */
+const PAIR_BYTES = 96;
 /** Steps to find the decimal digits of a number that is not a short integer. */
 const DIGITS_STEPS = 16;
 
@@ -70,16 +84,25 @@ export class Machine {
   depth = 0;
   callbacks = 0;
   #limits: Limits = { steps: 0, bytes: 0 };
-  /**
-   * Whether programs run as in the released versions that charged only a part of their work. Old log entries need this to keep their results.
-   */
-  isLegacy = false;
+  readonly edition: Edition;
+  readonly isLegacy: boolean;
+  readonly isRevised: boolean;
+  readonly math: MathFunctions;
   /** Whether a number as a key outside the array part costs its real memory. In old log entries it cost only a slot of the array. */
   chargesSparseKeys = false;
   /** Value of a chain so far, on its way to the next operation of the chain (`chain.ts`). */
   carried: Value;
   #lastId = 0;
   readonly #ids = new Map<object, number>();
+  /** Memory that unread concatenations will need, by their length. A string has no identity, so a read pays for all strings of its length. */
+  readonly #unpaidBytes = new Map<number, number>();
+
+  constructor(edition: Edition) {
+    this.edition = edition;
+    this.isLegacy = edition === 'legacy';
+    this.isRevised = edition === 'revised';
+    this.math = this.isRevised ? PORTABLE_MATH : ENGINE_MATH;
+  }
 
   begin(limits: Limits): void {
     this.#limits = limits;
@@ -94,12 +117,23 @@ export class Machine {
     this.depth = 0;
     this.callbacks = 0;
     this.#lastId = 0;
+    this.release();
+  }
+
+  /** Frees what the last program has left here. */
+  release(): void {
+    this.carried = undefined;
     if (this.#ids.size > 0) this.#ids.clear();
+    if (this.#unpaidBytes.size > 0) this.#unpaidBytes.clear();
   }
 
   /** Number of steps taken since `begin`. */
   get stepsTaken(): number {
-    return this.#limits.steps - this.steps - this.#laterSteps;
+    return this.#limits.steps - this.stepsLeft;
+  }
+
+  get stepsLeft(): number {
+    return this.steps + this.#laterSteps;
   }
 
   /** Returns the number that `tostring` shows for a table or function. It is the same on every machine. */
@@ -127,7 +161,7 @@ export class Machine {
 
   /** Makes `steps` at least `count`. @throws LimitReached */
   refill(count: number): void {
-    const left = this.steps + this.#laterSteps;
+    const left = this.stepsLeft;
     if (count > left) throw this.outOfSteps();
     this.steps = Math.min(left, count + KEEP_ALIVE_STEPS);
     this.#laterSteps = left - this.steps;
@@ -147,10 +181,12 @@ export class Machine {
 
   /** Charges memory. Call this before the memory is allocated. */
   takeBytes(count: number): void {
-    if (count > this.bytes || count > LONGEST_STRING) {
-      throw new LimitReached('bytes', `script used more than ${this.#limits.bytes} bytes of memory`);
-    }
+    if (count > this.bytes || count > LONGEST_STRING) throw this.#outOfBytes();
     this.bytes -= count;
+  }
+
+  #outOfBytes(): LimitReached {
+    return new LimitReached('bytes', `script used more than ${this.#limits.bytes} bytes of memory`);
   }
 
   /** Charges the memory and steps for a string of `length` bytes. Call this before the string is built byte by byte. */
@@ -169,9 +205,39 @@ export class Machine {
     if (!this.isLegacy) this.takeBytes(count);
   }
 
+  /** Like `takeSteps`, for work that only the revised edition charges. */
+  surcharge(steps: number): void {
+    if (this.isRevised) this.takeSteps(steps);
+  }
+
+  /**
+   * Charges the concatenation of strings with these lengths. The engine keeps two references, and copies the characters only when something reads the
+   * result. So `chargeFlattening` charges the longer operand, and a loop that appends to a string has linear cost.
+   */
+  takeConcatenation(left: number, right: number): void {
+    const length = left + right;
+    const longer = Math.max(left, right);
+    const isDeferred = this.isRevised && longer >= SHARED_STRING && length + 24 <= LONGEST_STRING;
+    const unpaid = isDeferred ? longer - PAIR_BYTES : 0;
+    this.takeBytes(length + 24 - unpaid);
+    if (isDeferred) this.#unpaidBytes.set(length, (this.#unpaidBytes.get(length) ?? 0) + unpaid);
+  }
+
+  /** Charges the copy that the first read of a concatenation makes. Call this or `chargeRead` before you read any character of a program's string. */
+  chargeFlattening(value: Value): void {
+    if (typeof value !== 'string' || value.length < SHARED_STRING) return;
+    const unpaid = this.#unpaidBytes.get(value.length);
+    if (unpaid === undefined) return;
+    this.#unpaidBytes.delete(value.length);
+    if (unpaid > this.bytes) throw this.#outOfBytes();
+    this.bytes -= unpaid;
+  }
+
   /** Charges the time to read `value` once, if it is a long string: to compare it, to look it up or to parse it. */
   chargeRead(value: Value): void {
-    if (typeof value === 'string' && value.length >= LONG_STRING) this.chargeSteps(value.length >>> 7);
+    if (typeof value !== 'string' || value.length < LONG_STRING) return;
+    this.chargeFlattening(value);
+    this.chargeSteps(value.length >>> 7);
   }
 
   /** Charges the time to convert `value` to a text, if it is a number with a fraction or an exponent. */

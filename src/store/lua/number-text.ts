@@ -3,13 +3,15 @@
  *
  * @module
  */
+import { powerOfTwo } from '../math/binary-exponent.js';
 
 /** Number of digits that is always enough to tell a double from a tie. */
 const MAX_DIGITS = 100;
+/** A decimal number with this many digits returns unchanged from a double. */
+const EXACT_DIGITS = 15;
 
 /** Formats a number as Lua does: `%.14g`. */
 export function numberText(value: number): string {
-  if (value < 1e14 && value > -1e14 && Number.isInteger(value) && !Object.is(value, -0)) return String(value);
   return formatGeneral(value, 14);
 }
 
@@ -20,9 +22,20 @@ function specialText(value: number): string | null {
   return value > 0 ? 'inf' : '-inf';
 }
 
+/** Returns the engine's own text of a number if `%g` certainly gives the same, and otherwise null. That is many times faster than rounding. */
+function shortestText(value: number, precision: number): string | null {
+  const size = Math.abs(value);
+  if (size < 1e-4 || size > Number.MAX_SAFE_INTEGER) return null;
+  const isInteger = Number.isInteger(value);
+  if (!isInteger && precision > EXACT_DIGITS) return null;
+  const text = String(value);
+  const digits = text.length - (value < 0 ? 1 : 0) - (isInteger ? 0 : 1);
+  return digits <= precision ? text : null;
+}
+
 /** Formats with `%.{precision}g`. `keepZeros` corresponds to the flag `#`. */
 export function formatGeneral(value: number, precision: number, keepZeros = false): string {
-  const special = specialText(value);
+  const special = specialText(value) ?? (keepZeros ? null : shortestText(value, precision));
   if (special !== null) return special;
   const digits = precision === 0 ? 1 : precision;
   if (value === 0) {
@@ -36,8 +49,17 @@ export function formatGeneral(value: number, precision: number, keepZeros = fals
     const mantissa = scientific.slice(0, at);
     return (keepZeros ? mantissa : withoutZeros(mantissa)) + scientific.slice(at);
   }
-  const plain = formatFixed(value, digits - 1 - exponent);
+  const plain = movePoint(scientific.slice(0, at), exponent);
   return keepZeros ? plain : withoutZeros(plain);
+}
+
+/** Writes a mantissa such as `-1.25` without its exponent. The mantissa must have all digits before the new point. */
+function movePoint(mantissa: string, exponent: number): string {
+  const sign = mantissa.startsWith('-') ? '-' : '';
+  const digits = mantissa.charAt(sign.length) + mantissa.slice(sign.length + 2);
+  if (exponent < 0) return `${sign}0.${'0'.repeat(-exponent - 1)}${digits}`;
+  const fraction = digits.slice(exponent + 1);
+  return sign + digits.slice(0, exponent + 1) + (fraction === '' ? '' : `.${fraction}`);
 }
 
 /** Formats with `%.{precision}e`. */
@@ -56,7 +78,9 @@ export function formatExponent(value: number, precision: number): string {
       if (isEven(truncated)) text = truncated + longer.slice(longer.indexOf('e'));
     }
   }
-  const [mantissa = '', exponent = ''] = text.split('e');
+  const at = text.indexOf('e');
+  const mantissa = text.slice(0, at);
+  const exponent = text.slice(at + 1);
   const zeros = '0'.repeat(precision - kept);
   const digits = exponent.slice(1).padStart(2, '0');
   return `${sign}${mantissa}${zeros}e${exponent.charAt(0)}${digits}`;
@@ -84,6 +108,7 @@ export function formatFixed(value: number, precision: number): string {
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
+const SHORT_HEXADECIMAL = /^0x[\da-f]{1,13}$/i;
 const SPECIAL = /^([+-]?)(?:(inf|infinity)|(nan(?:\(\w*\))?))$/i;
 /** The blanks of C's `isspace`, without the other blanks of Unicode. */
 /** The look-behind lets a match begin only at the first blank of a run. Without it, the time grows with the square of the length. */
@@ -100,6 +125,7 @@ export function untilZero(text: string): string {
 
 /** Parses a number as Lua does for a string operand. Returns undefined if the text is not a number. */
 export function parseNumber(source: string): number | undefined {
+  if (DECIMAL.test(source) || SHORT_HEXADECIMAL.test(source)) return Number(source);
   const text = numberPart(source);
   if (DECIMAL.test(text)) return Number(text);
   const hexadecimal = HEXADECIMAL.exec(text);
@@ -115,7 +141,7 @@ function parseHexadecimal(match: RegExpExecArray): number | undefined {
   const digits = whole + fraction;
   if (digits === '') return undefined;
   // Convert the digits to an exact integer first, so that the value is rounded only once.
-  const size = Number(BigInt(`0x${digits}`)) * 2 ** (Number(exponent) - 4 * fraction.length);
+  const size = Number(BigInt(`0x${digits}`)) * powerOfTwo(Number(exponent) - 4 * fraction.length);
   return sign === '-' ? -size : size;
 }
 

@@ -18,6 +18,8 @@ import {
 } from './value.js';
 
 const MAX_META_LOOP = 100;
+const POWER_STEPS = 5;
+const PARSE_STEPS = 2;
 export const TABLE_BYTES = 120;
 export const TABLE_STEPS = 8;
 export const SLOT_BYTES = 16;
@@ -40,11 +42,6 @@ export function typeName(value: Value): string {
   if (value instanceof LuaTable) return 'table';
   if (value instanceof LuaFunction) return 'function';
   return value instanceof Coroutine ? 'thread' : 'userdata';
-}
-
-function toNumber(value: Value): number | undefined {
-  if (typeof value === 'number') return value;
-  return typeof value === 'string' ? parseNumber(value) : undefined;
 }
 
 /** Returns the text of a string or number, or undefined for any other value. */
@@ -75,10 +72,13 @@ export class Operations {
     this.machine = machine;
   }
 
-  /** Converts like `toNumber`, and charges for a long string. */
+  /** Returns a number, or the number that a string spells. Charges for the string. */
   toNumber(value: Value): number | undefined {
-    if (typeof value === 'string') this.machine.chargeSteps(value.length >>> 4);
-    return toNumber(value);
+    if (typeof value !== 'string') return typeof value === 'number' ? value : undefined;
+    this.machine.chargeFlattening(value);
+    this.machine.chargeSteps(value.length >>> 4);
+    this.machine.surcharge(PARSE_STEPS);
+    return parseNumber(value);
   }
 
   /** Converts like `toText`, and charges for the digits of a number. */
@@ -142,6 +142,7 @@ export class Operations {
   }
 
   setIndex(object: Value, key: Value, value: Value, variable: VariableName | null): void {
+    if (this.machine.isRevised) this.machine.chargeRead(key);
     let at = object;
     for (let loop = 0; loop < MAX_META_LOOP; loop++) {
       let handler: Value;
@@ -185,13 +186,20 @@ export class Operations {
   ): Value {
     const a = this.toNumber(left);
     const b = this.toNumber(right);
-    if (a !== undefined && b !== undefined) return calculate(operator, a, b);
+    if (a !== undefined && b !== undefined)
+      return operator === '^' ? this.power(a, b) : calculate(operator, a, b);
     const event = EVENTS[operator];
     const handler = this.metamethod(left, event) ?? this.metamethod(right, event);
     if (handler !== undefined) return first(this.callBack(handler, [left, right]));
     const [nameLeft, nameRight] = variables();
     if (a === undefined) throw typeError(this.machine, left, 'perform arithmetic on', nameLeft);
     throw typeError(this.machine, right, 'perform arithmetic on', nameRight);
+  }
+
+  power(base: number, exponent: number): number {
+    const isSimple = exponent === 2 || (base === 2 && Number.isInteger(exponent));
+    if (!isSimple) this.machine.surcharge(POWER_STEPS);
+    return this.machine.math.pow(base, exponent);
   }
 
   negate(operand: Value, variable: VariableName | null): Value {
@@ -223,6 +231,7 @@ export class Operations {
     if (typeof left === 'number' && typeof right === 'number') return left < right;
     if (typeof left === 'string' && typeof right === 'string') {
       this.machine.chargeRead(left.length < right.length ? left : right);
+      this.machine.chargeFlattening(left.length < right.length ? right : left);
       return left < right;
     }
     return this.#compare(left, right, '__lt') ?? this.#failComparison(left, right);
@@ -245,7 +254,7 @@ export class Operations {
       const a = this.toText(left);
       const b = this.toText(right);
       if (a !== undefined && b !== undefined) {
-        this.machine.takeBytes(a.length + b.length + 24);
+        this.machine.takeConcatenation(a.length, b.length);
         right = a + b;
         continue;
       }
@@ -300,7 +309,7 @@ export function isTrue(value: Value): boolean {
   return value !== undefined && value !== false;
 }
 
-function calculate(operator: ArithmeticOperator, a: number, b: number): number {
+function calculate(operator: Exclude<ArithmeticOperator, '^'>, a: number, b: number): number {
   switch (operator) {
     case '+':
       return a + b;
@@ -312,13 +321,5 @@ function calculate(operator: ArithmeticOperator, a: number, b: number): number {
       return a / b;
     case '%':
       return modulo(a, b);
-    case '^':
-      return power(a, b);
   }
-}
-
-/** Follows C: 1 to any power is 1, even to the power of NaN. */
-export function power(a: number, b: number): number {
-  if (a === 1 || (a === -1 && Math.abs(b) === Number.POSITIVE_INFINITY)) return 1;
-  return a ** b;
 }

@@ -18,6 +18,7 @@ const ANCHOR = 94;
 const DOLLAR = 36;
 
 export class Matcher {
+  readonly isAnchored: boolean;
   readonly #machine: Machine;
   readonly #text: string;
   readonly #pattern: string;
@@ -26,18 +27,20 @@ export class Matcher {
   readonly #lengths: number[] = [];
   #depth = 0;
 
-  constructor(machine: Machine, text: string, pattern: string) {
+  /** @param mayAnchor false: a `^` at the start of the pattern is an ordinary character */
+  constructor(machine: Machine, text: string, pattern: string, mayAnchor = true) {
     machine.takeSteps(MATCHER_STEPS);
     this.#machine = machine;
     this.#text = text;
     this.#pattern = pattern;
+    this.isAnchored = mayAnchor && pattern.charCodeAt(0) === ANCHOR;
   }
 
   /** Matches only at `start`. Returns the end of the match, or −1. */
   matchAt(start: number): number {
     this.#level = 0;
     this.#depth = 0;
-    return this.#match(start, this.#pattern.charCodeAt(0) === ANCHOR ? 1 : 0);
+    return this.#match(start, this.isAnchored ? 1 : 0);
   }
 
   get captureCount(): number {
@@ -59,7 +62,9 @@ export class Matcher {
   /** Returns all captures, or the whole match if the pattern has none. */
   captures(start: number, end: number): Value[] {
     const count = this.#level === 0 ? 1 : this.#level;
-    return Array.from({ length: count }, (_, at) => this.capture(at, start, end));
+    const values: Value[] = [];
+    for (let at = 0; at < count; at++) values.push(this.capture(at, start, end));
+    return values;
   }
 
   #match(start: number, from: number): number {

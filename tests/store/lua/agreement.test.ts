@@ -36,6 +36,23 @@ function compare(firstSeed: number): void {
 
 if (isLuaInstalled()) {
   test('random programs print what lua5.1 prints', () => compare(testSeed()));
+
+  test('sorts with ties, mixed constructors and long numerals have the results of lua5.1', () => {
+    const program = `local seed = 1
+      local function draw(n) seed = seed * 48271 % 2147483647 return seed % n end
+      for size = 0, 130 do
+        local list, fields, digits = {}, {}, ''
+        for i = 1, size do
+          list[i] = draw(1000)
+          fields[i] = draw(4) == 0 and '[' .. draw(size) .. '] = ' .. i or i
+        end
+        table.sort(list, function(a, b) return a % 5 < b % 5 end)
+        for i = 0, size % 20 do digits = digits .. draw(10) end
+        print(table.concat(list, ' '), ('%.0f'):format(tonumber(digits, 11 + draw(20))))
+        print(unpack(loadstring('return {' .. table.concat(fields, ',') .. '}')(), 0, size))
+      end`;
+    assert.is(runLua(program).output, runReference([program])[0]);
+  });
 } else {
   test.skip('random programs against lua5.1: it is not installed', () => undefined);
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { BOUNDED_LEVEL } from '../level.js';
+import { BOUNDED_LEVEL, PORTABLE_MATH_LEVEL } from '../level.js';
 import { limitError } from '../replies/limit-errors.js';
 import type { ErrorReply } from '../replies/reply.js';
 import type { Value } from '../values/value-types.js';
@@ -59,8 +59,10 @@ export function callSteps(context: Context, command: Command, args: readonly str
 }
 
 /** Returns the factor for the steps that a script pays for the arguments and the work of a command. */
-export const weightOf = ({ isAtomic }: Context, { cost }: Command): number =>
-  isAtomic ? (cost.weight ?? 1) : 1;
+export function weightOf({ isAtomic, level }: Context, { cost }: Command): number {
+  if (level >= PORTABLE_MATH_LEVEL && cost.revisedWeight !== undefined) return cost.revisedWeight;
+  return isAtomic ? (cost.weight ?? 1) : 1;
+}
 
 /**
  * Returns the steps that a script pays for the data that a call has added. Creating a key or an element takes much longer than copying its bytes, and

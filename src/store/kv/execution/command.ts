@@ -52,6 +52,8 @@ export interface Cost {
   readonly reach: Reach | null;
   /** Steps that a script pays for each argument and each unit of work, for a command that is slower than most. Default, and below level 6: 1. */
   readonly weight?: number;
+  /** Replaces `weight` from level 14 on. */
+  readonly revisedWeight?: number;
   /** Set if a call can add much more data than its arguments contain. Each replica then checks the data limit. */
   readonly amplifies?: true;
   /** Set if a write can reply with the same stored value many times. It is then tracked, so that a reply that is too large can undo it. */

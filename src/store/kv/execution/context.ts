@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../../math/math-functions.js';
 import { Glob } from '../glob.js';
 import {
   ATOMIC_LEVEL,
@@ -11,6 +12,7 @@ import {
   DATA_COST_LEVEL,
   levelOfOpcode,
   NEWEST_LEVEL,
+  PORTABLE_MATH_LEVEL,
   UNIX_TIME_LEVEL,
 } from '../level.js';
 import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.js';
@@ -149,7 +151,12 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   }
 
   get runner(): ScriptRunner {
-    return this.scriptHome.runner(!this.isBounded);
+    if (this.level >= PORTABLE_MATH_LEVEL) return this.scriptHome.runner('revised');
+    return this.scriptHome.runner(this.isBounded ? 'bounded' : 'legacy');
+  }
+
+  get math(): MathFunctions {
+    return this.level >= PORTABLE_MATH_LEVEL ? PORTABLE_MATH : ENGINE_MATH;
   }
 
   /** Number of the database that the command works on. */

@@ -66,6 +66,9 @@ export const sizedBelowLevel4 = (cost: Cost): Cost => ({ ...cost, sizedBelowLeve
 /** For a command that takes longer than most with the same arguments and work. `npm run bench -- limits` shows which commands need it. */
 export const weighted = (weight: number, cost: Cost): Cost => ({ ...cost, weight });
 
+/** For a command whose weight was too low below level 14. */
+export const reweighted = (revisedWeight: number, cost: Cost): Cost => ({ ...cost, revisedWeight });
+
 /** Each member is placed in the order of a sorted set. */
 export const ORDERED_WRITE = weighted(10, BY_ARGUMENTS);
 /** The key is placed in the order of the deadlines. */

@@ -18,7 +18,9 @@ const MAX_TIMEOUT_MS = 2 ** 63;
 export function parseTimeout(text: string): number | ErrorReply {
   const seconds = parseDecimal(text);
   if (seconds === null) return NOT_A_TIMEOUT;
-  const ms = seconds.infinite ? infinity(text) : (Number(seconds.units) / 10 ** seconds.scale) * 1000;
+  const ms = seconds.infinite
+    ? infinity(text)
+    : (Number(seconds.units) / Number(`1e${seconds.scale}`)) * 1000;
   if (ms >= MAX_TIMEOUT_MS) return TIMEOUT_TOO_LARGE;
   return ms < 0 ? TIMEOUT_NEGATIVE : Math.ceil(ms);
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { powerOfTwo } from '../../math/binary-exponent.js';
 import { parseInteger } from './integer.js';
 
 /** Number of digits up to which a double holds every integer exactly. */
@@ -58,7 +59,7 @@ function numberOf(text: string): number | null {
   const [, sign, whole = '', fraction = '', exponent = '0'] = match;
   if (whole.length + fraction.length === 0) return null;
   const magnitude =
-    Number(BigInt(`0x${whole}${fraction}`)) * 2 ** (Number(exponent) - BITS_OF_DIGIT * fraction.length);
+    Number(BigInt(`0x${whole}${fraction}`)) * powerOfTwo(Number(exponent) - BITS_OF_DIGIT * fraction.length);
   return sign === '-' ? -magnitude : magnitude;
 }
 

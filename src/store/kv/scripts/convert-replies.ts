@@ -100,6 +100,7 @@ export function toReply(value: Value, script: Script): Reply {
 
 function converted(value: Value, script: Script, depth: number): Reply {
   script.machine.takeSteps(1);
+  script.machine.chargeFlattening(value);
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return integerOf(value);
   if (typeof value === 'boolean') {
@@ -117,6 +118,7 @@ function converted(value: Value, script: Script, depth: number): Reply {
 function taggedReply(table: LuaTable, script: Script, depth: number): Reply | undefined {
   const text = (name: string): string | undefined => {
     const value = table.get(name);
+    script.machine.chargeFlattening(value);
     return typeof value === 'string' ? value : undefined;
   };
   const failure = text('err');
@@ -131,6 +133,8 @@ function taggedReply(table: LuaTable, script: Script, depth: number): Reply | un
   if (verbatim instanceof LuaTable) {
     const [format, string] = [verbatim.get('format'), verbatim.get('string')];
     if (typeof format === 'string' && typeof string === 'string') {
+      script.machine.chargeFlattening(format);
+      script.machine.chargeFlattening(string);
       return { kind: 'verbatim', format: format.slice(0, 3).padEnd(3), text: string };
     }
   }
@@ -159,15 +163,15 @@ function fieldsOf(table: LuaTable, script: Script, depth: number, withValues: bo
 }
 
 /** Fast path for texts at the start of the array, because large results consist almost entirely of texts. */
-function textsAtStart({ array }: LuaTable): Reply[] {
+function textsAtStart({ array }: LuaTable, { machine }: Script): Reply[] {
   let count = 0;
-  while (typeof array[count] === 'string') count++;
+  while (typeof array[count] === 'string') machine.chargeFlattening(array[count++]);
   return array.slice(0, count) as string[];
 }
 
 /** Converts the array up to the first nil. */
 function arrayReply(table: LuaTable, script: Script, depth: number): Reply {
-  const items = textsAtStart(table);
+  const items = textsAtStart(table, script);
   script.machine.takeSteps(items.length);
   const texts = items.length;
   for (let at = texts + 1; ; at++) {

@@ -3,10 +3,13 @@
  *
  * @module
  */
+
 import type { Args } from '../../lua/arguments.js';
 import type { Interpreter } from '../../lua/interpreter.js';
-import { addFunctions, libraryOf } from '../../lua/libraries/library.js';
+import { addFunctions, libraryOf, SLOW_CALL_STEPS } from '../../lua/libraries/library.js';
+import type { Machine } from '../../lua/machine.js';
 import { formatGeneral } from '../../lua/number-text.js';
+import { toText } from '../../lua/operations.js';
 import type { LuaTable } from '../../lua/value.js';
 import { LuaError, NOTHING, type Result, type Value } from '../../lua/value.js';
 import { error, isErrorReply, type Reply, replySize } from '../replies/reply.js';
@@ -17,6 +20,7 @@ import { sha1 } from './sha1.js';
 const CALL_STEPS = 30;
 /** Number of steps that SHA-1 costs for the shortest text. */
 const HASH_STEPS = 10;
+const HASH_LENGTH = 40;
 const LOG_LEVELS = ['LOG_DEBUG', 'LOG_VERBOSE', 'LOG_NOTICE', 'LOG_WARNING'];
 const REDIS_VERSION = '7.0.15';
 const REDIS_VERSION_NUMBER = 0x07000f;
@@ -43,13 +47,11 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
     new LuaError(tableOf('err', `ERR ${message}`), machine.siteAt(1));
 
   const perform = (args: Args): Reply => {
-    const words = wordsOf(args);
+    const words = wordsOf(machine, args);
     if (typeof words === 'string') return error(`ERR ${words}`);
     machine.takeSteps(CALL_STEPS);
-    for (let at = 0; at < words.length; at++) {
-      machine.chargeRead(words[at]);
-      machine.chargeDigits(args[at]);
-    }
+    // The older editions charge only the arguments of a valid call.
+    if (!machine.isRevised) for (const value of args) chargeWord(machine, value);
     const reply = running().commands.run(words);
     const bytes = replySize(reply);
     machine.takeBytes(bytes);
@@ -70,7 +72,9 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
       const [text] = args;
       if (args.length !== 1 || typeof text !== 'string')
         return tableOf('err', 'ERR wrong number or type of arguments');
+      machine.chargeFlattening(text);
       machine.chargeBytes(text.length);
+      machine.surcharge(SLOW_CALL_STEPS);
       const message = text.replace(/^-/, '').replace(/^[\r\n]+|(?<![\r\n])[\r\n]+$/g, '');
       return tableOf('err', message.includes(' ') ? message : `ERR ${message}`);
     },
@@ -82,10 +86,15 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
     },
     sha1hex: args => {
       if (args.length !== 1) throw fail('wrong number of arguments');
-      const text = typeof args[0] === 'number' ? formatGeneral(args[0], 14) : args[0];
-      machine.takeText(typeof text === 'string' ? 32 * text.length : 0);
+      const text = toText(args[0]) ?? '';
+      if (machine.isRevised) {
+        machine.chargeFlattening(text);
+        machine.takeText(HASH_LENGTH);
+        machine.chargeDigits(args[0]);
+        machine.takeSteps(Math.max(text.length, HASH_LENGTH));
+      } else machine.takeText(32 * text.length);
       machine.chargeSteps(HASH_STEPS);
-      return sha1(typeof text === 'string' ? text : '');
+      return sha1(text);
     },
     setresp: args => {
       if (args.length !== 1) throw fail('redis.setresp() requires one argument.');
@@ -99,7 +108,7 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
       return NOTHING;
     },
     acl_check_cmd: args => {
-      const words = wordsOf(args);
+      const words = wordsOf(machine, args);
       if (typeof words === 'string') throw fail(words);
       machine.chargeRead(words[0]);
       const answer = running().commands.mayRun(words);
@@ -139,18 +148,20 @@ export function addLog(library: LuaTable, { machine, operations }: Interpreter):
 /**
  * Converts the arguments of a call to texts. Numbers get 17 digits, so that no precision is lost. Returns an error text if an argument is invalid.
  */
-function wordsOf(args: Args): string[] | string {
+function wordsOf(machine: Machine, args: Args): string[] | string {
   if (args.length === 0) return 'Please specify at least one argument for this redis lib call';
   const words: string[] = new Array(args.length);
   for (let at = 0; at < args.length; at++) {
     const value = args[at];
+    if (machine.isRevised) chargeWord(machine, value);
     if (typeof value === 'string') words[at] = value;
-    else if (typeof value === 'number') words[at] = numberWord(value);
+    else if (typeof value === 'number') words[at] = formatGeneral(value, 17);
     else return 'Lua redis lib command arguments must be strings or integers';
   }
   return words;
 }
 
-function numberWord(value: number): string {
-  return Number.isSafeInteger(value) && value !== 0 ? String(value) : formatGeneral(value, 17);
+function chargeWord(machine: Machine, value: Value): void {
+  machine.chargeRead(value);
+  machine.chargeDigits(value);
 }

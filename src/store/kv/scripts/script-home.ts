@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Edition } from '../../lua/machine.js';
 import { LoadedScripts } from './loaded-scripts.js';
 import { ScriptRunner } from './script-runner.js';
 
@@ -22,12 +23,13 @@ export class ScriptHome {
   }
 
   /** A runner is created when its first script arrives. Legacy runs leave state in their runner, so no other script may use that one. */
-  runner(isLegacy: boolean): ScriptRunner {
-    if (isLegacy) {
-      this.#legacyRunner ??= new ScriptRunner(true);
+  runner(edition: Edition): ScriptRunner {
+    if (edition === 'legacy') {
+      this.#legacyRunner ??= new ScriptRunner(edition);
       return this.#legacyRunner;
     }
-    this.#runner ??= new ScriptRunner(false);
+    // Compiled scripts belong to their edition.
+    if (this.#runner?.machine.edition !== edition) this.#runner = new ScriptRunner(edition);
     return this.#runner;
   }
 }

@@ -6,7 +6,7 @@
 
 import type { Globals } from '../../lua/closures.js';
 import { type Compiled, Interpreter, protect } from '../../lua/interpreter.js';
-import { LimitReached, type Limits, type Machine } from '../../lua/machine.js';
+import { type Edition, LimitReached, type Limits, type Machine } from '../../lua/machine.js';
 import { toText } from '../../lua/operations.js';
 import { first, LuaError, LuaFunction, LuaTable, type Value } from '../../lua/value.js';
 import { ownText } from '../bytes/latin1.js';
@@ -16,7 +16,7 @@ import { type ErrorReply, error, type Reply, replySize } from '../replies/reply.
 import { BoundedCache, TOKEN_BYTES } from './bounded-cache.js';
 import { ownReply, toReply } from './convert-replies.js';
 import { addLog, type RunningScript, redisLibrary, type ScriptCommands } from './redis-library.js';
-import { type RegisteredFunction, registration } from './register-function.js';
+import { type RegisteredFunction, type Registration, registration } from './register-function.js';
 import { sha1 } from './sha1.js';
 
 /**
@@ -82,7 +82,7 @@ const MAX_KEPT_BYTES = 4096;
 const RUN_NAMES = ['KEYS', 'ARGV'];
 
 export class ScriptRunner {
-  readonly #interpreter = new Interpreter({ caught: messageOf });
+  readonly #interpreter: Interpreter;
   #running: RunningScript | null = null;
   readonly #compiled = new BoundedCache<Compiled>();
   readonly #compiledLibraries = new BoundedCache<Compiled>();
@@ -91,23 +91,23 @@ export class ScriptRunner {
   readonly #functionGlobals: Globals;
   readonly #loadGlobals: LuaTable;
   readonly #runGlobals: LuaTable;
-  readonly #registration = registration(this.#interpreter, () => this.#script().level < 3);
+  readonly #registration: Registration;
 
   /** Tokens of the last text that was checked, run or loaded. Null if it did not compile. */
   tokensCompiled: number | null = null;
   /** Whether that text was in the cache. This differs between replicas. */
   wasCached = false;
 
-  /** @param isLegacy see `Machine.isLegacy` */
-  constructor(isLegacy = false) {
-    const interpreter = this.#interpreter;
-    interpreter.machine.isLegacy = isLegacy;
+  constructor(edition: Edition) {
+    const interpreter = new Interpreter({ edition, caught: messageOf });
+    this.#interpreter = interpreter;
+    this.#registration = registration(interpreter, () => this.#script().level < 3);
     const { globals } = interpreter;
     globalsWithout(globals, ['newproxy']);
     const commands = redisLibrary(interpreter, () => this.#script());
     for (const name of LIBRARY_NAMES) globals.set(name, commands);
     // A removed name keeps its place in the table, and `next` pays for each place. So the places must exist before the first script.
-    for (const name of isLegacy ? [] : RUN_NAMES) globals.set(name, true);
+    for (const name of edition === 'legacy' ? [] : RUN_NAMES) globals.set(name, true);
     globalsWithout(globals, RUN_NAMES);
     noSuchGlobal(interpreter, globals);
     this.#runGlobals = globals;
@@ -200,7 +200,7 @@ export class ScriptRunner {
       return failure(problem, run, interpreter.machine);
     } finally {
       this.#running = null;
-      interpreter.machine.carried = undefined;
+      interpreter.machine.release();
       globalsWithout(interpreter.globals, RUN_NAMES);
     }
   }

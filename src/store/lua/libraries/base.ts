@@ -18,11 +18,12 @@ import {
   Userdata,
   type Value,
 } from '../value.js';
-import { addFunctions } from './library.js';
+import { addFunctions, SLOW_CALL_STEPS } from './library.js';
 
 /** Number of steps charged for a protected call, because catching an exception is much slower than other steps. */
 const CATCH_STEPS = 100;
 const MAX_UNPACKED = 8000;
+const TWO_64 = 2n ** 64n;
 
 export interface BaseOptions {
   /** Compiles a text for `loadstring`. */
@@ -98,7 +99,8 @@ export function addBase(globals: LuaTable, reader: ArgumentReader, options: Base
     assert: args => {
       if (isTrue(reader.any(args, 0))) return args;
       throw new LuaError(
-        position(null) + reader.optionalText(args, 1, 'assertion failed!'),
+        position(machine.isRevised ? machine.siteAt(1) : null) +
+          reader.optionalText(args, 1, 'assertion failed!'),
         machine.siteAt(1),
       );
     },
@@ -113,7 +115,7 @@ export function addBase(globals: LuaTable, reader: ArgumentReader, options: Base
       const level = reader.optionalInteger(args, 1, 1);
       const site = machine.siteAt(1);
       const place = level > 0 ? position(machine.siteAt(level)) : '';
-      const text = toText(value);
+      const text = machine.isRevised && level <= 0 ? undefined : toText(value);
       throw new LuaError(text === undefined ? value : place + text, site);
     },
     getmetatable: args => {
@@ -191,7 +193,8 @@ export function addBase(globals: LuaTable, reader: ArgumentReader, options: Base
       const text = reader.text(args, 0);
       if (base < 2 || base > 36) throw reader.error(1, 'base out of range');
       machine.chargeSteps(text.length >>> 1);
-      return parseInBase(text, base);
+      machine.surcharge(SLOW_CALL_STEPS + Math.min(text.length, 64));
+      return parseInBase(text, base, machine.isRevised);
     },
     tostring: args => operations.toString(reader.any(args, 0)),
     type: args => typeName(reader.any(args, 0)),
@@ -203,15 +206,22 @@ export function addBase(globals: LuaTable, reader: ArgumentReader, options: Base
       if (count <= 0) return NOTHING;
       if (count >= MAX_UNPACKED) throw machine.error('too many results to unpack');
       machine.takeSteps(count >>> 3);
-      return Array.from({ length: count }, (_, at) => table.get(from + at));
+      if (from >= 1 && to <= table.array.length) return table.array.slice(from - 1, to);
+      machine.surcharge(count >>> 2);
+      const values: Value[] = [];
+      for (let at = 0; at < count; at++) values.push(table.get(from + at));
+      return values;
     },
   });
   globals.set('_G', globals);
   globals.set('_VERSION', 'Lua 5.1');
 }
 
-/** Parses like `strtoul`: surrounding blanks, a sign, and `0x` for base 16 are allowed. */
-function parseInBase(text: string, base: number): number | undefined {
+/**
+ * Parses like `strtoul`: surrounding blanks, a sign, and `0x` for base 16 are allowed.
+ * @param roundsOnce false: a large number is rounded after each digit, as in the older editions
+ */
+function parseInBase(text: string, base: number, roundsOnce: boolean): number | undefined {
   const match = /^([+-]?)(.*)$/s.exec(numberPart(text));
   const digits = (match?.[2] ?? '').toLowerCase();
   const plain = base === 16 ? digits.replace(/^0x(?=.)/, '') : digits;
@@ -222,6 +232,16 @@ function parseInBase(text: string, base: number): number | undefined {
     if (worth >= base) return undefined;
     value = value * base + worth;
   }
+  if (roundsOnce && value > Number.MAX_SAFE_INTEGER) return unsignedLong(plain, base, match?.[1] === '-');
   const size = Math.min(value, 2 ** 64);
   return match?.[1] === '-' ? (size === 0 ? 0 : 2 ** 64 - size) : size;
+}
+
+function unsignedLong(digits: string, base: number, isNegative: boolean): number {
+  let value = 0n;
+  for (const digit of digits) {
+    value = value * BigInt(base) + BigInt(Number.parseInt(digit, 36));
+    if (value >= TWO_64) return Number(TWO_64);
+  }
+  return Number(isNegative ? TWO_64 - value : value);
 }

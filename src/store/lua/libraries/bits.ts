@@ -5,11 +5,15 @@
  */
 import type { Args, ArgumentReader } from '../arguments.js';
 import type { LuaTable } from '../value.js';
-import { libraryOf } from './library.js';
+import { libraryOf, SLOW_CALL_STEPS } from './library.js';
 
 const TWO_32 = 2 ** 32;
+/** In a sum with this number, the last bit of a double has the value 1. */
+const ROUNDER = 2 ** 52 + 2 ** 51;
+const sum = new DataView(new ArrayBuffer(8));
 
 export function bitLibrary(reader: ArgumentReader): LuaTable {
+  const toBits = reader.operations.machine.isRevised ? bitsOfSum : lowestBits;
   const bits = (args: Args, at: number): number => toBits(reader.number(args, at));
   const folded = (fold: (a: number, b: number) => number) => (args: Args) => {
     let result = bits(args, 0);
@@ -37,6 +41,7 @@ export function bitLibrary(reader: ArgumentReader): LuaTable {
     rshift: shift((value, by) => value >>> by),
     tobit: args => bits(args, 0),
     tohex: args => {
+      reader.operations.machine.surcharge(SLOW_CALL_STEPS);
       const value = bits(args, 0);
       const wanted = args.length > 1 ? bits(args, 1) : 8;
       const digits = Math.min(Math.abs(wanted), 8);
@@ -50,9 +55,17 @@ export function bitLibrary(reader: ArgumentReader): LuaTable {
 }
 
 /** Rounds to the nearest integer, halves to the even one, and returns its lowest 32 bits. */
-function toBits(value: number): number {
+function lowestBits(value: number): number {
   const below = Math.floor(value);
   const rest = value - below;
   const isUp = rest > 0.5 || (rest === 0.5 && below % 2 !== 0);
   return ((isUp ? below + 1 : below) % TWO_32) | 0;
+}
+
+/** Converts as LuaBitOp in Redis does. From 2^51 on, the result differs from `lowestBits`, and hash functions such as FNV get that far. */
+function bitsOfSum(value: number): number {
+  // The bits of NaN depend on the processor.
+  if (Number.isNaN(value)) return 0;
+  sum.setFloat64(0, value + ROUNDER);
+  return sum.getInt32(4);
 }

@@ -3,12 +3,14 @@
  *
  * @module
  */
+
 import type { ArgumentReader } from '../arguments.js';
 import { parseNumber } from '../number-text.js';
 import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.js';
 import type { LuaError, Value } from '../value.js';
 import { LuaTable } from '../value.js';
 import { checkNesting, JSON_NULL, type JsonSettings } from './json-settings.js';
+import { SLOW_CALL_STEPS } from './library.js';
 
 interface Token {
   /** Name of the token in error texts. */
@@ -60,6 +62,7 @@ export function decodeJson(reader: ArgumentReader, text: string, settings: JsonS
     throw machine.error('JSON parser does not support UTF-16 or UTF-32');
   }
   machine.takeSteps(text.length >>> 4);
+  machine.surcharge(SLOW_CALL_STEPS);
   const json = new JsonReader(reader, text, settings);
   const value = json.value();
   const rest = json.next();
@@ -171,6 +174,7 @@ class JsonReader {
   }
 
   #number(at: number): Token {
+    this.#reader.operations.machine.surcharge(SLOW_CALL_STEPS);
     NUMBER.lastIndex = at;
     const match = NUMBER.exec(this.#text)?.[0];
     const value = match === undefined ? undefined : parseNumber(match);

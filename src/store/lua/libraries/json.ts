@@ -10,7 +10,7 @@ import { isTrue, typeName } from '../operations.js';
 import type { LuaTable, Result, Value } from '../value.js';
 import { decodeJson } from './json-reader.js';
 import { checkNesting, DEFAULT_JSON_SETTINGS, JSON_NULL, type JsonSettings } from './json-settings.js';
-import { libraryOf } from './library.js';
+import { libraryOf, SLOW_CALL_STEPS } from './library.js';
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\b': '\\b',
@@ -46,6 +46,8 @@ export function jsonLibrary(reader: ArgumentReader): JsonLibrary {
 function makeLibrary(reader: ArgumentReader, settings: JsonSettings): LuaTable {
   const { machine } = reader.operations;
 
+  const isOn = (value: Value): boolean => isTrue(value) && !(machine.isRevised && value === 'off');
+
   const integerSetting =
     (name: 'encodeDepth' | 'decodeDepth' | 'precision', min: number, max: number) =>
     (args: Args): Result => {
@@ -70,7 +72,7 @@ function makeLibrary(reader: ArgumentReader, settings: JsonSettings): LuaTable {
     },
     encode_sparse_array: args => {
       settings.isChanged = true;
-      if (args[0] !== undefined) settings.sparseConvert = isTrue(args[0]);
+      if (args[0] !== undefined) settings.sparseConvert = isOn(args[0]);
       if (args[1] !== undefined) settings.sparseRatio = inRange(reader, args, 1, 0, 2 ** 31 - 1);
       if (args[2] !== undefined) settings.sparseSafe = inRange(reader, args, 2, 0, 2 ** 31 - 1);
       return [settings.sparseConvert, settings.sparseRatio, settings.sparseSafe];
@@ -78,18 +80,18 @@ function makeLibrary(reader: ArgumentReader, settings: JsonSettings): LuaTable {
     encode_max_depth: integerSetting('encodeDepth', 1, 2 ** 31 - 1),
     decode_max_depth: integerSetting('decodeDepth', 1, 2 ** 31 - 1),
     encode_number_precision: integerSetting('precision', 1, 14),
-    encode_keep_buffer: args => args[0] === undefined || isTrue(args[0]),
+    encode_keep_buffer: args => args[0] === undefined || isOn(args[0]),
     encode_invalid_numbers: args => {
       const [value] = args;
       settings.isChanged = true;
       if (value === 'null') settings.encodeInvalidNumbers = 'null';
-      else if (value !== undefined) settings.encodeInvalidNumbers = isTrue(value) ? 'on' : 'off';
+      else if (value !== undefined) settings.encodeInvalidNumbers = isOn(value) ? 'on' : 'off';
       const chosen = settings.encodeInvalidNumbers;
       return chosen === 'null' ? chosen : chosen === 'on';
     },
     decode_invalid_numbers: args => {
       settings.isChanged = true;
-      if (args[0] !== undefined) settings.decodeInvalidNumbers = isTrue(args[0]);
+      if (args[0] !== undefined) settings.decodeInvalidNumbers = isOn(args[0]);
       return settings.decodeInvalidNumbers;
     },
   });
@@ -156,6 +158,7 @@ class JsonWriter {
     if (typeName(value) !== 'table') throw this.#fail(value, 'type not supported');
     checkNesting(machine, open.length + 1, this.#settings.encodeDepth, 'Cannot serialise, excessive nesting');
     const table = value as LuaTable;
+    machine.surcharge(SLOW_CALL_STEPS);
     machine.chargeSteps(table.placeCount >>> 4);
     open.push({ table, length: this.#arrayLength(table), pieces: [], at: 0, name: '' });
     return null;
@@ -195,6 +198,7 @@ class JsonWriter {
 
   #string(text: string): string {
     const { machine } = this.#reader.operations;
+    machine.chargeFlattening(text);
     machine.takeText(text.length);
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what JSON must escape
     const inner = replaceCharged(machine, text, /[\0-\x1f"\\/\x7f]/g, char => {

@@ -6,6 +6,9 @@
 import type { Args } from '../arguments.js';
 import { LuaFunction, LuaTable, type Result } from '../value.js';
 
+/** Surcharge for a function that takes several times as long as most, even with the shortest input. */
+export const SLOW_CALL_STEPS = 3;
+
 export type BuiltIn = (args: Args) => Result;
 
 export function addFunctions(table: LuaTable, functions: Readonly<Record<string, BuiltIn>>): LuaTable {

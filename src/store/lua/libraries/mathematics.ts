@@ -3,10 +3,12 @@
  *
  * @module
  */
+
+import { exponentOf, scale } from '../../math/binary-exponent.js';
+import { HUGE_ANGLE } from '../../math/trigonometric.js';
 import type { Args, ArgumentReader } from '../arguments.js';
-import { power } from '../operations.js';
 import type { LuaTable } from '../value.js';
-import { libraryOf } from './library.js';
+import { libraryOf, SLOW_CALL_STEPS } from './library.js';
 
 /** The state and the multiplier have 48 bits. Their halves are separate numbers, whose products are exact. */
 const HALF = 2 ** 24;
@@ -15,6 +17,8 @@ const MULTIPLIER_LOW = 0xece66d;
 const INCREMENT = 0xb;
 const FIRST_LOW = 0x330e;
 const MAX_RANDOM = 2 ** 31 - 1;
+
+const HUGE_NUMBER_STEPS = 20;
 
 export class RandomNumbers {
   #high = 0;
@@ -43,23 +47,40 @@ export function mathLibrary(reader: ArgumentReader, random: RandomNumbers): LuaT
     const y = reader.number(args, 1);
     return compute(reader.number(args, 0), y);
   };
+  const { math } = machine;
+  const slow = (compute: (x: number) => number) => (x: number) => {
+    machine.surcharge(SLOW_CALL_STEPS);
+    return compute(x);
+  };
+  const ofAngle = (compute: (x: number) => number) =>
+    of(x => {
+      machine.surcharge(Math.abs(x) < HUGE_ANGLE ? SLOW_CALL_STEPS : HUGE_NUMBER_STEPS);
+      return compute(x);
+    });
   const library = libraryOf({
     abs: of(Math.abs),
-    acos: of(Math.acos),
-    asin: of(Math.asin),
-    atan: of(Math.atan),
-    atan2: ofTwo(Math.atan2),
+    acos: of(slow(math.acos)),
+    asin: of(slow(math.asin)),
+    atan: of(slow(math.atan)),
+    atan2: ofTwo((y, x) => {
+      machine.surcharge(SLOW_CALL_STEPS);
+      return math.atan2(y, x);
+    }),
     ceil: of(Math.ceil),
-    cos: of(Math.cos),
-    cosh: of(Math.cosh),
+    cos: ofAngle(math.cos),
+    cosh: of(slow(math.cosh)),
     deg: of(x => x / (Math.PI / 180)),
-    exp: of(Math.exp),
+    exp: of(slow(math.exp)),
     floor: of(Math.floor),
-    fmod: ofTwo((x, y) => x % y),
+    fmod: ofTwo((x, y) => {
+      // The processor divides a few bits at a time.
+      if (Math.abs(x / y) > Number.MAX_SAFE_INTEGER) machine.surcharge(HUGE_NUMBER_STEPS);
+      return x % y;
+    }),
     frexp: args => splitExponent(reader.number(args, 0)),
     ldexp: args => scale(reader.number(args, 0), reader.integer(args, 1)),
-    log: of(Math.log),
-    log10: of(Math.log10),
+    log: of(slow(math.log)),
+    log10: of(slow(math.log10)),
     max: args => {
       let largest = reader.number(args, 0);
       for (let at = 1; at < args.length; at++)
@@ -75,9 +96,11 @@ export function mathLibrary(reader: ArgumentReader, random: RandomNumbers): LuaT
     modf: args => {
       const value = reader.number(args, 0);
       const whole = Math.trunc(value);
+      // C gives the fraction the sign of the number, and keeps NaN.
+      if (machine.isRevised && !(Math.abs(value - whole) > 0)) return [whole, 0 * Math.sign(value)];
       return [whole, Number.isFinite(value) ? value - whole : 0];
     },
-    pow: ofTwo(power),
+    pow: ofTwo((x, y) => reader.operations.power(x, y)),
     rad: of(x => x * (Math.PI / 180)),
     random: args => {
       const part = random.next();
@@ -92,11 +115,11 @@ export function mathLibrary(reader: ArgumentReader, random: RandomNumbers): LuaT
       random.seed(reader.integer(args, 0));
       return [];
     },
-    sin: of(Math.sin),
-    sinh: of(Math.sinh),
+    sin: ofAngle(math.sin),
+    sinh: of(slow(math.sinh)),
     sqrt: of(Math.sqrt),
-    tan: of(Math.tan),
-    tanh: of(Math.tanh),
+    tan: ofAngle(math.tan),
+    tanh: of(slow(math.tanh)),
   });
   library.set('pi', Math.PI);
   library.set('huge', Number.POSITIVE_INFINITY);
@@ -110,23 +133,6 @@ export function mathLibrary(reader: ArgumentReader, random: RandomNumbers): LuaT
  */
 function splitExponent(value: number): readonly [number, number] {
   if (value === 0 || !Number.isFinite(value)) return [value, 0];
-  let exponent = Math.max(-1023, Math.floor(Math.log2(Math.abs(value))) + 1);
-  let part = value * 2 ** -exponent;
-  while (Math.abs(part) < 0.5) {
-    part *= 2;
-    exponent--;
-  }
-  while (Math.abs(part) >= 1) {
-    part /= 2;
-    exponent++;
-  }
-  return [part, exponent];
-}
-
-/** Returns `value` times 2 to the power of `exponent`. Multiplies in several steps, because a large power of 2 is out of the range of a double. */
-function scale(value: number, exponent: number): number {
-  const bounded = Math.max(Math.min(exponent, 2200), -2200);
-  const half = Math.trunc(bounded / 2);
-  const quarter = Math.trunc(half / 2);
-  return value * 2 ** quarter * 2 ** (half - quarter) * 2 ** (bounded - half - quarter) * 2 ** quarter;
+  const exponent = exponentOf(value) + 1;
+  return [scale(value, -exponent), exponent];
 }

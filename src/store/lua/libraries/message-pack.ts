@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import type { Args, ArgumentReader } from '../arguments.js';
+import type { Machine } from '../machine.js';
 import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.js';
 import type { Value } from '../value.js';
 import { LuaTable } from '../value.js';
-import { libraryOf } from './library.js';
+import { libraryOf, SLOW_CALL_STEPS } from './library.js';
 
 /** Maximum nesting depth when encoding. Deeper tables are encoded as nil, so that circular references end. */
 const MAX_NESTING = 16;
@@ -25,6 +27,7 @@ export function messagePackLibrary(reader: ArgumentReader): LuaTable {
     if (offset > text.length) {
       throw machine.error(`Start offset ${offset} greater than input length ${text.length}.`);
     }
+    machine.surcharge(SLOW_CALL_STEPS);
     const unpacker = new Unpacker(reader, text, offset);
     const isAll = limit === 0 && offset === 0;
     const values: Value[] = [];
@@ -58,15 +61,11 @@ export function messagePackLibrary(reader: ArgumentReader): LuaTable {
 }
 
 /** Returns the lowest `size` bytes of `value`, highest byte first. */
-function bigEndian(value: number | bigint, size: number): string {
-  if (typeof value === 'number' && size <= 4) {
-    let text = '';
-    for (let shift = 8 * size - 8; shift >= 0; shift -= 8)
-      text += String.fromCharCode((value >> shift) & 0xff);
-    return text;
-  }
-  const bits = BigInt.asUintN(8 * size, BigInt(value));
-  return Buffer.from(bits.toString(16).padStart(2 * size, '0'), 'hex').toString('latin1');
+function bigEndian(value: number, size: number): string {
+  if (size === 8) return bigEndian(Math.floor(value / 2 ** 32), 4) + bigEndian(value, 4);
+  let text = '';
+  for (let shift = 8 * size - 8; shift >= 0; shift -= 8) text += String.fromCharCode((value >> shift) & 0xff);
+  return text;
 }
 
 /** Encodes a length in its shortest form: within the first byte, in 2 more bytes, or in 4 more bytes. */
@@ -82,16 +81,19 @@ function pack(reader: ArgumentReader, value: Value, level: number): string {
   machine.takeSteps(1);
   machine.takeBytes(9);
   if (typeof value === 'string') {
+    machine.chargeFlattening(value);
     machine.takeText(value.length);
     const isByte = value.length >= 32 && value.length <= 0xff;
     return (isByte ? `\xd9${String.fromCharCode(value.length)}` : head(value.length, 0xa0, 32, 0xda)) + value;
   }
   if (typeof value === 'boolean') return value ? '\xc3' : '\xc2';
-  if (typeof value === 'number') return packNumber(machine.storedNumber(value));
+  if (typeof value === 'number') return packNumber(machine, machine.storedNumber(value));
   if (!(value instanceof LuaTable) || level === MAX_NESTING) return '\xc0';
   machine.chargeSteps(value.placeCount >>> 4);
   if (isSequence(value)) {
-    const items = Array.from({ length: value.length }, (_, at) => pack(reader, value.get(at + 1), level + 1));
+    const items: string[] = [];
+    for (let at = 1, { length } = value; at <= length; at++)
+      items.push(pack(reader, value.get(at), level + 1));
     return head(items.length, 0x90, 16, 0xdc) + items.join('');
   }
   const fields: string[] = [];
@@ -116,7 +118,8 @@ function isSequence(table: LuaTable): boolean {
   return largest === count;
 }
 
-function packNumber(value: number): string {
+function packNumber(machine: Machine, value: number): string {
+  if (value !== (value | 0)) machine.surcharge(SLOW_CALL_STEPS);
   if (Number.isInteger(value) && Math.abs(value) <= 2 ** 63) return packInteger(value);
   const bytes = Buffer.alloc(9);
   if (Math.fround(value) === value) {
@@ -152,7 +155,9 @@ class Unpacker {
 
   constructor(reader: ArgumentReader, text: string, at: number) {
     this.#reader = reader;
-    reader.operations.machine.takeText(text.length);
+    const { machine } = reader.operations;
+    // The revised edition charges each string that it decodes instead.
+    if (!machine.isRevised) machine.takeText(text.length);
     this.#bytes = text;
     this.at = at;
   }
@@ -186,16 +191,16 @@ class Unpacker {
       case 0xcd:
       case 0xce:
       case 0xcf:
-        return this.#integer(2 ** (code - 0xcc), false);
+        return this.#integer(1 << (code - 0xcc), false);
       case 0xd0:
       case 0xd1:
       case 0xd2:
       case 0xd3:
-        return this.#integer(2 ** (code - 0xd0), true);
+        return this.#integer(1 << (code - 0xd0), true);
       case 0xd9:
       case 0xda:
       case 0xdb:
-        return this.#text(this.#integer(2 ** (code - 0xd9), false));
+        return this.#text(this.#integer(1 << (code - 0xd9), false));
       case 0xdc:
       case 0xdd:
         return this.#array(this.#integer(code === 0xdc ? 2 : 4, false), level);
@@ -229,7 +234,10 @@ class Unpacker {
   }
 
   #text(length: number): string {
-    return this.#bytes.slice(this.#take(length), this.at);
+    const { machine } = this.#reader.operations;
+    const start = this.#take(length);
+    if (machine.isRevised) machine.takeBytes(length);
+    return this.#bytes.slice(start, this.at);
   }
 
   #array(length: number, level: number): LuaTable {

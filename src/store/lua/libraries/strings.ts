@@ -13,10 +13,27 @@ import { libraryOf } from './library.js';
 
 /** Memory of the function that `gmatch` returns. */
 const ITERATOR_BYTES = 256;
+const EXPANSION_STEPS = 3;
+/** Memory of a long substring, which the engine keeps as a reference to the whole string. */
+const SLICE_BYTES = 64;
 
 export function stringLibrary(reader: ArgumentReader): LuaTable {
   const { operations } = reader;
   const { machine } = operations;
+
+  const findPlain = (text: string, pattern: string, start: number): number => {
+    // The engine skips ahead only by the last 250 characters of a pattern, and may compare the others at each position.
+    const rate = machine.isLegacy ? 1 : 1 + (pattern.length >>> 8);
+    if (!machine.isRevised) {
+      machine.takeSteps(rate * (text.length >>> 5));
+      return text.indexOf(pattern, start);
+    }
+    // Search only as far as the program can pay.
+    const end = start + 32 * (Math.floor(machine.stepsLeft / rate) + 1);
+    const at = text.slice(0, end).indexOf(pattern, start);
+    machine.takeSteps(rate * (((at < 0 ? text.length : at + pattern.length) - start) >>> 5));
+    return at;
+  };
 
   /** Implements `find` and `match`. */
   const search = (args: Args, isFind: boolean): Result => {
@@ -28,21 +45,17 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
     );
     machine.chargeRead(pattern);
     if (isFind && (isTrue(args[3]) || !hasSpecials(pattern))) {
-      machine.takeSteps(text.length >>> 5);
-      // The engine skips ahead only by the last 250 characters of a pattern, and may compare the others at each position.
-      machine.chargeSteps((text.length >>> 5) * (pattern.length >>> 8));
-      const at = text.indexOf(pattern, start);
+      const at = findPlain(text, pattern, start);
       return at < 0 ? undefined : [at + 1, at + pattern.length];
     }
     const matcher = new Matcher(machine, text, pattern);
-    const isAnchored = pattern.startsWith('^');
     for (let at = start; at <= text.length; at++) {
       const end = matcher.matchAt(at);
       if (end >= 0) {
         if (!isFind) return matcher.captures(at, end);
         return [at + 1, end, ...(matcher.captureCount === 0 ? NOTHING : matcher.captures(at, end))];
       }
-      if (isAnchored) break;
+      if (matcher.isAnchored) break;
     }
     return undefined;
   };
@@ -50,7 +63,7 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
   const gmatch = (args: Args): LuaFunction => {
     const text = reader.text(args, 0);
     const pattern = reader.text(args, 1);
-    const matcher = new Matcher(machine, text, pattern);
+    const matcher = new Matcher(machine, text, pattern, !machine.isRevised);
     machine.chargeBytes(ITERATOR_BYTES);
     let from = 0;
     return new LuaFunction(() => {
@@ -60,7 +73,7 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
         from = end === at ? end + 1 : end;
         return matcher.captures(at, end);
       }
-      return undefined;
+      return machine.isRevised ? NOTHING : undefined;
     });
   };
 
@@ -80,6 +93,7 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
   const expand = (matcher: Matcher, template: string, start: number, end: number, whole: string): string => {
     if (!template.includes('%')) return template;
     machine.chargeSteps(template.length >>> 3);
+    machine.surcharge(EXPANSION_STEPS + (template.length >>> 1));
     let length = template.length;
     const expanded = template.replace(/%([\s\S]?)/g, (match, char: string) => {
       let piece = char;
@@ -97,6 +111,7 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
     const text = reader.text(args, 0);
     const pattern = reader.text(args, 1);
     const by = args[2];
+    machine.chargeFlattening(by);
     const isUsable = toText(by) !== undefined || by instanceof LuaTable || by instanceof LuaFunction;
     if (!isUsable) throw reader.error(2, 'string/function/table expected');
     const limit = reader.optionalInteger(args, 3, text.length + 1);
@@ -115,11 +130,18 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
       if (end > at) at = end;
       else if (at < text.length) pieces.push(text.charAt(at++));
       else break;
-      if (pattern.startsWith('^')) break;
+      if (matcher.isAnchored) break;
     }
     pieces.push(text.slice(at));
     machine.takeText(text.length);
     return [pieces.join(''), count];
+  };
+
+  /** The engine would also change letters beyond ASCII, which C leaves alone. */
+  const changeCase = (text: string, letters: RegExp, change: (text: string) => string): string => {
+    machine.takeText(text.length);
+    if (machine.isRevised && !/[\x80-\xff]/.test(text)) return change(text);
+    return replaceCharged(machine, text, letters, change);
   };
 
   return libraryOf({
@@ -131,7 +153,9 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
       if (start > end) return NOTHING;
       if (end - start >= 8000) throw machine.error('string slice too long');
       machine.chargeSteps((end - start) >>> 2);
-      return Array.from({ length: end - start + 1 }, (_, at) => text.charCodeAt(start - 1 + at));
+      const codes: Value[] = [];
+      for (let at = start - 1; at < end; at++) codes.push(text.charCodeAt(at));
+      return codes;
     },
     char: args => {
       const codes = args.map((_, at) => {
@@ -150,12 +174,8 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
     gfind: gmatch,
     gmatch,
     gsub,
-    len: args => reader.text(args, 0).length,
-    lower: args => {
-      const text = reader.text(args, 0);
-      machine.takeText(text.length);
-      return replaceCharged(machine, text, /[A-Z]+/g, letters => letters.toLowerCase());
-    },
+    len: args => (typeof args[0] === 'string' ? args[0] : reader.text(args, 0)).length,
+    lower: args => changeCase(reader.text(args, 0), /[A-Z]+/g, text => text.toLowerCase()),
     match: args => search(args, false),
     rep: args => {
       const text = reader.text(args, 0);
@@ -174,14 +194,11 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
       const start = Math.max(offset(reader.integer(args, 1), text.length), 1);
       const end = Math.min(offset(reader.optionalInteger(args, 2, -1), text.length), text.length);
       if (start > end) return '';
-      machine.takeBytes(end - start + 25);
+      const bytes = end - start + 25;
+      machine.takeBytes(machine.isRevised ? Math.min(bytes, SLICE_BYTES) : bytes);
       return text.slice(start - 1, end);
     },
-    upper: args => {
-      const text = reader.text(args, 0);
-      machine.takeText(text.length);
-      return replaceCharged(machine, text, /[a-z]+/g, letters => letters.toUpperCase());
-    },
+    upper: args => changeCase(reader.text(args, 0), /[a-z]+/g, text => text.toUpperCase()),
   });
 }
 

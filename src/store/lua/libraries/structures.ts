@@ -5,7 +5,7 @@
  */
 import type { Args, ArgumentReader } from '../arguments.js';
 import type { LuaTable, Value } from '../value.js';
-import { libraryOf } from './library.js';
+import { libraryOf, SLOW_CALL_STEPS } from './library.js';
 
 const DEFAULT_ALIGNMENT = 8;
 const MAX_INTEGER_BYTES = 32;
@@ -42,6 +42,7 @@ export function structLibrary(reader: ArgumentReader): LuaTable {
         alignment = number ?? DEFAULT_ALIGNMENT;
         if (!isPowerOfTwo(alignment)) throw machine.error(`alignment ${alignment} is not a power of 2`);
       } else if (letter !== ' ') {
+        machine.surcharge(SLOW_CALL_STEPS);
         const size = sizeOf(letter, number);
         const aligned = Math.min(size, alignment);
         const padding = size === 0 || letter === 'c' ? 0 : (aligned - (at & (aligned - 1))) & (aligned - 1);

@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import type { ArgumentReader } from '../arguments.js';
 import { isTrue, typeName } from '../operations.js';
 import type { LuaTable } from '../value.js';
 import { first, NOTHING, type Value } from '../value.js';
-import { libraryOf } from './library.js';
+import { libraryOf, SLOW_CALL_STEPS } from './library.js';
+import { heapSorted, quickSorted } from './sorting.js';
 
 export function tableLibrary(reader: ArgumentReader): LuaTable {
   const { operations } = reader;
@@ -102,36 +104,16 @@ export function tableLibrary(reader: ArgumentReader): LuaTable {
         by === undefined
           ? (a: Value, b: Value) => operations.lessThan(a, b)
           : (a: Value, b: Value) => isTrue(first(operations.callBack(by, [a, b])));
-      const values = Array.from({ length: table.length }, (_, at) => table.get(at + 1));
+      const values = table.array.slice(0, table.length);
+      machine.surcharge(SLOW_CALL_STEPS);
       machine.takeBytes(16 * values.length);
-      sortValues(values, (a, b) => {
+      const compare = (a: Value, b: Value): boolean => {
         machine.takeSteps(1);
         return isLess(a, b);
-      });
-      for (const [at, value] of values.entries()) operations.rawSet(table, at + 1, value);
+      };
+      const sorted = (machine.isRevised ? quickSorted(values, compare) : null) ?? heapSorted(values, compare);
+      for (let at = 0; at < sorted.length; at++) operations.rawSet(table, at + 1, sorted[at]);
       return NOTHING;
     },
   });
-}
-
-/** Heap sort. It has a fixed maximum number of comparisons, even if the compare function contradicts itself. */
-function sortValues(values: Value[], isLess: (a: Value, b: Value) => boolean): void {
-  const sink = (from: number, end: number): void => {
-    const value = values[from];
-    let at = from;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= end) break;
-      if (child + 1 < end && isLess(values[child], values[child + 1])) child++;
-      if (!isLess(value, values[child])) break;
-      values[at] = values[child];
-      at = child;
-    }
-    values[at] = value;
-  };
-  for (let at = (values.length >> 1) - 1; at >= 0; at--) sink(at, values.length);
-  for (let end = values.length - 1; end > 0; end--) {
-    [values[0], values[end]] = [values[end], values[0]];
-    sink(0, end);
-  }
 }

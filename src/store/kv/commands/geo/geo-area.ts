@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { MathFunctions } from '../../../math/math-functions.js';
 import {
   areaOf,
   type Bounds,
@@ -27,11 +28,16 @@ const FAR_NORTH = 66;
 const FARTHER_NORTH = 80;
 
 /** Returns the distance between `centre` and `place` in metres, or null if `place` is outside the shape. */
-export function distanceInside(shape: Shape, centre: Position, place: Position): number | null {
-  const distance = distanceBetween(centre, place);
+export function distanceInside(
+  math: MathFunctions,
+  shape: Shape,
+  centre: Position,
+  place: Position,
+): number | null {
+  const distance = distanceBetween(math, centre, place);
   if (shape.kind === 'circle') return distance <= shape.radius ? distance : null;
-  const east = distanceBetween(place, { longitude: centre.longitude, latitude: place.latitude });
-  const north = distanceBetween(place, { longitude: place.longitude, latitude: centre.latitude });
+  const east = distanceBetween(math, place, { longitude: centre.longitude, latitude: place.latitude });
+  const north = distanceBetween(math, place, { longitude: place.longitude, latitude: centre.latitude });
   return east <= shape.width / 2 && north <= shape.height / 2 ? distance : null;
 }
 
@@ -63,9 +69,9 @@ const AROUND = [
 ] as const;
 
 /** Returns cells that together cover the whole shape. */
-export function cellsAround(shape: Shape, centre: Position): readonly Cell[] {
-  const radius = shape.kind === 'circle' ? shape.radius : Math.hypot(shape.width / 2, shape.height / 2);
-  const bounds = boundsOf(shape, centre);
+export function cellsAround(math: MathFunctions, shape: Shape, centre: Position): readonly Cell[] {
+  const radius = shape.kind === 'circle' ? shape.radius : math.hypot(shape.width / 2, shape.height / 2);
+  const bounds = boundsOf(math, shape, centre);
   let cell = cellAt(centre, stepFor(radius, centre.latitude));
   if (cell.step > 1 && !reaches(cell, bounds)) cell = cellAt(centre, cell.step - 1);
   const cells: Cell[] = [];
@@ -85,11 +91,11 @@ interface Box {
 }
 
 /** Returns the bounding box. A degree of longitude is shortest on the side that is nearer to a pole, so the width is converted there. */
-function boundsOf(shape: Shape, { longitude, latitude }: Position): Box {
+function boundsOf(math: MathFunctions, shape: Shape, { longitude, latitude }: Position): Box {
   const [width, height] =
     shape.kind === 'circle' ? [shape.radius, shape.radius] : [shape.width / 2, shape.height / 2];
   const north = degreesNorth(height);
-  const east = degreesEast(width, latitude < 0 ? latitude - north : latitude + north);
+  const east = degreesEast(math, width, latitude < 0 ? latitude - north : latitude + north);
   return {
     longitude: { min: longitude - east, max: longitude + east },
     latitude: { min: latitude - north, max: latitude + north },

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { MathFunctions } from '../../../math/math-functions.js';
 
 export interface Position {
   readonly longitude: number;
@@ -129,11 +130,11 @@ export function geohashText(position: Position): string {
 }
 
 /** Returns the distance along the surface in metres (haversine formula). */
-export function distanceBetween(a: Position, b: Position): number {
+export function distanceBetween(math: MathFunctions, a: Position, b: Position): number {
   const [latitudeA, latitudeB] = [a.latitude * RADIANS, b.latitude * RADIANS];
-  const u = Math.sin((latitudeB - latitudeA) / 2);
-  const v = Math.sin((b.longitude * RADIANS - a.longitude * RADIANS) / 2);
-  return 2 * EARTH_RADIUS_M * Math.asin(Math.sqrt(u * u + Math.cos(latitudeA) * Math.cos(latitudeB) * v * v));
+  const u = math.sin((latitudeB - latitudeA) / 2);
+  const v = math.sin((b.longitude * RADIANS - a.longitude * RADIANS) / 2);
+  return 2 * EARTH_RADIUS_M * math.asin(Math.sqrt(u * u + math.cos(latitudeA) * math.cos(latitudeB) * v * v));
 }
 
 /** Converts metres to degrees: northwards here, eastwards at a given latitude in `degreesEast`. */
@@ -141,6 +142,6 @@ export function degreesNorth(metres: number): number {
   return metres / EARTH_RADIUS_M / RADIANS;
 }
 
-export function degreesEast(metres: number, latitude: number): number {
-  return metres / EARTH_RADIUS_M / Math.cos(latitude * RADIANS) / RADIANS;
+export function degreesEast(math: MathFunctions, metres: number, latitude: number): number {
+  return metres / EARTH_RADIUS_M / math.cos(latitude * RADIANS) / RADIANS;
 }

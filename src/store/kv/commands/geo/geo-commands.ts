@@ -6,7 +6,14 @@
 
 import type { Command, Context } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, ORDERED_WRITE, searching, sizedBelowLevel4, weighted } from '../../execution/costs.js';
+import {
+  BY_ARGUMENTS,
+  ORDERED_WRITE,
+  reweighted,
+  searching,
+  sizedBelowLevel4,
+  weighted,
+} from '../../execution/costs.js';
 import { behindWords, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
 import { wholeReach } from '../../execution/reach.js';
 import { inSteps } from '../../execution/steps.js';
@@ -60,7 +67,7 @@ function geodist(context: Context, args: readonly string[]): Reply {
   if (set === WRONG) return WRONG_TYPE;
   const [a, b] = [set?.scoreOf(from), set?.scoreOf(to)];
   if (a === undefined || b === undefined) return NIL;
-  return distanceReply(distanceBetween(positionOfScore(a), positionOfScore(b)) / unit);
+  return distanceReply(distanceBetween(context.math, positionOfScore(a), positionOfScore(b)) / unit);
 }
 
 const reads = { access: 'read', family: 'geo', keys: ONE_KEY } as const;
@@ -106,7 +113,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'geohash',
     opcode: 263,
     arity: -2,
-    cost: sizedBelowLevel4(BY_ARGUMENTS),
+    cost: reweighted(16, sizedBelowLevel4(BY_ARGUMENTS)),
     summary: 'Returns the geohashes of places',
     execute: eachPosition(position => (position === undefined ? NIL : geohashText(position))),
   },
@@ -115,7 +122,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'geosearch',
     opcode: 264,
     arity: -7,
-    cost: weighted(4, searching(null)),
+    cost: reweighted(12, weighted(4, searching(null))),
     summary: 'Returns the places in a circle or a box',
     ...inSteps(search({ name: 'geosearch', mayStore: false, isFree: true })),
   },
@@ -124,7 +131,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'geosearchstore',
     opcode: 265,
     arity: -8,
-    cost: weighted(4, searching(wholeReach)),
+    cost: reweighted(12, weighted(4, searching(wholeReach))),
     keyFlags: 'OW update|RO access',
     keys: TWO_KEYS,
     summary: 'Stores the places in a circle or a box',
@@ -135,7 +142,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadius',
     opcode: 266,
     arity: -6,
-    cost: weighted(4, searching(wholeReach)),
+    cost: reweighted(12, weighted(4, searching(wholeReach))),
     keyFlags: 'RO access|OW update',
     events: ['georadiusstore'],
     keys: storing(6),
@@ -148,7 +155,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadiusbymember',
     opcode: 267,
     arity: -5,
-    cost: weighted(4, searching(wholeReach)),
+    cost: reweighted(12, weighted(4, searching(wholeReach))),
     keyFlags: 'RO access|OW update',
     events: ['georadiusstore'],
     keys: storing(5),
@@ -161,7 +168,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadius_ro',
     opcode: 268,
     arity: -6,
-    cost: weighted(4, searching(null)),
+    cost: reweighted(12, weighted(4, searching(null))),
     summary: 'Returns the places around a position',
     ...inSteps(radiusAroundPlace({ name: 'georadius_ro', mayStore: false, isFree: false })),
   },
@@ -170,7 +177,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadiusbymember_ro',
     opcode: 269,
     arity: -5,
-    cost: weighted(4, searching(null)),
+    cost: reweighted(12, weighted(4, searching(null))),
     summary: 'Returns the places around another place',
     ...inSteps(radiusAroundMember({ name: 'georadiusbymember_ro', mayStore: false, isFree: false })),
   },

@@ -9,7 +9,6 @@ import { BYTES_A_UNIT } from '../../execution/charging.js';
 import type { Begin, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { firstStep } from '../../execution/steps.js';
-import type { WorkMeter } from '../../execution/work-meter.js';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
 import { WRONG_TYPE } from '../../replies/error-replies.js';
 import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.js';
@@ -54,11 +53,11 @@ function* findAround(
   centre: Position,
   { shape }: MeasuredShape,
   limit: number,
-  meter: WorkMeter,
+  { meter, math }: Pick<Context, 'meter' | 'math'>,
 ): Pausing<Found> {
   const found: Found = { members: [], scores: [], distances: [] };
   const { members, scores, distances } = found;
-  const near = cellsAround(shape, centre).map(cell => {
+  const near = cellsAround(math, shape, centre).map(cell => {
     const { start, end } = scoresIn(cell);
     return { start: set.rankOf(start, ''), end: set.rankOf(end, '') };
   });
@@ -67,7 +66,7 @@ function* findAround(
   const source = count >= STEP_ELEMENTS ? set.copy() : set;
   const look = (member: string, score: number): void => {
     if (members.length >= limit) return;
-    const distance = distanceInside(shape, centre, positionOfScore(score));
+    const distance = distanceInside(math, shape, centre, positionOfScore(score));
     if (distance === null) return;
     members.push(member);
     scores.push(score);
@@ -108,14 +107,17 @@ function answer(
 }
 
 function* answerAround(
-  { store, meter }: Context,
+  { store, meter, math }: Context,
   set: SortedSetValue,
   centre: Position,
   area: MeasuredShape,
   options: SearchOptions,
 ): PausingReply {
   const { count, isAny, storeAt } = options;
-  const found = yield* findAround(set, centre, area, isAny ? count : Number.POSITIVE_INFINITY, meter);
+  const found = yield* findAround(set, centre, area, isAny ? count : Number.POSITIVE_INFINITY, {
+    meter,
+    math,
+  });
   const { members, scores, distances } = found;
   const order = yield* inOrder(distances, options.order ?? (Number.isFinite(count) && !isAny ? 'ASC' : null));
   const result = new SortedSetValue();

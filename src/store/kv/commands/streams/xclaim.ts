@@ -7,7 +7,7 @@
 import { violated } from '../../assert.js';
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { PENDING_SEARCH, STREAM_CLAIM } from '../../execution/costs.js';
+import { PENDING_SEARCH, reweighted, STREAM_CLAIM } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
 import type { WorkMeter } from '../../execution/work-meter.js';
@@ -252,7 +252,7 @@ export const STREAM_CLAIM_COMMANDS: readonly Command[] = [
     ...writes,
     name: 'xclaim',
     opcode: 312,
-    cost: STREAM_CLAIM,
+    cost: reweighted(16, STREAM_CLAIM),
     keyFlags: 'RW update',
     growth: 'incidental',
     events: [],
@@ -265,7 +265,7 @@ export const STREAM_CLAIM_COMMANDS: readonly Command[] = [
     ...writes,
     name: 'xautoclaim',
     opcode: 313,
-    cost: PENDING_SEARCH,
+    cost: reweighted(12, PENDING_SEARCH),
     keyFlags: 'RW delete',
     growth: 'incidental',
     events: [],

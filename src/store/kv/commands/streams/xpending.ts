@@ -6,7 +6,7 @@
 
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { PENDING_SEARCH, STREAM } from '../../execution/costs.js';
+import { PENDING_SEARCH, reweighted, STREAM } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { firstStep, gather, inSteps } from '../../execution/steps.js';
 import type { WorkMeter } from '../../execution/work-meter.js';
@@ -146,7 +146,7 @@ export const STREAM_PENDING_COMMANDS: readonly Command[] = [
     name: 'xpending',
     opcode: 311,
     arity: -3,
-    cost: PENDING_SEARCH,
+    cost: reweighted(3, PENDING_SEARCH),
     access: 'read',
     family: 'stream',
     keys: ONE_KEY,

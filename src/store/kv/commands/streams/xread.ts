@@ -6,7 +6,7 @@
 
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { STREAM, STREAM_WRITE } from '../../execution/costs.js';
+import { reweighted, STREAM, STREAM_WRITE } from '../../execution/costs.js';
 import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
 import { firstStep, gather, inSteps } from '../../execution/steps.js';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
@@ -228,7 +228,7 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     name: 'xread',
     opcode: 307,
     arity: -4,
-    cost: STREAM,
+    cost: reweighted(6, STREAM),
     access: 'read',
     family: 'stream',
     keys: KEYS_BEHIND_STREAMS,

@@ -6,7 +6,7 @@
 
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { BIT_OPERATION, searching } from '../../execution/costs.js';
+import { BIT_OPERATION, reweighted, searching } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
 import { parsePosition } from '../../numbers/integer.js';
@@ -169,7 +169,7 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
     name: 'bitop',
     opcode: 400,
     arity: -4,
-    cost: BIT_OPERATION,
+    cost: reweighted(4, BIT_OPERATION),
     keyFlags: 'OW update|RO access',
     events: ['set'],
     access: 'write',

@@ -7,7 +7,13 @@
 import { digestOf } from '../../bytes/xxh3.js';
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, COMPARED_DELETE, DIGESTING, sizedBelowLevel4 } from '../../execution/costs.js';
+import {
+  BY_ARGUMENTS,
+  COMPARED_DELETE,
+  DIGESTING,
+  reweighted,
+  sizedBelowLevel4,
+} from '../../execution/costs.js';
 import { ONE_KEY, type WordAt } from '../../execution/key-places.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
 import { MSETEX_EVENTS } from '../../key-event-names.js';
@@ -120,7 +126,7 @@ export const COMPARED_STRING_COMMANDS: readonly Command[] = [
     name: 'digest',
     opcode: 620,
     arity: 2,
-    cost: DIGESTING,
+    cost: reweighted(4, DIGESTING),
     access: 'read',
     family: 'string',
     keys: ONE_KEY,

@@ -5,7 +5,7 @@
  */
 
 import type { Command, Context } from '../../execution/command.js';
-import { REGISTER_MERGE, REGISTER_UPDATE } from '../../execution/costs.js';
+import { REGISTER_MERGE, REGISTER_UPDATE, reweighted } from '../../execution/costs.js';
 import { ALL_KEYS, ONE_KEY } from '../../execution/key-places.js';
 import { estimate } from '../../hyperloglog/estimate.js';
 import {
@@ -144,7 +144,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
     name: 'pfmerge',
     opcode: 412,
     arity: -2,
-    cost: REGISTER_MERGE,
+    cost: reweighted(8, REGISTER_MERGE),
     keyFlags: 'RW access insert|RO access',
     events: ['pfadd'],
     access: 'write',
