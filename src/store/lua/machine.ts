@@ -90,6 +90,8 @@ export class Machine {
   readonly math: MathFunctions;
   /** Whether a number as a key outside the array part costs its real memory. In old log entries it cost only a slot of the array. */
   chargesSparseKeys = false;
+  /** Whether `takeConcatenation` may defer a charge. The strings of the program must not outlive it, because `begin` forgets such charges. */
+  defersCopies = false;
   /** Value of a chain so far, on its way to the next operation of the chain (`chain.ts`). */
   carried: Value;
   #lastId = 0;
@@ -110,6 +112,7 @@ export class Machine {
     this.#laterSteps = limits.steps - this.steps;
     this.overflow = null;
     this.chargesSparseKeys = false;
+    this.defersCopies = false;
     this.bytes = limits.bytes;
     this.stackBytes = STACK_BYTES;
     this.nativeBytes = 0;
@@ -217,7 +220,7 @@ export class Machine {
   takeConcatenation(left: number, right: number): void {
     const length = left + right;
     const longer = Math.max(left, right);
-    const isDeferred = this.isRevised && longer >= SHARED_STRING && length + 24 <= LONGEST_STRING;
+    const isDeferred = this.defersCopies && longer >= SHARED_STRING && length + 24 <= LONGEST_STRING;
     const unpaid = isDeferred ? longer - PAIR_BYTES : 0;
     this.takeBytes(length + 24 - unpaid);
     if (isDeferred) this.#unpaidBytes.set(length, (this.#unpaidBytes.get(length) ?? 0) + unpaid);

@@ -185,6 +185,7 @@ export class ScriptRunner {
     interpreter.begin(run.limits, run.seed);
     interpreter.machine.keepAlive = run.keepAlive;
     interpreter.machine.chargesSparseKeys = run.level >= ATOMIC_LEVEL;
+    interpreter.machine.defersCopies = interpreter.machine.isRevised;
     try {
       const result = first(start());
       const { machine } = interpreter;

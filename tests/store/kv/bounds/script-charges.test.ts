@@ -108,6 +108,11 @@ test('a run does not pay for the concatenations of the run before it', () => {
   assert.equal(measure(script), first);
 });
 
+test('a library pays for its concatenations at once, because its functions can read them later', () => {
+  const library = "local s, kept = ('x'):rep(1e6), {} for i = 1, 200 do kept[i] = s .. i end";
+  assert.match(JSON.stringify(RUNNERS[14].load(library)), 'bytes of memory');
+});
+
 test('a search that finds nothing pays for the whole text', () => {
   assert.match(
     measure("local s = ('x'):rep(1e6) for i = 1, 1000 do s:find('y', 1, true) end").reply,
