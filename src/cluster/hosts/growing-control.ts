@@ -41,8 +41,8 @@ export class GrowingControl implements ClusterControl {
     return this.#current.clients;
   }
 
-  appliedIndex(): Promise<number> {
-    return this.#current.appliedIndex();
+  appliedIndex(timeoutMs?: number): Promise<number> {
+    return this.#current.appliedIndex(timeoutMs);
   }
 
   perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {

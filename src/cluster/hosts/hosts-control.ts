@@ -72,9 +72,9 @@ export class HostsControl implements ClusterControl {
   }
 
   /** The caller may have written through any host. A host of an older version rejects the call, and only its reports count. */
-  async appliedIndex(): Promise<number> {
+  async appliedIndex(timeoutMs?: number): Promise<number> {
     const replies = await Promise.allSettled([
-      this.#local.appliedIndex(),
+      this.#local.appliedIndex(timeoutMs),
       ...this.#group.reached.map(host =>
         this.#group.callHost(host, 'applied-index', [], INDEX_TIME_LIMIT_MS),
       ),

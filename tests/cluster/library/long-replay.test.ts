@@ -36,10 +36,10 @@ test('a start gives up on nodes that cannot elect a leader, but not on a node th
   }
   const abort = new AbortController();
   const replaying = endOf({ nodes: 1, config, dataDirectory, signal: abort.signal });
-  // This start has the longer time limit.
+  // This start waits 18 s. That outlasts the limit of the other start, and the usual timeout of a call to its node.
   const cutOff = await endOf({
     nodes: 2,
-    config: { ...config, electionTimeoutMaxMs: 150 },
+    config: { ...config, electionTimeoutMaxMs: 650 },
     matrix: [
       [0, 1],
       [1, 0],
