@@ -160,6 +160,12 @@ export function refusalOf(
       hostIdOf(identity, own.host) !== undefined
     )
       return new LinkError('unknown-host', `${own.host} is still starting, and accepts no link yet`);
+    const hasNewerList = (identity.hosts?.version ?? 0) > (own.hosts?.version ?? Number.POSITIVE_INFINITY);
+    if (clusterId !== '' && own.clusterId !== '' && hasNewerList && identity.hosts?.nodes !== undefined)
+      return new LinkError(
+        'unknown-host',
+        `${host} has a newer list of hosts, which ${own.host} has not verified yet`,
+      );
     const text = comparesServers
       ? `it says that it is ${host}, which is none of the config's servers`
       : own.clusterId === ''
