@@ -144,7 +144,8 @@ class Deployment {
     const outdated = this.#hostsTo('restart');
     const healthOf = (host: string): Health => survey.get(host) ?? SILENT;
     await this.#step(outdated, async host => demandAnswer(healthOf(host), host));
-    const [together, inTurn] = isDown(survey) ? [outdated, []] : [[], this.#hostsTo('restart')];
+    const together = isDown(survey) ? outdated : [];
+    const inTurn = this.#hostsTo('restart').filter(host => !together.includes(host));
     await this.#step([...this.#hostsTo('start'), ...together], host =>
       this.#start(host, together.includes(host) ? 'restarting: no majority serves' : 'starting'),
     );
