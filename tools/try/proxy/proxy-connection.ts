@@ -269,6 +269,7 @@ export class ProxyConnection implements RegisteredConnection {
         },
         addLocal: reply => connection.#refuse(reply),
         commands: [],
+        hasWrite: false,
         locals: [],
       },
     });
