@@ -44,6 +44,8 @@ for (const [name, lines] of Object.entries({
     'transfer 0; disk 1 slow 9m; put a 1; wait 100ms; disk 1 slow 1ms; kill 2; expect available within 2s',
   'an expired lease leaves the messages in an earlier clog':
     'transfer 0; clog 0 1; lease t 1s; put a 1; delay 2 0 5ms; lease t expire; wait 50ms; expect value of a at 1 is missing',
+  'two leases both leave an earlier pause':
+    'pause 1; lease a 9s; lease b 9s; kill 1; lease b expire; lease a expire; expect node 1 is paused',
   'a partition needs only the members': 'add 3; remove 1; partition 0,2 | 3',
   'the roles of a partition are different nodes':
     'partition follower | leader | follower; expect no leader within 3s',

@@ -56,6 +56,8 @@ export class FaultLeases {
   readonly #cluster: LeasedCluster;
   /** Oldest first. */
   readonly #leases = new Map<string, Lease>();
+  /** The faults that an undo is taking back. It revives a node before it pauses the node again, and that is no repair. */
+  readonly #undoing = new Set<NodeFault>();
 
   constructor(cluster: LeasedCluster) {
     this.#cluster = cluster;
@@ -110,7 +112,7 @@ export class FaultLeases {
     const leases = [...this.#leases.values()].filter(({ earlier }) => earlier.length > 0);
     if (leases.length === 0) return;
     const status = this.#cluster.control.status();
-    const faults = nodeFaultsOf(status);
+    const faults = [...nodeFaultsOf(status), ...this.#undoing];
     // The nodes of a host that has just reconnected count as starting, until it reports them.
     const mayRemain = (old: NodeFault): boolean =>
       faults.some(fault => isSamePart(fault, old)) ||
@@ -143,7 +145,9 @@ export class FaultLeases {
     const { earlier } = lease;
     for (const fault of this.#plainFaults()) {
       const replaced = earlier.find(old => isSamePart(old, fault));
+      this.#undoing.add(fault);
       for (const line of linesBack(fault, replaced)) await execute(`try ${line}`);
+      this.#undoing.delete(fault);
     }
     const leases = [...this.#leases.values()];
     if (leases.includes(lease))
