@@ -204,7 +204,11 @@ const connection = { host: HOSTS[0], port: PORT };
 
 async function addJobs(hosts: Hosts): Promise<void> {
   const queue = new Queue('mail', { connection, defaultJobOptions: { removeOnComplete: true } });
-  await queue.addBulk(JOBS.map(name => ({ name, data: {} }))).finally(() => queue.close());
+  try {
+    await queue.addBulk(JOBS.map(name => ({ name, data: {} })));
+  } finally {
+    await queue.close();
+  }
   await hosts.ask(0, 'RPUSH list', ...JOBS);
   for (const job of JOBS) await hosts.ask(0, 'XADD stream * job', job);
 }
@@ -223,9 +227,11 @@ async function emptyQueues(hosts: Hosts): Promise<void> {
   );
   // The check for stalled jobs begins with SET, so a full store refuses it.
   worker.on('error', () => {});
-  await until('the jobs of BullMQ', async () => completed.size === JOBS.length).finally(() =>
-    worker.close(true),
-  );
+  try {
+    await until('the jobs of BullMQ', async () => completed.size === JOBS.length);
+  } finally {
+    await worker.close(true);
+  }
 }
 
 async function checkOneLimit(hosts: Hosts): Promise<void> {
