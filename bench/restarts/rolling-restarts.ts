@@ -174,11 +174,12 @@ export async function rollingRestarts(plan: RestartPlan): Promise<{ table: strin
   const servers: Child[] = [];
   const queues: Queue[] = [];
   const end = (): Promise<unknown> => {
-    process.off('exit', end);
+    process.off('exit', onExit);
     for (const queue of queues) queue.end();
     return Promise.all(servers.map(server => server.stop('SIGKILL')));
   };
-  process.on('exit', end);
+  const onExit = (): void => void end();
+  process.on('exit', onExit);
   try {
     const starts = Array.from({ length: plan.onRedis ? 1 : HOSTS.length }, async (_, at) => {
       servers[at] = await startServer(site, at);

@@ -82,6 +82,10 @@ export async function shareTime(rows: readonly Row[], plan: Plan): Promise<reado
   const work = async (): Promise<void> => {
     for (let tally = next(); tally !== undefined; tally = next()) await takeTurn(tally, plan, watchdog);
   };
-  await Promise.all(Array.from({ length: plan.jobs }, work)).finally(() => watchdog.end());
+  try {
+    await Promise.all(Array.from({ length: plan.jobs }, work));
+  } finally {
+    await watchdog.end();
+  }
   return tallies;
 }
