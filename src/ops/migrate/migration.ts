@@ -121,9 +121,11 @@ async function removeStale(
   progress.update(null, `checking the keys of ${to.name}`);
   const target = await examineTarget(options, earlier, keys, overwrite);
   const { foreign } = target;
-  if (foreign.length > 0 && !overwrite) throw foreignKeys(options, earlier, foreign);
   const loss = await suspectedLoss(options, earlier, target);
-  if (loss !== null && !overwrite) throw lostKeys(options, loss);
+  // The message about foreign keys promises that --overwrite keeps the other keys, so the message about a deletion comes first.
+  const mayDeleteOnlyCopy = loss !== null && target.stale.length > 0;
+  if (foreign.length > 0 && !overwrite && !mayDeleteOnlyCopy) throw foreignKeys(options, earlier, foreign);
+  if (loss !== null && !overwrite) throw lostKeys(options, loss, foreign);
   // A flag that the command had before the loss is no consent to delete the only copy.
   const keepsStale = loss !== null && earlier.copies.some(copy => copy.overwrite);
   const [stale, kept] = keepsStale ? [[], [...target.stale, ...foreign]] : [target.stale, foreign];

@@ -91,7 +91,10 @@ export async function suspectedLoss(
   { stale, shared }: TargetKeys,
 ): Promise<Loss | null> {
   if (stale.length > shared.length) return { sign: 'most-keys', keys: stale };
-  if (copies.every(({ runId }) => runId === undefined || runId === stores.from.runId)) return null;
+  // A run without `overwrite` has passed this check, so the restarts before that run have lost nothing.
+  const checkedAt = copies.findLastIndex(({ runId, overwrite }) => runId !== undefined && !overwrite);
+  const recent = copies.slice(Math.max(0, checkedAt));
+  if (recent.every(({ runId }) => runId === undefined || runId === stores.from.runId)) return null;
   // A source that has loaded an older dump also has older values.
   const keys = [...stale];
   for await (const page of pagesOf(stores.from, shared, 'source')) {
@@ -108,10 +111,15 @@ export const someKeys = (keys: readonly string[]): string =>
     .map(key => shown(key))
     .join(', ')}${keys.length > 3 ? ', …' : ''})`;
 
-export function lostKeys({ from }: Stores, { sign, keys }: Loss): MigrationStopped {
+export function lostKeys(
+  { from }: Stores,
+  { sign, keys }: Loss,
+  foreign: readonly string[],
+): MigrationStopped {
   const cause = sign === 'restart' ? 'has restarted with other data' : 'lacks most of the copied keys';
+  const others = foreign.length === 0 ? '' : `The target also has ${someKeys(foreign)} of unknown origin. `;
   return new MigrationStopped(
-    `${from.name} ${cause}, so the target may have the only copy of ${someKeys(keys)}. Nothing was changed. ` +
+    `${from.name} ${cause}, so the target may have the only copy of ${someKeys(keys)}. ${others}Nothing was changed. ` +
       'To delete or replace that copy, run the same command with --overwrite',
   );
 }

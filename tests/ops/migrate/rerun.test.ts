@@ -160,6 +160,26 @@ test('a command that always had overwrite keeps the keys that the source has los
   assert.equal(await valuesOf(to), COPIED);
 });
 
+test('a foreign key in the target does not hide that overwrite would delete the only copy', async () => {
+  await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+  await interruptAfter(4);
+  await from.write([['FLUSHALL']]);
+  await to.write([['SET', 'new', '1']]);
+  assert.match(await run(), /only copy of 4 keys .* also has 1 key \("new"\).* To delete/);
+  assert.equal(await valuesOf(to), COPIED);
+});
+
+test('a restart that an earlier run has found harmless does not stop a rerun', async () => {
+  await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+  await interruptAfter(4);
+  const restarted = { runId: 'second' };
+  const write = () => Promise.reject(new OperationFailed('the connection was closed'));
+  assert.match(await run({ from: restarted, to: { write } }), /connection was closed/);
+  await from.write([['DEL', 'd']]);
+  assert.is(await run({ from: restarted }), 'done');
+  assert.equal(deletions, [{ keys: ['d'] }]);
+});
+
 test('half a line at the end of the checkpoint loses nothing', async () => {
   await from.write([['MSET', 'a', '1', 'b', '2']]);
   await interruptAfter(1);
