@@ -159,7 +159,7 @@ const attach = async (
   control: readonly NodeAddress[],
   access: Access,
 ): Promise<OpenTarget> => {
-  const endLease = await holdLease(control, nodes, access);
+  const lease = await holdLease(control, nodes, access);
   const controls = new AttachedControls([...control, ...nodes], access);
   return {
     cluster: {
@@ -168,10 +168,11 @@ const attach = async (
       controls,
       swap: 'ifeq',
       access,
+      announceLift: lease.announceLift,
     },
     livesOn: true,
     close: async () => {
-      await endLease();
+      await lease.end();
       controls.close();
     },
   };

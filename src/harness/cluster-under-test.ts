@@ -23,4 +23,6 @@ export interface ClusterUnderTest {
   readonly access: Access;
   /** Present if the nodes are simulated. The clients then run in the thread of the test. */
   readonly connect?: ConnectInThread;
+  /** Called before the test lifts the user's faults, so that the cluster can restore them if the test dies. */
+  readonly announceLift?: () => Promise<void>;
 }

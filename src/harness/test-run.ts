@@ -376,6 +376,8 @@ export class TestRun {
   async #healAll(): Promise<boolean> {
     const { nemesis } = this;
     if (nemesis === null) return true;
+    if ((this.#userFaults?.starting.length ?? 0) > 0)
+      this.#faultCommands = this.#faultCommands.then(this.cluster.announceLift);
     for (;;) {
       let known: number | undefined;
       this.#faultCommands = this.#faultCommands.then(async () => {

@@ -167,6 +167,7 @@ async function run(
   const interruption = new AbortController();
   const { signal } = interruption;
   void ended.then(() => interruption.abort());
+  const isLasting = facts.isAttached && args.script === null;
   let test: string | undefined;
   const outcome = runOnCluster(
     handle,
@@ -175,6 +176,7 @@ async function run(
       signal,
       seed: args.seed ?? undefined,
       ignoresConfig: facts.isAttached,
+      isSingleLine: isLasting && script.statements.length === 1,
       onBegin: line => {
         test = script.tests.get(line);
       },
@@ -193,7 +195,11 @@ async function run(
   );
   const end = await Promise.race([outcome, ended]);
   if (typeof end === 'number') return end;
-  for (const note of end.notes) process.stderr.write(textFor(process.stderr, `note: ${noteText(note)}\n`));
+  // A later command may use the fault, or check the history.
+  const notes = end.notes.filter(
+    ({ kind }) => !isLasting || (kind !== 'idle-fault' && kind !== 'unchecked-history'),
+  );
+  for (const note of notes) process.stderr.write(textFor(process.stderr, `note: ${noteText(note)}\n`));
   if (end.failure === null) return 0;
   return end.failure.result.kind === 'invalid' ? 2 : 1;
 }

@@ -9,7 +9,7 @@ import type { ClusterStatus } from '../../contract/status/status.js';
 import { effectiveAction, type PlainAction, rowOf } from './language/command-table.js';
 import { nextNode } from './language/commands/cluster.js';
 import type { CommandAnswer, ExecutionContext } from './language/execution/execution-context.js';
-import { isMember } from './language/execution/resolve-nodes.js';
+import { isMember, resolvePick } from './language/execution/resolve-nodes.js';
 import type { Caller } from './language/execution/session-clients.js';
 import { startsFault } from './script/fault-periods.js';
 
@@ -29,7 +29,9 @@ export async function runWithFaultNotes(
   }
   const effective = effectiveAction(action);
   const next = effective.kind === 'add' ? nextNode(context) : 0;
+  const repeated = startsFault(action) ? repeatedNode(action, context) : undefined;
   const answer = await row.run(action, context, caller);
+  if (repeated !== undefined) note(`the list names node ${repeated} twice, so the fault hits fewer nodes`);
   // The script has checked the outcome of the started change. So later faults are not meant to interrupt that change, and get no note.
   if ('condition' in action && action.condition.kind === 'reply' && change?.hasEnded() === true)
     clients.startedChange = null;
@@ -40,6 +42,15 @@ export async function runWithFaultNotes(
     if (escaped !== null) note(escaped);
   }
   return answer;
+}
+
+/** Two variables may hold the same node. That is no error, because `kill leader,$old` is right whoever leads. */
+function repeatedNode(action: PlainAction, context: ExecutionContext): number | undefined {
+  if (!('nodes' in action) || action.nodes?.kind !== 'picks') return undefined;
+  return action.nodes.picks
+    .filter(({ kind }) => kind !== 'follower' && kind !== 'random')
+    .map(pick => resolvePick(pick, context))
+    .find((node, at, nodes) => nodes.indexOf(node) < at);
 }
 
 /** Returns a note if the links of `added` lack the fault of a link between two other members, such as a partition. */

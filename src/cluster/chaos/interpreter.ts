@@ -42,7 +42,7 @@ import { damagesLinks, parse, wordsOf } from './language/parse.js';
 import { print } from './language/print.js';
 import { remarkOn, remarkOnNames } from './language/remark.js';
 import { CommandSyntaxError } from './language/syntax-error.js';
-import { callOfReplyRequest, END_REQUEST, splitOwner } from './owner-requests.js';
+import { callOfReplyRequest, END_REQUEST, LIFT_REQUEST, splitOwner } from './owner-requests.js';
 import { Recorder, recordingText } from './script/recorder.js';
 
 export type { InterpreterOptions } from './language/execution/execution-context.js';
@@ -132,6 +132,10 @@ class LineInterpreter implements Interpreter {
     const origin = originOf(remote?.sender ?? sender, remote !== null);
     if (line === END_REQUEST) {
       this.#recorder.clientsEnded(await this.#context.owners.end(origin.owner));
+      return DONE;
+    }
+    if (line.startsWith(LIFT_REQUEST)) {
+      this.#context.leases.announceLift(line.slice(LIFT_REQUEST.length));
       return DONE;
     }
     try {

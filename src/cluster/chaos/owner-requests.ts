@@ -17,6 +17,9 @@ export function callOfReplyRequest(line: string): number | null {
   return call === undefined ? null : Number(call);
 }
 
+/** Followed by the name of a lease. Its holder is about to lift the earlier faults for a while, which is no repair. */
+export const LIFT_REQUEST = '--lift ';
+
 export interface RemoteSender extends OwnedSource {
   /** Whether the named client of the line has sent a command before. A server that does not know it has restarted, or is another host. */
   readonly isClientOld?: boolean;

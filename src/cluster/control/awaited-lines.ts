@@ -16,7 +16,7 @@ export function splitTicket(text: string): { readonly ticket: string | null; rea
   return { ticket, line: text.slice(head.length) };
 }
 
-/** The running lines of one connection, or of all connections of one node. */
+/** The running lines of one connection. They outlive its node, because `random kill` may kill that node. */
 export class AwaitedLines {
   readonly #execute: Execute;
   readonly #tickets = new Set<string>();
@@ -25,11 +25,10 @@ export class AwaitedLines {
     this.#execute = execute;
   }
 
-  readonly execute: Execute = text => {
+  readonly execute: Execute = line => {
     // No other command goes on changing the cluster while its sender waits.
-    if (!/\brandom\s+\S+\s+every\s/i.test(text)) return this.#execute(text);
-    const { ticket: given, line } = splitTicket(text);
-    const ticket = given ?? Math.random().toFixed(15).slice(2);
+    if (!/\brandom\s+\S+\s+every\s/i.test(line)) return this.#execute(line);
+    const ticket = Math.random().toFixed(15).slice(2);
     this.#tickets.add(ticket);
     return this.#execute(withTicket(ticket, line)).finally(() => this.#tickets.delete(ticket));
   };

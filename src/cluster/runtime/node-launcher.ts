@@ -6,7 +6,6 @@
 
 import { deriveSeed } from '../../base/random.js';
 import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import { AwaitedLines } from '../control/awaited-lines.js';
 import type { ClientBoard } from '../control/clients/client-board.js';
 import type { NodeAddress, NodeClusterApi, NodeSignal, NodeSpec } from '../control/node-protocol.js';
 import type { StatusBoard } from '../control/status/status-board.js';
@@ -73,14 +72,13 @@ export class NodeLauncher {
   launch(node: number): RunningNode {
     let isAttached = false;
     const generation = ++this.#lastGeneration;
-    const lines = new AwaitedLines(line => this.#parts.api.execute(line));
     const process = this.#parts.launchNode(
       {
         name: `node-${node}`,
         identity: { node, generation },
         forwarding: this.#parts.forwarding,
         spec: this.#nodeSpec(node),
-        cluster: { ...this.#parts.api, execute: lines.execute },
+        cluster: this.#parts.api,
         callTimeoutMs: CALL_TIMEOUT_MS,
       },
       {
@@ -103,7 +101,6 @@ export class NodeLauncher {
         },
         onOutput: line => this.#parts.board.event(node, { code: 'node-output', message: line }),
         onExit: exit => {
-          lines.hangUp();
           this.#parts.router.detach(node);
           this.#parts.clients.end(generation);
           this.#serving.delete(process);

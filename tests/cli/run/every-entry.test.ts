@@ -114,4 +114,27 @@ test('an attached script names the lines that describe another cluster', async (
   assert.match(output, /line 1: `nodes 5` was ignored.*\n.*line 2: `config reads` was ignored/);
 });
 
+test('`--exec` with one command builds on other single lines', async () => {
+  const { host, port } = (await cluster.status()).nodes[0] ?? assert.fail();
+  for (const line of ['let n = leader', 'workload counter rate 50', 'workload stop']) {
+    const { isPass, output } = program([], TUI, '--connect', `${host}:${port}`, '--exec', line);
+    assert.ok(isPass && !output.includes('note:'), output);
+  }
+  assert.equal((await cluster.execute('expect leader is $n')).kind, 'done');
+});
+
+test('a false line fails the run of one test of a suite', () => {
+  const suite = `
+require('node:test')('reads', () => new Promise(resolve => {${PROGRAM}
+socket.on('close', resolve);
+}));`;
+  writeFileSync(join(folder, 'a.test.cjs'), suite);
+  const { isPass, output } = program(
+    [...HEAD, 'wait 10ms', 'put end 1', 'expect up = 7'],
+    ...[RAFTKV, 'try', '--script', 'a.chaos', '--test', 'reads'],
+    ...['--', process.execPath, '--test', 'a.test.cjs'],
+  );
+  assert.ok(!isPass && output.includes('up is 1'), output);
+});
+
 test.run();

@@ -3,7 +3,7 @@ import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { connect } from '../../../src/base/client/connection.js';
 import { controlsOf } from '../../../src/cluster/chaos/harness-controls.js';
-import { withOwner } from '../../../src/cluster/chaos/owner-requests.js';
+import { LIFT_REQUEST, withOwner } from '../../../src/cluster/chaos/owner-requests.js';
 import { drawnFaultsOf } from '../../../src/cluster/chaos/script/fault-periods.js';
 import { noteText } from '../../../src/cluster/chaos/script/outcome-text.js';
 import {
@@ -116,22 +116,38 @@ simulated("the lease of a killed test leaves the user's faults", async ({ handle
   assert.deepEqual(await faults(), before);
 });
 
-for (const end of ['its client leaves', 'its node dies'])
+for (const [when, lines] of [
+  ['during', 'wait 2s'],
+  ['after', 'edit * * 0.1; kill 2; wait 2s'],
+])
   simulated(
-    `\`CHAOS random\` ends when ${end}, and a plain fault stays`,
-    async ({ handle, chaos, faults }) => {
-      const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
-      const client = await connect({ host, port, timeoutMs: 60_000 });
-      await client.execute(['CHAOS', 'cut 1 2']);
-      void client.execute(['CHAOS', ...'random delay every 1s for 9m'.split(' ')]);
-      await chaos('wait 1500ms');
-      assert.equal((await faults()).length, 7);
-      if (end === 'its node dies') await chaos('restart 0');
-      else client.close();
-      await chaos('wait 200ms');
-      assert.deepEqual(await faults(), ['edit 1 2 1']);
+    `a test that dies ${when} its final reads leaves the faults that the user has not repaired`,
+    async ({ chaos, faults }) => {
+      await chaos('edit * * 0.1; kill 2; delay 0 1 5ms; lease t 1s; delay 0 1 0ms');
+      const before = await faults();
+      await chaos(`${LIFT_REQUEST}t; heal; revive all; ${lines}`);
+      assert.deepEqual(await faults(), before);
     },
   );
+
+simulated('a list with one node twice gets a note', async ({ script }) => {
+  const { notes } = await script('let a = 1; let b = 1; pause $a,2; resume all; kill $a,$b; revive $a,$b');
+  assert.match(notes.map(noteText).join('\n'), /^line 5: .*names node 1 twice.*$/);
+});
+
+for (const end of ['ends when its client leaves', 'outlives its node'])
+  simulated(`\`CHAOS random\` ${end}, and a plain fault stays`, async ({ handle, chaos, faults }) => {
+    const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+    const client = await connect({ host, port, timeoutMs: 60_000 });
+    await client.execute(['CHAOS', 'cut 1 2']);
+    void client.execute(['CHAOS', ...'random delay every 1s for 9m'.split(' ')]);
+    await chaos('wait 1500ms');
+    assert.equal((await faults()).length, 7);
+    if (end === 'outlives its node') await chaos('restart 0; wait 2s; random stop');
+    else client.close();
+    await chaos('wait 200ms');
+    assert.deepEqual(await faults(), ['edit 1 2 1']);
+  });
 
 simulated(
   'a script inherits no calls, even while a terminal UI keeps their log',

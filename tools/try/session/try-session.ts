@@ -270,6 +270,7 @@ export class TrySession {
       onRun: (request, trial) => {
         if (request.purpose === 'search') this.#last = { trial, seed: request.seed };
         if (request.purpose === 'search') this.#showProgress(request);
+        this.#noteFailedLine(trial);
         return this.#output.flush();
       },
     });
@@ -365,15 +366,20 @@ export class TrySession {
     if (this.#runSignal.aborted) return null;
     this.#maySeeHang ||= hasHung(trial);
     if (isSearch) this.#last = { trial, seed: request.seed };
+    this.#noteFailedLine(trial);
+    return this.#broken === null ? trial : null;
+  }
+
+  /** Only the user's script can fail the session. A line that the search has generated is no evidence against the program. */
+  #noteFailedLine(trial: Trial): void {
     const { failure, verdict } = trial.scriptReport;
-    if (failure === null || isInterrupted(failure.result)) return trial;
+    if (this.#environment.script === null || failure === null || isInterrupted(failure.result)) return;
     const { line, command, result } = failure;
-    this.#broken = {
+    this.#broken ??= {
       trial,
       text: `line ${line}: ${command}: ${result.text}`,
       isUndecided: verdict === 'UNDECIDED',
     };
-    return null;
   }
 
   #showProgress({ attempt }: RunRequest): void {

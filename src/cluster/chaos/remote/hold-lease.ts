@@ -7,23 +7,30 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeAddress } from '../../../base/client/index.js';
 import type { Access } from '../../../contract/faults/controls.js';
+import { LIFT_REQUEST } from '../owner-requests.js';
 import { AttachedControls } from './attached-controls.js';
 
 const LEASE_MS = 5_000;
 const RENEW_EVERY_MS = 1_000;
 
+interface HeldLease {
+  /** Tells the cluster that this program is about to lift the user's faults for a while. */
+  readonly announceLift: () => Promise<void>;
+  readonly end: () => Promise<void>;
+}
+
 /**
  * Each host gets the lease through its control port, so that the lease outlives any one host. Without control ports, one of the nodes
  * gets it. A cluster of an older version rejects the lease, and the test runs without one.
- *
- * @returns a function that ends the lease
  */
 export async function holdLease(
   control: readonly NodeAddress[],
   nodes: readonly NodeAddress[],
   access: Access,
-): Promise<() => Promise<void>> {
-  const lease = `lease test-${randomUUID()}`;
+): Promise<HeldLease> {
+  const name = `test-${randomUUID()}`;
+  const lease = `lease ${name}`;
+  const holders: AttachedControls[] = [];
   const ending = new AbortController();
   const renewals: Promise<void>[] = [];
 
@@ -36,13 +43,20 @@ export async function holdLease(
   const begin = async (addresses: readonly NodeAddress[]): Promise<void> => {
     const holder = new AttachedControls(addresses, access);
     const { ok } = await holder.execute(`${lease} ${LEASE_MS}ms`);
-    if (ok) renewals.push(renew(holder));
+    if (!ok) return;
+    holders.push(holder);
+    renewals.push(renew(holder));
   };
 
   await Promise.all(control.map(address => begin([address])));
   if (renewals.length === 0) await begin(nodes);
-  return async () => {
-    ending.abort();
-    await Promise.all(renewals);
+  return {
+    announceLift: async () => {
+      await Promise.all(holders.map(holder => holder.execute(LIFT_REQUEST + name)));
+    },
+    end: async () => {
+      ending.abort();
+      await Promise.all(renewals);
+    },
   };
 }

@@ -24,9 +24,13 @@ export class ScriptClients {
   readonly #startedAtMs = performance.now();
   readonly #awaited = new Set<Promise<void>>();
 
-  constructor(cluster: Pick<ClusterHandle, 'execute'>, source: OwnedSource['source'] = 'script') {
+  constructor(
+    cluster: Pick<ClusterHandle, 'execute'>,
+    source: OwnedSource['source'] = 'script',
+    isSingleLine = false,
+  ) {
     this.#cluster = cluster;
-    this.sender = { source, owner: `run-${++runs}` };
+    this.sender = { source, owner: isSingleLine ? '' : `run-${++runs}` };
   }
 
   /** If the step has started a call, `onReply` gets its outcome: when it arrives, or else at `end`. */

@@ -373,8 +373,9 @@ export class Connection implements Client {
 
   onHangUp(listener: () => void): () => void {
     if (this.#hasInputEnded) queueMicrotask(listener);
-    this.#socket.on('end', listener).on('close', listener);
-    return () => void this.#socket.off('end', listener).off('close', listener);
+    // `close` also fires when this node is killed.
+    this.#socket.on('end', listener).on('error', listener);
+    return () => void this.#socket.off('end', listener).off('error', listener);
   }
 
   #receiveEnd(): void {

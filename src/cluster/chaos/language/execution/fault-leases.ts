@@ -5,6 +5,7 @@
  * @module
  */
 
+import { type ActiveFaults, activeFaultsOf, linesOf } from '../../../../contract/faults/active-faults.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClusterControl } from '../../../control/cluster-control.js';
 import {
@@ -25,6 +26,9 @@ interface Lease {
   readonly savepoint: string;
   /** The faults of nodes from before the lease that nobody has repaired since. */
   earlier: readonly NodeFault[];
+  readonly atStart: ActiveFaults;
+  /** The commands that set the earlier faults that the holder itself has lifted. */
+  lifted: readonly string[];
   readonly earlierRuns: WeakSet<RunningRandom>;
   readonly durationMs: number;
   /** Null after the lease has expired. */
@@ -70,6 +74,8 @@ export class FaultLeases {
     const lease = {
       savepoint: newLayerName(),
       earlier: this.#plainFaults(),
+      atStart: activeFaultsOf(this.#cluster.control.status()),
+      lifted: [],
       earlierRuns: new WeakSet(this.#cluster.randomRuns),
       durationMs,
       endsAtMs: null,
@@ -87,6 +93,18 @@ export class FaultLeases {
     const isWatched = lease.endsAtMs !== null;
     lease.endsAtMs = this.#cluster.now() + lease.durationMs;
     if (!isWatched) void this.#watch(name, lease);
+  }
+
+  /** Notes the earlier faults of nodes and links that are still there. If the lease expires, it sets them again. */
+  announceLift(name: string): void {
+    const lease = this.#leases.get(name);
+    if (lease === undefined) return;
+    const status = this.#cluster.control.status();
+    const faults = [...activeFaultsOf(status)]
+      .filter(([key, { value }]) => lease.atStart.get(key)?.value === value)
+      .map(([, fault]) => fault)
+      .filter(({ domain, isOutage }) => domain !== 'others' && isOutage !== true);
+    lease.lifted = linesOf(faults, status.nodes.length);
   }
 
   /** Ends the lease, and leaves the faults as they are. */
@@ -142,13 +160,14 @@ export class FaultLeases {
     lease.endsAtMs = null;
     await Promise.all([...randomRuns].filter(run => !lease.earlierRuns.has(run)).map(run => run.stop()));
     for (const line of await this.#changeLinks('rollback', lease)) log(line);
-    const { earlier } = lease;
-    for (const fault of this.#plainFaults()) {
+    const { earlier, lifted } = lease;
+    for (const fault of this.#plainFaults().filter(({ line }) => !lifted.includes(line))) {
       const replaced = earlier.find(old => isSamePart(old, fault));
       this.#undoing.add(fault);
       for (const line of linesBack(fault, replaced)) await execute(`try ${line}`);
       this.#undoing.delete(fault);
     }
+    for (const line of lifted) await execute(`try ${line}`);
     const leases = [...this.#leases.values()];
     if (leases.includes(lease))
       for (const later of leases.slice(leases.indexOf(lease))) later.earlier = earlier;
