@@ -41,10 +41,13 @@ const brokenAt = (store: 'raftkv' | 'other', ...lines: readonly string[]): strin
 
 const broken = (...lines: readonly string[]): string => brokenAt('other', ...lines);
 
-const evidenceOf = (name: string, ...lines: readonly string[]): number => {
-  const verdict = judgeHistory(historyOf('other', lines)).guarantees.find(each => each.guarantee === name);
+const evidenceIn = (history: readonly Operation[], name: string): number => {
+  const verdict = judgeHistory(history).guarantees.find(each => each.guarantee === name);
   return verdict?.status === 'held' ? verdict.evidence : 0;
 };
+
+const evidenceOf = (name: string, ...lines: readonly string[]): number =>
+  evidenceIn(historyOf('other', lines), name);
 
 test('a seed repeats its conversation, and another seed does not', () => {
   const turnsOf = (seed: number): string => {
@@ -105,10 +108,22 @@ test('a transaction may always abort, but must after a key was created and delet
   assert.is(broken(watch, '2 DEL a -> 0', exec('[1]')), '');
   assert.is(broken(watch, exec('null'), '2 GET b -> null'), '');
   assert.is(broken(watch, exec('null'), '2 GET b -> "1"'), 'linearizability');
-  const commit = [watch, exec('[1]')];
-  assert.is(evidenceOf('isolation', watch, exec('null'), ...commit), 0);
-  assert.is(evidenceOf('isolation', watch, change, exec('null'), ...commit), 1);
-  assert.is(evidenceOf('isolation', watch, change, exec('null'), exec('[1]')), 0, 'no watched commit');
+  // An abort is evidence only if a transaction of the probe `watch` has committed.
+  const commit: Operation = {
+    client: 0,
+    op: 'probe/watch/exec',
+    key: 'w',
+    value: 0,
+    output: ['1'],
+    ok: true,
+    callNs: 0,
+    returnNs: 1,
+  };
+  const withCommit = (...lines: readonly string[]) =>
+    evidenceIn([commit, ...historyOf('other', lines)], 'isolation');
+  assert.is(withCommit(watch, exec('null')), 0);
+  assert.is(withCommit(watch, change, exec('null')), 1);
+  assert.is(evidenceOf('isolation', watch, change, exec('null'), watch, exec('[1]')), 0);
 });
 
 test('an invalidation inside the reply of EXEC breaks no other guarantee', () => {
