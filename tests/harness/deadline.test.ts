@@ -91,6 +91,24 @@ test('a slow store gets more than 30 s for its final reads', () =>
     },
   ));
 
+test('the final reads do not overload a store that serves ten calls a second', () => {
+  let freeAtMs = 0;
+  const oneAtATime: Tamper = ({ toClient }) => ({
+    reply: frame => {
+      freeAtMs = Math.max(freeAtMs, performance.now()) + 100;
+      setTimeout(() => toClient(frame), freeAtMs - performance.now());
+    },
+  });
+  return withProxiedStore(oneAtATime, async store => {
+    const result = await runVirtualTest(
+      store,
+      { ...SEQUENTIAL, clients: 20 },
+      { durationMs: 8_000, rate: 3 },
+    );
+    assert.is(verdictLine(result), 'PASS');
+  });
+});
+
 test('after Ctrl-C, the test still checks and deletes its keys', () =>
   withOutage(FAILURES.freezes, async store => {
     const interrupt = new AbortController();

@@ -24,12 +24,14 @@ export const writtenKeysOf = (
 async function readKey(
   reader: LoadClient,
   { key, workload }: KeyToRead,
+  mayRetry: boolean,
   deadline?: Deadline,
 ): Promise<boolean> {
   for (const read of [...(workload.moreFinalReads?.(key) ?? []), workload.finalRead(key)]) {
     for (let tries = 0; ; tries++) {
       if (deadline?.waiting.aborted ?? tries === TRIES_OF_A_READ) return false;
       if ((await reader.call(() => read)) === 'ok') break;
+      if (!mayRetry) return false;
     }
     deadline?.extend();
   }
@@ -37,7 +39,8 @@ async function readKey(
 }
 
 /**
- * The readers share the keys. Each stops at the first key that it cannot read, and is closed at the end.
+ * The readers share the keys, and are closed at the end. Together they may overload a slow store, so each stops at its first failure.
+ * One reader then reads the remaining keys with retries, until it meets a key that it cannot read.
  *
  * @param deadline without one, each read has a fixed number of tries, as in a script whose faults are still active
  * @returns the keys that were not read
@@ -48,13 +51,17 @@ export async function readKeys(
   deadline?: Deadline,
 ): Promise<readonly string[]> {
   const unread = new Set(keys);
-  const queue = keys.values();
-  const readSome = async (reader: LoadClient): Promise<void> => {
-    for (const each of queue) {
-      if (!(await readKey(reader, each, deadline))) return;
-      unread.delete(each);
-    }
+  const readWith = async (some: readonly LoadClient[]): Promise<void> => {
+    const queue = [...unread].values();
+    const readSome = async (reader: LoadClient): Promise<void> => {
+      for (const each of queue) {
+        if (!(await readKey(reader, each, some.length === 1, deadline))) return;
+        unread.delete(each);
+      }
+    };
+    await Promise.all(some.map(reader => readSome(reader).finally(() => reader.close())));
   };
-  await Promise.all(readers.map(reader => readSome(reader).finally(() => reader.close())));
+  if (readers.length > 1) await readWith(readers);
+  await readWith(readers.slice(0, 1));
   return [...unread].map(({ key }) => key);
 }
