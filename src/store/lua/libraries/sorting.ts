@@ -36,7 +36,8 @@ export function quickSorted(input: readonly Value[], isLess: IsLess): Value[] | 
     let up = first;
     let down = last - 1;
     for (;;) {
-      do if (up > last || ++up === values.length) return null;
+      // With a comparison such as `<=`, Lua can scan past the pivot, and then leaves the list unsorted.
+      do if (++up >= last) return null;
       while (isLess(values[up], pivot));
       do if (down < first || --down < 0) return null;
       while (isLess(pivot, values[down]));

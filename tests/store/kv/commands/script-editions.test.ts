@@ -44,6 +44,16 @@ test('a sort with <=, which Redis may reject, still works', () => {
   assert.equal(new Replica().run('eval', script, '0'), [1, 2, 2, 2, 2, 2]);
 });
 
+test('a sort with >= leaves no list unsorted', () => {
+  const script = `for round = 1, 200 do
+    local t = {}
+    for i = 1, 4 + round % 20 do t[i] = math.random(6) end
+    table.sort(t, function(a, b) return a >= b end)
+    for i = 2, #t do if t[i - 1] < t[i] then return t end end
+  end`;
+  assert.is(new Replica().run('eval', script, '0'), null);
+});
+
 const inCoroutine = (value: string): string => `return coroutine.wrap(function() return ${value} end)()`;
 const inDeepCall = (value: string): string =>
   `local function f(n) if n == 0 then return ${value} end return (f(n - 1)) end return f(1000)`;
