@@ -43,6 +43,8 @@ const CORRECTIONS: readonly (readonly [wrong: string, right: string, commands: s
   ['known to faults | -', 'known to faults | subcommands', 'module'],
   // The state machine checks each command of a script.
   ['adds |', 'never adds |', 'eval evalsha fcall'],
+  // Workers need moves to empty a full queue. The state machine bounds what a move adds.
+  ['adds |', 'never adds |', 'blmove brpoplpush lmove rpoplpush'],
   // A monitoring tool needs no admin role.
   ['admin 0 0 0 @admin @dangerous', '0 0 0 @admin', 'latency slowlog'],
 ];
