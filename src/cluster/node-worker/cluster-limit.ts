@@ -153,8 +153,10 @@ export class ClusterLimit implements StoreLimit {
     if (!isFull) return { bytes: byteSize + freeBytes, isFull };
     // The snapshots of older format levels forget where the reserve begins. So it begins at the limit at the latest.
     const latestBytes = level < LOGGED_LIMIT_LEVEL ? byteSize + Math.min(0, freeBytes) : byteSize;
+    // The log may have the start of a lower limit, which the operator has raised since. Only measured memory can be full below the limit.
+    const earliestBytes = this.#deciding.every(({ kind }) => kind === 'fixed') ? byteSize + freeBytes : 0;
     // The value 0 would mean that there is no limit.
-    const bytes = Math.max(1, Math.min(reserveFromBytes, latestBytes));
+    const bytes = Math.max(1, earliestBytes, Math.min(reserveFromBytes, latestBytes));
     const isSpent = this.#own.room()?.isReserveSpent ?? this.#members.some(each => each.isReserveSpent);
     return isSpent ? { bytes, isFull, isReserveSpent: true } : { bytes, isFull };
   }

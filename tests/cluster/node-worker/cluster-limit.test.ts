@@ -125,6 +125,14 @@ test('a limit far below the data leaves one reserve, and a restart grants no sec
   }
 });
 
+test('a raised limit has its whole reserve, also if the store is still full', () => {
+  const before = new Node(2, 'fixed');
+  assert.is(before.grow(), 18);
+  const raised = new Node(12, 'fixed', NEWEST_LEVEL, before);
+  assert.is(raised.grow(), 28);
+  assert.is(new Node(12, 'fixed', NEWEST_LEVEL, raised).grow(), 28);
+});
+
 test('the reserve ends when the data in it take far more memory than the store counts', () => {
   const node = new Node(100, 'auto');
   node.grow(10);
