@@ -12,6 +12,12 @@ import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import { debugValueOf } from '../../src/cluster/control/old-texts.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { isForeign } from '../../src/explain/view/status-facts.js';
+import {
+  contentCommand,
+  type KeyContent,
+  SIZE_COMMANDS,
+  withoutContent,
+} from '../../src/store/node/status/key-content.js';
 import type { KeyFilter, KeyPage, KeyValues } from '../../src/store/node/status/key-sample.js';
 import type { ReadValue } from '../state/replicas.js';
 
@@ -21,15 +27,6 @@ const REPLY_MS = 1_500;
 const MAX_REQUEST_LENGTH = 30_000;
 const VALUE_BYTES = 120;
 const SCAN_COUNT = 1_000;
-
-/** Command that counts the elements of each type. */
-const COUNTS: Readonly<Record<string, string>> = {
-  list: 'LLEN',
-  hash: 'HLEN',
-  set: 'SCARD',
-  zset: 'ZCARD',
-  stream: 'XLEN',
-};
 
 /** One database of one node. */
 export interface Replica {
@@ -95,6 +92,25 @@ export class KeySources {
     return { applied, total, values: parts.flatMap(({ values }) => values) };
   }
 
+  async content(replica: Replica, key: string): Promise<KeyContent> {
+    const content = await this.#probe<KeyContent>(replica, `content:${replica.database}:${encoded(key)}`);
+    if (content !== null) return content;
+    const connection = await this.connection(replica);
+    const ask = async (...words: readonly string[]): Promise<unknown> =>
+      plain(await connection.command(words));
+    const type = String(await ask('TYPE', key));
+    const sizeCommand = SIZE_COMMANDS[type];
+    if (sizeCommand === undefined) return withoutContent(type);
+    const reply = await ask(...contentCommand(type, key));
+    const items: readonly unknown[] = type === 'stream' && Array.isArray(reply) ? reply : [reply];
+    return {
+      type,
+      size: Number(await ask(sizeCommand, key)),
+      leftMs: Number(await ask('PTTL', key)),
+      items: items.map(item => [item].flat(3).map(String)),
+    };
+  }
+
   /** Opens a connection whose reads the node answers from its own data. */
   async connection({ status, node, database }: Replica): Promise<ClientConnection> {
     const name = `${node} ${database}`;
@@ -149,7 +165,7 @@ export class KeySources {
     const readValue = async (key: string): Promise<ReadValue | null> => {
       const type = String(await ask('TYPE', key));
       if (type === 'none') return null;
-      const size = Number(await ask(COUNTS[type] ?? 'STRLEN', key));
+      const size = Number(await ask(SIZE_COMMANDS[type] ?? 'STRLEN', key));
       const preview =
         type === 'string' ? String(await ask('GETRANGE', key, '0', String(VALUE_BYTES - 1))) : `(${type})`;
       return { type, size, preview, digest: null };

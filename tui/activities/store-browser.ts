@@ -84,7 +84,7 @@ export class StoreBrowser {
   /** The key that is shown on all replicas, one below the other. */
   watched: string | null = null;
   readonly #sources: KeySources;
-  /** A report is read through a node's port, where it can use up a client fault. So an open window reads it again only if it has changed. */
+  /** A report can be large, and an older server gives it only through a port. So an open window reads it again only if it has changed. */
   #lastReport: {
     readonly digest: string;
     readonly lines: readonly string[];
@@ -183,10 +183,11 @@ export class StoreBrowser {
   async #report(replica: Replica, key: string, digest: string | null): Promise<readonly string[]> {
     const last = this.#lastReport?.digest === digest ? this.#lastReport : null;
     if (last?.isConfirmed) return last.lines;
-    const { lines, expires } = await keyReport(await this.#sources.connection(replica), key);
+    const content = await this.#sources.content(replica, key);
+    const lines = keyReport(content);
     // The key may have changed between its digest and its report.
     const isConfirmed = isDeepStrictEqual(lines, last?.lines);
-    this.#lastReport = digest === null || expires ? null : { digest, lines, isConfirmed };
+    this.#lastReport = digest === null || content.leftMs >= 0 ? null : { digest, lines, isConfirmed };
     return lines;
   }
 

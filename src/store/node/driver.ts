@@ -395,8 +395,7 @@ export class NodeDriver {
   debug(variable: string): unknown {
     const queries = batchQueriesIn(variable);
     if (queries !== null) return reportBatches(this.#parts, queries);
-    const { raft, storage, machine } = this.#parts;
-    return describeVariable(variable, raft, storage, machine, () => this.status());
+    return describeVariable(variable, this.#parts, () => this.status());
   }
 
   /** Only for the simulator's judge. */

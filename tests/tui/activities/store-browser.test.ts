@@ -67,6 +67,7 @@ test('each type shows its size and some of its content', async () => {
     };
     for (const [key, said] of Object.entries(SAID)) {
       assert.match((await browser.read(status, key)).join('\n'), said);
+      assert.match((await browser.read({ ...status, program: 'other' }, key)).join('\n'), said);
     }
     for (const value of ['text', 'text', 'text', 'next']) {
       await cluster.put('a', value);
@@ -76,6 +77,23 @@ test('each type shows its size and some of its content', async () => {
     assert.equal(await listed(), ['b list 3 [1, 2, 3]']);
   } finally {
     sources.close();
+    await cluster.stop();
+  }
+});
+
+test('the window of a key needs no port, so that it meets no client fault', async () => {
+  const cluster = await startCluster({ nodes: 1 });
+  const browser = new StoreBrowser(new KeySources(cluster, {}));
+  try {
+    await cluster.waitForLeader(PATIENTLY);
+    const status = await cluster.status();
+    const closed = { ...status, nodes: status.nodes.map(node => ({ ...node, port: 0 })) };
+    for (const line of ['set "a, b%" text', 'expire "a, b%" 3000']) await cluster.execute(line);
+    assert.match(
+      (await browser.read(closed, 'a, b%')).join('\n'),
+      /^string, 4 bytes; it expires in .*\n\ntext\n/,
+    );
+  } finally {
     await cluster.stop();
   }
 });

@@ -11,9 +11,10 @@ import { decodeConfChange } from '../../raft/types/conf-change.js';
 import type { Entry } from '../../raft/types/entry.js';
 import { raftId } from '../../raft/types/ids.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
+import type { NodeParts } from '../loop/node-parts.js';
 import { nodeOf } from '../peer-id.js';
 import type { DriverStatus } from './driver-status.js';
-import { describeKeys, sampleKeys, searchKeys } from './key-sample.js';
+import { describeKeys, readContent, sampleKeys, searchKeys } from './key-sample.js';
 
 const LOG_ENTRIES_SHOWN = 100;
 const LOG_BYTES_SHOWN = 1024 * 1024;
@@ -38,6 +39,9 @@ const SAMPLE_VARIABLE = /^sample:(.*)$/s;
 /** `values:DATABASE:KEY,KEY` selects the type, the size, the beginning and a digest of each value. Each key is URL-encoded. */
 const VALUES_VARIABLE = /^values:(\d|1[0-5]):(.*)$/s;
 
+/** `content:DATABASE:KEY` selects the type, the size, the remaining time and the first elements of one key, which is URL-encoded. */
+const CONTENT_VARIABLE = /^content:(\d|1[0-5]):(.*)$/s;
+
 /** `keys:DATABASE:CURSOR:PREFIX,TEXT` searches the next keys for names that begin with PREFIX and contain TEXT. Both are URL-encoded. */
 const KEYS_VARIABLE = /^keys:(\d|1[0-5]):(\d{1,20}):(.*)$/s;
 
@@ -49,7 +53,9 @@ const textsIn = (list: string): readonly string[] =>
     );
 
 /** Returns undefined if the variable does not describe keys. */
-function keysVariable(variable: string, machine: StateMachine): unknown {
+function keysVariable(variable: string, machine: StateMachine, nowMs: () => number): unknown {
+  const [, holder, key = ''] = CONTENT_VARIABLE.exec(variable) ?? [];
+  if (holder !== undefined) return readContent(machine, Number(holder), textsIn(key).join(','), nowMs());
   const [, sampled] = SAMPLE_VARIABLE.exec(variable) ?? [];
   if (sampled !== undefined) return sampleKeys(machine, sampled === '' ? [] : textsIn(sampled));
   const [, database, keys = ''] = VALUES_VARIABLE.exec(variable) ?? [];
@@ -77,6 +83,7 @@ export const DEBUG_VARIABLES = [
   'value:KEY',
   'sample:KEY,KEY',
   'values:DATABASE:KEY,KEY',
+  'content:DATABASE:KEY',
   'keys:DATABASE:CURSOR:PREFIX,TEXT',
   'changes:INDEX:DATABASE:MARK:KEY',
 ] as const;
@@ -84,9 +91,7 @@ export const DEBUG_VARIABLES = [
 /** Returns undefined if no variable has this name. */
 export function describeVariable(
   variable: string,
-  raft: Raft,
-  storage: NodeStorage,
-  machine: StateMachine,
+  { raft, storage, machine, logClock }: Pick<NodeParts, 'raft' | 'storage' | 'machine' | 'logClock'>,
   status: () => DriverStatus,
 ): unknown {
   switch (variable) {
@@ -118,7 +123,7 @@ export function describeVariable(
     default: {
       const [, key] = VALUE_VARIABLE.exec(variable) ?? [];
       if (key !== undefined) return machine.readWords(['get', key]);
-      const ofKeys = keysVariable(variable, machine);
+      const ofKeys = keysVariable(variable, machine, () => logClock.nowMs);
       if (ofKeys !== undefined) return ofKeys;
       const [, from, database, mark = '', changed = ''] = CHANGES_VARIABLE.exec(variable) ?? [];
       if (from !== undefined)

@@ -7,6 +7,13 @@ import type { Reply } from '../../kv/replies/reply.js';
 import type { StateMachine } from '../../kv/state-machine.js';
 import { hashText } from '../../kv/values/content-hash.js';
 import { type CollectionName, typeOf, type Value } from '../../kv/values/value-types.js';
+import {
+  CONTENT_BYTES,
+  contentCommand,
+  type KeyContent,
+  SIZE_COMMANDS,
+  withoutContent,
+} from './key-content.js';
 
 export interface ValueSummary {
   readonly type: string;
@@ -126,6 +133,24 @@ function summaryOf(machine: StateMachine, database: number, key: string): ValueS
 export function describeKeys(machine: StateMachine, database: number, keys: readonly string[]): KeyValues {
   const values = keys.map(key => summaryOf(machine, database, key));
   return { applied: machine.lastApplied, total: machine.inspect(database).size, values };
+}
+
+const shortened = (word: string): string =>
+  word.length > CONTENT_BYTES ? `${word.slice(0, CONTENT_BYTES)}...` : word;
+
+export function readContent(machine: StateMachine, database: number, key: string, nowMs: number): KeyContent {
+  const read: Read = (...words) => machine.readWords(words, nowMs, database);
+  const [type = 'none'] = wordsOf(read('TYPE', key));
+  const sizeCommand = SIZE_COMMANDS[type];
+  if (sizeCommand === undefined) return withoutContent(type);
+  const reply = read(...contentCommand(type, key));
+  const items = type === 'stream' ? itemsOf(reply) : [reply];
+  return {
+    type,
+    size: Number(wordsOf(read(sizeCommand, key))[0]),
+    leftMs: Number(wordsOf(read('PTTL', key))[0]),
+    items: items.map(item => wordsOf(item).map(shortened)),
+  };
 }
 
 function scan(machine: StateMachine, database: number, cursor: string, count: number) {
