@@ -144,6 +144,8 @@ type WriteFact =
       readonly decision: Decided<'committed'> | null;
     }
   | { readonly kind: 'applied'; readonly nodes: Nodes; readonly hasLearned: boolean }
+  /** The entry is committed, but does not execute the write. */
+  | { readonly kind: 'skipped'; readonly entry: EntryPosition }
   /** `decision` is null if a snapshot or a crash has removed the entry. */
   | {
       readonly kind: 'removed';

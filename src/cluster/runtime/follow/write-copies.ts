@@ -81,6 +81,12 @@ export function progressAt(moment: Moment, known: WriteProgress): WriteProgress 
   };
 }
 
+/** Returns the progress as if that entry had never held the write. */
+export function withoutCopy(progress: WriteProgress, entry: EntryPosition): WriteProgress {
+  const copies = progress.copies.filter(copy => !isSame(copy.entry, entry));
+  return { ...(isSame(progress.entry, entry) ? IN_NO_LOG : progress), copies };
+}
+
 /** Returns the copies that the newest leader lacks, and so overwrites. */
 export function doomedCopies(
   { copies, entry, isCommitted }: WriteProgress,

@@ -21,7 +21,7 @@ import {
   type Traffic,
   withPurpose,
 } from './story.js';
-import { doomedCopies, hasEntry, IN_NO_LOG, isSame, progressAt } from './write-copies.js';
+import { doomedCopies, hasEntry, IN_NO_LOG, isSame, progressAt, withoutCopy } from './write-copies.js';
 import {
   appendFacts,
   awaitsCommit,
@@ -57,6 +57,9 @@ export class WriteStory implements Story {
   readonly #toldRefusals = new Set<string>();
   /** The nodes whose pause or full disk a step has named. The leader repeats the entry to them, which is no news. */
   readonly #toldStalls = new Set<number>();
+  /** The committed entries that have not executed the write, for example behind a long script. */
+  readonly #skipped: EntryPosition[] = [];
+  readonly #untoldSkips: Fact[] = [];
   #wasForwarded = false;
 
   /** @param fromIndex the lowest index that the entry can have */
@@ -78,7 +81,10 @@ export class WriteStory implements Story {
     const { answer } = moment;
     const wasAppended = this.#knownEntries.length > 0;
     if (wasAppended && entry === null && answer !== null && answer.outcome !== 'done')
-      return ['appended', 'removed from all logs'].map(name => ({ name, isReached: true }));
+      return ['appended', this.#skipped.length > 0 ? 'skipped' : 'removed from all logs'].map(name => ({
+        name,
+        isReached: true,
+      }));
     const forwards = this.#passages.filter(passage => this.purposeOf(passage) === 'forward');
     const hasReachedLeader = forwards.some(({ fate }) => fate === 'arrived');
     return [
@@ -114,7 +120,8 @@ export class WriteStory implements Story {
     return { write: { batch: this.#batch, fromIndex: this.#fromIndex } };
   }
 
-  learn(moment: Moment, passages: readonly Passage[]): void {
+  learn(observed: Moment, passages: readonly Passage[]): void {
+    const moment = this.#withoutSkipped(observed);
     this.#passages = passages;
     for (const { firstEntry } of decided(moment, 'elected'))
       this.#firstEntries.set(firstEntry.term, firstEntry);
@@ -210,6 +217,7 @@ export class WriteStory implements Story {
       ...successionFacts(step),
       ...(wasAppended ? catchUp : []),
       ...removalFacts(step),
+      ...this.#untoldSkips.splice(0),
       ...(isGone
         ? [{ kind: 'gone', waitingNode: moment.answer === null ? this.#origin : null } as const]
         : []),
@@ -230,6 +238,23 @@ export class WriteStory implements Story {
     this.#told = this.#now;
     this.#isFirstStep = false;
     return facts;
+  }
+
+  /** A commit does not prove an execution. As for the fate of a write, the nodes' record of executed batches decides. */
+  #withoutSkipped(moment: Moment): Moment {
+    const counts = (entry: EntryPosition): boolean => !this.#skipped.some(one => isSame(one, entry));
+    for (const entry of [...moment.nodes.values()].flatMap(({ skipped }) => skipped)) {
+      if (!counts(entry)) continue;
+      this.#skipped.push(entry);
+      this.#untoldSkips.push({ kind: 'skipped', entry });
+      this.#now = { ...this.#now, progress: withoutCopy(this.#now.progress, entry) };
+      this.#told = { ...this.#told, progress: withoutCopy(this.#told.progress, entry) };
+    }
+    if (this.#skipped.length === 0) return moment;
+    const nodes = [...moment.nodes].map(
+      ([node, report]) => [node, { ...report, entries: report.entries.filter(counts) }] as const,
+    );
+    return { ...moment, nodes: new Map(nodes) };
   }
 
   #remember(fact: Fact): void {

@@ -8,7 +8,7 @@ import { PART, partOf } from '../../kv/batch/batch-parts.js';
 import type { EntryPosition } from '../../raft/types/decision.js';
 import type { Role } from '../../raft/types/ready.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
-import type { BatchIdentity } from '../apply/executed-batches.js';
+import type { BatchIdentity, ExecutedBatches } from '../apply/executed-batches.js';
 import type { NodeParts } from '../loop/node-parts.js';
 import type { ReadProgress } from '../reads/reads.js';
 import type { DecisionMark, NodeDecision } from '../trace/decision-log.js';
@@ -47,6 +47,8 @@ export interface Observation {
   readonly votes: readonly number[];
   /** The entries of this node's log that contain the batch. A batch that was sent again can be in several entries. */
   readonly entries: readonly EntryPosition[];
+  /** Those of `entries` that this node has passed without executing the batch, and before any entry that has executed it. */
+  readonly skipped: readonly EntryPosition[];
   /** Null: the node does not know the read, or has answered it. */
   readonly read: ReadProgress | null;
 }
@@ -82,15 +84,26 @@ export function entriesWith(
   return found;
 }
 
+function skippedOf(
+  entries: readonly EntryPosition[],
+  batch: BatchIdentity,
+  executed: ExecutedBatches,
+): readonly EntryPosition[] {
+  const end = executed.find(batch)?.entry.index ?? executed.last.index + 1;
+  return entries.filter(({ index }) => index >= executed.fromIndex && index < end);
+}
+
 /** The parts of an observation that depend on the query. */
 export function answerQuery(
-  { storage, reads, decisions }: Pick<NodeParts, 'storage' | 'reads' | 'decisions'>,
+  { storage, reads, decisions, applier }: Pick<NodeParts, 'storage' | 'reads' | 'decisions' | 'applier'>,
   { write, readId, decisionsAfter }: ObservationQuery,
-): Pick<Observation, 'entries' | 'read' | 'decisions' | 'decisionMark'> {
+): Pick<Observation, 'entries' | 'skipped' | 'read' | 'decisions' | 'decisionMark'> {
+  const entries = write === undefined ? [] : entriesWith(storage, write.batch, write.fromIndex);
   return {
     decisions: decisions.read(decisionsAfter ?? decisions.mark),
     decisionMark: decisions.mark,
-    entries: write === undefined ? [] : entriesWith(storage, write.batch, write.fromIndex),
+    entries,
+    skipped: write === undefined ? [] : skippedOf(entries, write.batch, applier.executed),
     read: readId === undefined ? null : reads.progressOf(readId),
   };
 }

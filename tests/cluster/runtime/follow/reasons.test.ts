@@ -4,6 +4,7 @@
  * @module
  */
 import '../../../helpers/virtual/clock.js';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterConfig } from '../../../../src/base/config/cluster-config.js';
@@ -42,6 +43,23 @@ function assertRejected({ checked }: Lesson, text: string, error: RegExp): void 
   assert.ok(checked !== null);
   assert.throws(() => auditStep({ ...checked, text }), error);
 }
+
+test('a write that the replicas skip behind a long script is applied only in its second entry', () =>
+  withVirtualCluster({ nodes: 3, seed: 1 }, async cluster => {
+    const lesson = new Lesson(cluster);
+    await lesson.prepare('put key old', 'wait until converged', 'speed 0');
+    const leader = await cluster.waitForLeader();
+    const script = "for i = 1, 3000000 do end return redis.call('set', 'other', 1)";
+    void cluster.execute(`via ${leader} eval "${script}" 0`);
+    await sleep(120);
+    await lesson.write(leader, 'new');
+    await lesson.stepUntil(null);
+    const copies = lesson.states[leader]?.log.filter(({ value }) => value === 'new') ?? [];
+    assert.is(copies.length, 2, lesson.story);
+    assert.is(lesson.record?.write?.entry?.index, copies[1]?.index, lesson.story);
+    assert.match(lesson.story, new RegExp(`skips entry ${copies[0]?.index} .*applied the write`, 's'));
+    assert.not.match(lesson.story, /applied the write.*skips|no longer ha|No log has/s);
+  }));
 
 test('an entry of an older term waits for the first entry of the new leader', () =>
   inLesson(3, 1, async (lesson, { leader }) => {
