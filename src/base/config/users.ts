@@ -60,8 +60,9 @@ function passwordIndexOf(lines: readonly string[]): number {
 const ACCEPT = /^\s*accept:\s*/;
 /** A template leaves such quotes for a variable without a value. */
 const EMPTY = /^\s*(?:["'“”„‘’]\s*["'“”‘’](?:\s+#.*)?)?$/;
-/** Matches `#` before several words, or before one plain word. Another text after `#` is probably a generated password. */
-const COMMENT = /^#(?:.*\s|[#=*_-]*\p{L}{0,12}:?$)/u;
+/** Matches `#` before several words, no word, or a usual placeholder. Any other single word may be a real password, such as `#start`. */
+const COMMENT =
+  /^#(?:.*\s|[#=*_-]*(?:todo|fixme|tb[ad]|x{3,}|later|none|unset|empty|disabled|comment|placeholder|password|(?:change|fill|replace|set)[_-]?(?:me|in))?[:.!?]*$)/i;
 
 /**
  * Interprets a password that a server will accept, in whichever file it stands.

@@ -275,6 +275,7 @@ test('a placeholder is refused with its line, wherever it stands', () => {
   for (const written of [
     '# fill in',
     '#TODO',
+    '#change-me',
     '#',
     '####',
     '#to do',
@@ -299,6 +300,8 @@ test('a real password with # or quotes logs in, wherever it stands', () => {
   const forms = [
     ['a#b'],
     ['#7fQ!'],
+    ['#start'],
+    ['#kQzWpLmXv'],
     ['#horse-battery'],
     ['it"s'],
     ['"# a b"', '# a b'],
