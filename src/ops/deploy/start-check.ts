@@ -101,7 +101,7 @@ async function checkGatewayCertificate(
   const material = use.read();
   const current = before?.tlsCertFile ? ifReadable(() => gatewayUse(before, host).read()) : null;
   refuse(await certificateProblem(use, material, current));
-  return (await use.doubt?.(material)) ?? null;
+  return (await use.doubt?.(material, current)) ?? null;
 }
 
 async function checkedLinks(

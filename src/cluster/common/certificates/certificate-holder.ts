@@ -49,7 +49,7 @@ export class CertificateHolder<Material extends TlsMaterial = TlsMaterial> {
       if (!this.#isClosed) say(`certificates of the ${this.#use.kind}: ${text}`);
     };
     const problem = await certificateProblem(this.#use, this.shared.state.material);
-    if (problem === null) await this.#warnOfDoubt();
+    if (problem === null) await this.#warnOfDoubt(null);
     else this.#say(`${problem}: ${this.#peers} will refuse it`);
     this.#checkLater(intervalMs);
   }
@@ -96,12 +96,12 @@ export class CertificateHolder<Material extends TlsMaterial = TlsMaterial> {
     this.#reported = null;
     this.shared.set({ ...state, material, expiresAtMs: this.#expiry.atMs, reloads: state.reloads + 1 });
     this.#say(`reloaded, and valid until ${new Date(this.#expiry.atMs).toISOString()}`);
-    await this.#warnOfDoubt();
+    await this.#warnOfDoubt(state.material);
     return null;
   }
 
-  async #warnOfDoubt(): Promise<void> {
-    const doubt = await this.#use.doubt?.(this.shared.state.material);
+  async #warnOfDoubt(former: Material | null): Promise<void> {
+    const doubt = await this.#use.doubt?.(this.shared.state.material, former);
     if (doubt) this.#say(doubt);
   }
 

@@ -30,8 +30,8 @@ export interface CertificateUse<Material extends TlsMaterial = TlsMaterial> {
   read(): Material;
   /** Resolves with the reason why peers would refuse the material, or with null. @param current what they accept now, if anything */
   tryOut(material: Material, current: Material | null): Promise<string | null>;
-  /** Resolves with a warning if only some peers would refuse the material. */
-  doubt?(material: Material): Promise<string | null>;
+  /** Resolves with a warning if only some peers would refuse the material. @param former the material that it replaces */
+  doubt?(material: Material, former: Material | null): Promise<string | null>;
 }
 
 /**
@@ -71,10 +71,15 @@ export function gatewayUse(config: TlsConfig, host: string): CertificateUse {
     files,
     read: () => (config.tlsClients === 'certified' ? readMutualTls(files) : readKeyPair(files)),
     tryOut: (material, current) => tryAsClient(material, current, authoritiesOf(files, material), host),
-    async doubt(material) {
+    async doubt(material, former) {
       const { cert, key } = material;
       const ca = authoritiesOf(files, material);
-      const refusal = ca === '' ? null : await handshakeProblem({ cert, key }, { ca, host });
+      if (ca === '') {
+        return isShorter(certificatesIn(cert), certificatesIn(former?.cert ?? ''))
+          ? `${files.certFile} has a shorter chain than before: if clients refuse it, append its intermediate certificate`
+          : null;
+      }
+      const refusal = await handshakeProblem({ cert, key }, { ca, host });
       return (
         refusal &&
         `a client that connects to ${host} and trusts only ${files.caFile} refuses ${files.certFile}: ${refusal}`
@@ -88,7 +93,7 @@ let systemContext: SecureContext | null = null;
 
 /**
  * The server knows neither all authorities of its clients, nor the names that they use. So it demands the name `host` only if the current
- * certificate has it. A chain of an unknown authority passes if it is valid in itself, and does not seem to lack an intermediate.
+ * certificate has it. A chain of an unknown authority passes if it is valid in itself, and has not lost an intermediate that it needs.
  */
 async function tryAsClient(
   { cert, key }: TlsMaterial,
@@ -106,10 +111,13 @@ async function tryAsClient(
     );
   if (ca !== '' && (await tryWith({ ca })) === null) return null;
   const chain = certificatesIn(cert);
-  const anchors = chain.filter((one, at) => at > 0 || chain.length === 1 || isRoot(one));
+  const before = certificatesIn(current?.cert ?? '');
+  // Clients that trust the issuer ignore unrelated certificates in the file. So those are a fault only in the place of a real chain.
+  const mayStandAlone = chain.length === 1 || !(hasIssuer(chain) || hasIssuer(before));
+  const anchors = chain.filter((one, at) => at > 0 || mayStandAlone || isRoot(one));
   const problem =
     (await tryWith({ ca: anchors.map(String), allowPartialTrustChain: true })) ??
-    missingIssuer(chain, certificatesIn(current?.cert ?? ''));
+    lostIntermediate(chain, before);
   if (problem === null) return null;
   systemContext ??= createSecureContext({ ca: systemAuthorities() });
   return (await tryWith({ secureContext: systemContext })) === null ? null : problem;
@@ -117,11 +125,21 @@ async function tryAsClient(
 
 const isRoot = ({ subject, issuer }: X509Certificate): boolean => subject === issuer;
 
-/** A chain that has no root, and is shorter than the current one, has probably lost an intermediate. */
-function missingIssuer(
-  chain: readonly X509Certificate[],
-  current: readonly X509Certificate[],
-): string | null {
-  if (chain.some(isRoot) || chain.length >= current.filter(one => !isRoot(one)).length) return null;
-  return `an intermediate certificate seems to be missing; append the certificate of ${chain.at(-1)?.issuer.replaceAll('\n', ', ')} to the file`;
+type Chain = readonly X509Certificate[];
+
+const hasSigned = (issuer: X509Certificate, chain: Chain): boolean =>
+  chain.some(one => one.checkIssued(issuer) && one.verify(issuer.publicKey));
+
+const hasIssuer = (chain: Chain): boolean => chain.slice(1).some(one => hasSigned(one, chain.slice(0, 1)));
+
+const isShorter = (chain: Chain, before: Chain): boolean =>
+  !chain.some(isRoot) && chain.length < before.filter(one => !isRoot(one)).length;
+
+/** Only the chain before can show that a missing issuer is an intermediate. An unknown issuer may be an authority that clients trust. */
+function lostIntermediate(chain: Chain, before: Chain): string | null {
+  const lost = before.find(
+    one => !isRoot(one) && hasSigned(one, chain) && !chain.some(({ subject }) => subject === one.subject),
+  );
+  if (lost === undefined) return null;
+  return `an intermediate certificate is missing; append the certificate of ${lost.subject.replaceAll('\n', ', ')} to the file`;
 }

@@ -56,7 +56,6 @@ check(
     const unnamed = () => pemOf(root.issue('unnamed', ['DNS:store.example']));
     const rows: readonly (readonly [current: TlsMaterial, renewed: TlsMaterial, said: RegExp])[] = [
       [chained, leafOf(middle), /stays in use.*append the certificate of CN=middle/],
-      [chained, leafOf(next), /stays in use.*CN=next/],
       [chained, leafOf(next, middle), /stays in use/],
       [chained, leafOf(middle, root), /stays in use/],
       [leafOf(foreign, foreign), leafOf(foreign), /stays in use.*CN=foreign/],
@@ -69,6 +68,8 @@ check(
       [chained, pemOf(root.selfSigned('own', NAMES)), /reloaded/],
       [unnamed(), unnamed(), /reloaded/],
       [leafOf(other), leafOf(other), /reloaded/],
+      [leafOf(other, root), leafOf(other, root), /reloaded/],
+      [chained, leafOf(other), /reloaded.*trusts only/],
       [direct, leafOf(other), /reloaded.*trusts only .*ca.pem refuses/],
     ];
     process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
@@ -95,6 +96,15 @@ check('a start names a certificate that clients refuse, and needs no file of tls
   await holder.watch(text => said.push(text));
   holder.close();
   assert.match(said.join(), /live.pem fails a handshake: .*purpose: clients will refuse it/);
+});
+
+check('without tls_ca, a shorter chain of an unknown issuer gets a warning', async () => {
+  const root = authorityOf('root');
+  const middle = authorityOf('middle', root);
+  const [current, renewed] = [leafOf(middle, middle), leafOf(authorityOf('other'))];
+  const use = gatewayUse({ ...install(root, current), tlsCaFile: '' }, HOST);
+  assert.equal(await use.tryOut(renewed, current), null);
+  assert.match((await use.doubt?.(renewed, current)) ?? '', /shorter chain/);
 });
 
 const servedAt = (port: number, ca: string): Promise<string> =>
