@@ -225,6 +225,11 @@ class Deployment {
     });
     for (const name of answers.get('ignored') ?? [])
       onProgress(host, `its login sets ${name}, but the server gets only the files of the config`);
+    if (answers.has('inherited'))
+      onProgress(
+        host,
+        `the server keeps the RAFTKV_LINK_SECRET of its login until ${this.#config.linkSecretFile} changes: copy that secret there`,
+      );
     const reply = answers.get('checked')?.findLast(line => line.startsWith('{"linkConflict"'));
     if (reply === undefined) {
       // The operator corrects the originals, and not the copies.
@@ -377,10 +382,14 @@ class Deployment {
 
   #run(host: string, script: string, more: Readonly<Record<string, string>> = {}): Promise<Answers> {
     const { name: release, entry } = this.#program;
-    const { name: config, outside, overriding } = this.#config;
+    const { name: config, outside, overriding, linkSecretFile } = this.#config;
     const mode = this.#options.isDryRun ? 'look' : 'change';
-    const lists = { outside: JSON.stringify(outside), overriding: overriding.join(' ') };
-    return runOn(this.#target, host, script, { release, entry, config, mode, ...lists, ...more });
+    const files = {
+      outside: JSON.stringify(outside),
+      overriding: overriding.join(' '),
+      secret_file: linkSecretFile,
+    };
+    return runOn(this.#target, host, script, { release, entry, config, mode, ...files, ...more });
   }
 }
 

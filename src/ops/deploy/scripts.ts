@@ -20,6 +20,7 @@ marker=$dir/.raftkv-deploy
 log=$dir/run/serve.log
 ready_file=$dir/run/serve.ready
 health_file=$dir/run/serve.health
+inherited=$dir/run/inherits-link-secret
 # Relative to the directory, because the path of a socket has only about 100 bytes.
 socket=run/serve.sock
 
@@ -132,6 +133,25 @@ set_deadline() {
 }
 has_time() { [ "$(date +%s)" -le "$until_s" ]; }
 
+# Before version 0.12, a server took the link secret of its login. Its peers need that secret until the operator changes the file.
+inherits_link_secret() {
+  env | grep -Eq '^RAFTKV_LINK_SECRET(_FILE)?=.' || return 1
+  case $(readlink "$dir/current") in
+    releases/0.[0-9].* | releases/0.1[01].*) ;;
+    *) [ -f "$inherited" ] || return 1 ;;
+  esac
+  find_server
+  [ ! -r "/proc/$pid/environ" ] || grep -q RAFTKV_LINK_SECRET "/proc/$pid/environ" || return 1
+  [ -f "$1/$secret_file" ] && [ "$(cat "$1/$secret_file")" = "$(cat "$dir/config/$secret_file")" ]
+}
+
+# Lets the link secret of the config in the folder $1 override that of the login. Returns 1 if the server inherits the latter.
+override_link_secret() {
+  [ -n "$secret_file" ] || return 0
+  inherits_link_secret "$1" && return 1
+  overriding="$overriding RAFTKV_LINK_SECRET RAFTKV_LINK_SECRET_FILE"
+}
+
 # Replaces this shell with the program in the folder $1, for the config in $2. The check and the start differ only in further flags.
 serve() {
   program=$1/$entry config_file=$2/config.txt
@@ -148,6 +168,7 @@ quoted() { printf "'%s'" "$(printf '%s' "$1" | sed "s/'/'\\\\''/g")"; }
 link_release() {
   check_directory
   [ "$found" = "$owner" ] || printf '%s\n' "$owner" >"$marker" || no_room
+  if override_link_secret "$dir/configs/$config"; then must rm -f "$inherited"; else must touch "$inherited"; fi
   must ln -sfn "releases/$release" "$dir/current"
   must ln -sfn "configs/$config" "$dir/config"
   must mkdir -p "$dir/bin"
@@ -327,6 +348,7 @@ main() {
   if [ -n "$upload" ]; then releases=$root/releases; fill unpack_program "$releases" "$release"; fi
   [ -d "$root/configs/$config" ] || fill write_config "$root/configs" "$config"
   say folder "$root/configs/$config"
+  override_link_secret "$root/configs/$config" || say inherited link-secret
   for name in $overriding; do eval "[ -z \\"\\\${$name:-}\\" ]" || say ignored "$name"; done
   detach=
   said=$(serve "$releases/$release" "$root/configs/$config" --deploy-check "$check" 2>&1) || { say refusal "$said"; return 0; }

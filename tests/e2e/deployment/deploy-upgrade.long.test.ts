@@ -106,4 +106,23 @@ check('one deploy repairs hosts that have three different link secrets', async (
   await assertWritesKept(NEW);
 });
 
+check('servers of 0.11.0 keep the link secret of their login until link.secret changes', async () => {
+  const pair = new DeployedSite([A, B], await freePorts(1));
+  const secret = 'the-secret-of-the-logins';
+  try {
+    pair.write({ password: OLD, login: `export RAFTKV_LINK_SECRET=${secret}` });
+    pair.configure();
+    pair.program = released ?? '';
+    await pair.deployed();
+    pair.program = RAFTKV;
+    assert.match(await pair.deployed(), 'keeps the RAFTKV_LINK_SECRET');
+    await pair.deployed('--stop', '--only', B);
+    assert.match(await pair.deployed(), 'keeps the RAFTKV_LINK_SECRET');
+    pair.write({ 'link.secret': secret });
+    assert.match(await pair.deployed(), 'its login sets RAFTKV_LINK_SECRET, but');
+  } finally {
+    pair.remove();
+  }
+});
+
 test.run();
