@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startRedis } from 'raftkv-tui/test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ClusterOptions, startCluster } from '../../../src/index.js';
@@ -39,6 +40,22 @@ test('each unknown option gets a warning with the nearest name', async () => {
     'comand; did you mean command?',
     'timeout; did you mean timeoutMs?',
   ]);
+});
+
+test('the faults of startRedis warn of unknown options too', async () => {
+  const warnings: string[] = [];
+  const listen = ({ message }: Error) => warnings.push(message.replace(/.* option /, ''));
+  const server = await startRedis();
+  process.on('warning', listen);
+  try {
+    await server.loseReply('GET', { time: 2 } as never);
+    await server.refuseNext('SET', { code: 'CLUSTERDOWN', times: 2 });
+    await server.hold('INCR', { until: 'DEL', within: 5 } as never);
+  } finally {
+    await server.stop();
+    process.off('warning', listen);
+  }
+  assert.equal(warnings, ['time; did you mean times?', 'within; did you mean withinMs?']);
 });
 
 test('an unknown value is rejected', async () => {
