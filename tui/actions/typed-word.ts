@@ -95,7 +95,8 @@ function pressOrWait(state: State, word: TypedWord, key: KeyPress, press: Press)
 function typeLetter(state: State, word: TypedWord, key: KeyPress, press: Press): Transition {
   const asKeys = pressAll(state, word.waiting, press);
   const text = (word.text + key.text).slice(-MAX_LETTERS);
-  const hasStrayLetter = word.hasStrayLetter || !isKey(asKeys.state, key.text);
+  const isAnswer = key.text === 'n' && asKeys.state.mode.kind === 'confirm';
+  const hasStrayLetter = word.hasStrayLetter || !(isAnswer || isKey(asKeys.state, key.text));
   const longer = { ...word, text, hasStrayLetter };
   const nameStart = nameStartIn(text);
   // One repeated letter is no word, such as an `n` too many at the end of the tour.

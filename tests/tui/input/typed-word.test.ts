@@ -81,6 +81,10 @@ test('quick keys that spell no name act in their order, each on the node that wa
   assert.equal(new User().press('e').press('x').sent(), ['kill 0']);
 });
 
+test('a quick n answers the question of q', () => {
+  assert.is(typeAt(new User(), 200, 'qn').state.mode.kind, 'panels');
+});
+
 test('a reply that opens its window does not swallow a waiting key', () => {
   const user = typeAt(new User().type(':status').press('enter'), 0, 'x');
   assert.equal(user.answered({ kind: 'done', text: 'a\nb' }).press().sent(), ['status', 'kill 0']);
