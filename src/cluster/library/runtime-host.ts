@@ -39,7 +39,8 @@ export function hostRuntime(
   openControlPort: OpenControlPort,
   launchNode?: LaunchNode,
 ): void {
-  exposeCluster(data, () => openCluster(data, createInterpreter, launchNode), openControlPort);
+  const open = (): Promise<HostedCluster> => openCluster(data, createInterpreter, launchNode);
+  exposeCluster(data, open, openControlPort, data.spec.hasGateway);
 }
 
 /** A cluster of any kind that runs in this thread. */
@@ -62,6 +63,7 @@ export function exposeCluster(
   { spec, secrets, controlPort, statusPort }: RuntimeWorkerData,
   open: () => Promise<HostedCluster>,
   openControlPort: OpenControlPort,
+  hasClientPorts = true,
 ): void {
   for (const secret of secrets) addSecret(secret);
   let opened: HostedCluster | null = null;
@@ -76,7 +78,7 @@ export function exposeCluster(
   exposeRpc<RuntimeApi>(
     {
       async start() {
-        certificates = await holdCertificates(spec);
+        certificates = hasClientPorts ? await holdCertificates(spec) : null;
         opened = await open();
         if (certificates !== null) opened.enableTls(certificates.shared);
         await certificates?.watch(message => control().note({ code: 'gateway-problem', message }));

@@ -107,6 +107,12 @@ check('without tls_ca, a shorter chain of an unknown issuer gets a warning', asy
   assert.match((await use.doubt?.(renewed, current)) ?? '', /shorter chain/);
 });
 
+test('a cluster without ports needs no certificate files', async () => {
+  const config = { tlsCertFile: 'missing.pem', tlsKeyFile: 'missing.key' };
+  await assert.rejects(startCluster({ nodes: 1, config }), /missing.pem/);
+  await (await startCluster({ nodes: 1, config, gateway: false })).stop();
+});
+
 const servedAt = (port: number, ca: string): Promise<string> =>
   new Promise((resolve, reject) => {
     const socket = connect({ host: HOST, port, ca }, () => {
