@@ -137,12 +137,13 @@ const canRunPages = hasProgram('redis-cli') && (await arePortsFree());
 
 (hasTmux() ? test : test.skip)('the first steps in the terminal UI work as printed', async () => {
   const page = readPage(FIRST_STEPS);
-  const [write = '', kill, read = '', quit = ''] = Array.from(
+  const [write = '', kill, read = ''] = Array.from(
     page.matchAll(/^\d\. (?:Type|Press) `:?(.+?)`/gm),
     ([, keys]) => keys,
   );
   assert.ok(page.includes(`\n${OPEN_UI}\n`) && readPage('README.md').includes(`&& ${OPEN_UI} `));
   assert.is(kill, 'K');
+  assert.match(page, 'Press `q`, then `y`, to quit.');
   const folder = newClone();
   // Another program may have the ports of the shipped config, and these steps name no port.
   rmSync(join(folder, 'config.txt'));
@@ -165,7 +166,7 @@ const canRunPages = hasProgram('redis-cli') && (await arePortsFree());
     await until(/★ n\d/);
     await terminal.runInPrompt(read);
     await until(new RegExp(`${read}.*${write.split(' ').at(-1)}`));
-    terminal.type(quit);
+    terminal.type('q');
     await until(/y yes/);
     terminal.type('y');
     await until(/ended with 0/);
