@@ -257,19 +257,15 @@ for (const role of ['read-only', 'read-write'] as const)
       }
     }));
 
-test('a reader may inspect scripts and queue SELECT', () =>
+test('a reader may inspect scripts and queue SELECT, and its scripts know that they cannot write', () =>
   withRole('read-only', async ask => {
     assert.is(
       await ask(['MULTI'], ['SELECT', '0'], ['SCRIPT', 'EXISTS', 'a'], ['EXEC']),
       'OK,QUEUED,QUEUED,OK,0',
     );
     assert.match(await ask(['SCRIPT', 'FLUSH']), /^NOPERM User jörg /);
-  }));
-
-test('redis.acl_check_cmd allows an admin to write, also in a read-only script', () =>
-  withRole('admin', async ask => {
     const check = (name: string) => ['EVAL_RO', `return redis.acl_check_cmd('${name}', 'k')`, '0'];
-    assert.is(await ask(check('get'), check('del')), '1,1');
+    assert.is(await ask(check('get'), check('del')), '1,null');
   }));
 
 test.run();

@@ -10,7 +10,7 @@ import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { executeAlive } from '../../execution/execute-alive.js';
 import { belowCeiling, growthCeiling } from '../../execution/growth-ceiling.js';
-import { FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
+import { ACL_CHECK_LEVEL, FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
 import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
 import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
 import { isLimitError } from '../../replies/limit-errors.js';
@@ -179,9 +179,12 @@ export class ScriptCalls implements ScriptCommands {
 
   mayRun(words: readonly string[]): boolean | null {
     const name = (words[0] ?? '').toLowerCase();
-    return this.#context.commandNamed(name) === undefined && OWN[name] === undefined
-      ? null
-      : !NOT_FROM_SCRIPTS.has(name);
+    const command = this.#context.commandNamed(name);
+    if (command === undefined && OWN[name] === undefined) return null;
+    // The log has no users. But a read-only user can run only read-only scripts.
+    const isWrite = PUBLISHING.has(name) || (command?.access === 'write' && name !== 'select');
+    if (this.#isReadOnly && isWrite && this.#context.level >= ACL_CHECK_LEVEL) return false;
+    return !NOT_FROM_SCRIPTS.has(name);
   }
 
   #runOwn(name: string, words: readonly string[], args: readonly string[]): Reply {
