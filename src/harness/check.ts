@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { type OptionNames, warnOfUnknown } from '../base/config/given-options.js';
 import { isProbeCall, type Operation } from './history/history.js';
 import { withAnswerRead } from './linearizability/answers.js';
 import { compileKey } from './linearizability/compile.js';
@@ -60,6 +61,21 @@ export interface CheckOptions extends Partial<SearchLimits> {
   readonly onViolation?: (key: string) => void;
 }
 
+const CHECK_OPTIONS: OptionNames<CheckOptions> = {
+  maxSteps: true,
+  maxMemo: true,
+  explain: true,
+  explainMs: true,
+  zeroNs: true,
+  firstLookMs: true,
+  searchMs: true,
+  hasVerdict: true,
+  cancelled: true,
+  onKeys: true,
+  onDecided: true,
+  onViolation: true,
+};
+
 interface Part {
   readonly key: string;
   readonly operations: readonly Operation[];
@@ -78,6 +94,7 @@ interface BadPart extends Part {
  * @throws ModelError if no model supports an operation
  */
 export function checkLinearizable(history: readonly Operation[], options: CheckOptions = {}): CheckResult {
+  warnOfUnknown('checkLinearizable', options, CHECK_OPTIONS);
   const limits: SearchLimits = {
     maxSteps: options.maxSteps ?? DEFAULT_LIMITS.maxSteps,
     maxMemo: options.maxMemo ?? DEFAULT_LIMITS.maxMemo,

@@ -6,7 +6,6 @@
 
 import {
   type ClusterConfig,
-  CONFIG_CHOICES,
   DEFAULT_CONFIG,
   MAX_LOCAL_NODES,
   nodeCountOf,
@@ -188,7 +187,7 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
 }
 
 /** @throws RangeError */
-function checkChoices({ threads, encoding, restartPolicy, config }: ClusterOptions): void {
+function checkChoices({ threads, encoding, restartPolicy }: ClusterOptions): void {
   const demand = (name: string, value: unknown, choices: readonly string[]): void => {
     const problem = value === undefined ? null : choiceProblem(name, value, choices);
     if (problem !== null) throw new RangeError(problem);
@@ -196,8 +195,6 @@ function checkChoices({ threads, encoding, restartPolicy, config }: ClusterOptio
   if (encoding !== undefined) encodingNamed(encoding);
   demand('threads', threads, THREADS);
   demand('restartPolicy.type', restartPolicy?.type, ['permanent', 'transient', 'temporary']);
-  for (const [name, choices] of Object.entries(CONFIG_CHOICES))
-    demand(`config.${name}`, config?.[name as keyof ClusterConfig], choices);
 }
 
 /** @throws RangeError */

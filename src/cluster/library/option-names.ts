@@ -3,8 +3,13 @@
  *
  * @module
  */
-import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { type OptionNames, warnOfUnknown } from '../../base/config/given-options.js';
+import { type ClusterConfig, CONFIG_CHOICES, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
+import {
+  choiceProblem,
+  type OptionNames,
+  warnOfOption,
+  warnOfUnknown,
+} from '../../base/config/given-options.js';
 import { DEFAULT_RESTART_POLICY } from '../supervisor/restart-policy.js';
 import type { ClusterOptions } from './cluster-options.js';
 
@@ -45,4 +50,9 @@ export function warnOfUnknownOptions(place: string, options: ClusterOptions, mor
   warnOfUnknown(place, options, { ...CLUSTER_OPTIONS, ...more });
   warnOfUnknown(`config of ${place}`, options.config, CONFIG_OPTIONS);
   warnOfUnknown(`restartPolicy of ${place}`, options.restartPolicy, DEFAULT_RESTART_POLICY);
+  for (const [name, choices] of Object.entries(CONFIG_CHOICES)) {
+    const value = options.config?.[name as keyof ClusterConfig];
+    const problem = value === undefined ? null : choiceProblem(`config.${name}`, value, choices);
+    if (problem !== null) warnOfOption(problem);
+  }
 }

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { startRedis } from 'raftkv-tui/test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { checkLinearizable } from '../../../src/harness/check.js';
 import { type ClusterOptions, startCluster } from '../../../src/index.js';
 
 const start = (options: object) => startCluster({ nodes: 1, threads: 'one', ...options });
@@ -19,7 +20,7 @@ test('each unknown option gets a warning with the nearest name', async () => {
   process.on('warning', listen);
   const cluster = await start({
     dataDir: 'x',
-    config: { heartbeat_ms: 5 },
+    config: { heartbeat_ms: 5, clusterEnabled: false },
     restartPolicy: { dealyMs: 1 },
     seed: 1,
   });
@@ -27,6 +28,7 @@ test('each unknown option gets a warning with the nearest name', async () => {
     await cluster.setLink(null, null, { delay: 1 } as never);
     await cluster.clients.loseReply({ comand: 'GET' } as never);
     await cluster.waitForLeader({ timeout: 1 } as never);
+    checkLinearizable([], { maxStep: 1 } as never);
     assert.match(await cluster.setDisk(0, 'full' as never).then(String, String), /kind: expected ok or full/);
   } finally {
     await cluster.stop();
@@ -36,9 +38,11 @@ test('each unknown option gets a warning with the nearest name', async () => {
     'dataDir; did you mean dataDirectory?',
     'heartbeat_ms; did you mean heartbeatMs?',
     'dealyMs; did you mean delayMs?',
+    'config.clusterEnabled: expected yes or no, found false',
     'delay; did you mean delayMs?',
     'comand; did you mean command?',
     'timeout; did you mean timeoutMs?',
+    'maxStep; did you mean maxSteps?',
   ]);
 });
 
@@ -61,7 +65,7 @@ test('the faults of startRedis warn of unknown options too', async () => {
 test('an unknown value is rejected', async () => {
   for (const options of [
     { encoding: 'hex' },
-    { config: { reads: 'hex' } },
+
     { restartPolicy: { type: 'hex' } },
   ])
     assert.match(await failureOf(options), /^RangeError: .* found hex$/);
