@@ -263,6 +263,21 @@ test(
 );
 
 test(
+  'the lost write of First steps is replaced',
+  inClass(async ({ student, city }) => {
+    await student.send('filter leader * AppendEntries');
+    void student.send(WRITE);
+    await student.watch(TIMEOUT_MS);
+    student.told(WRITE, 'unknown');
+    assert.equal(student.user.press('K').sent(), ['kill leader']);
+    await student.run('kill leader');
+    await student.watch(TIMEOUT_MS);
+    assert.match(student.told(WRITE, 'replaced'), 'Replaced');
+    assert.is(await city(), 'Lisbon');
+  }),
+);
+
+test(
   'a write behind a filter is unknown, and is committed after heal',
   inClass(async ({ student, leader, city }) => {
     await student.run('filter leader * AppendEntries');
