@@ -29,6 +29,8 @@ export type Fact = readonly [label: string, text: string, maxLines?: number];
 /** Maximum number of words in the answers and the verdict of a passed test. To stay within it, the screen names fewer faults. */
 const MAX_WORDS = 70;
 const MAX_NAMED_FAULTS = 12;
+/** Up to this many starting faults are always named, because the timeline does not show them. */
+const FEW_FAULTS = 3;
 /** These guarantees have lines of their own. */
 const ANSWERED: readonly GuaranteeName[] = ['linearizability', 'durability'];
 
@@ -52,9 +54,10 @@ function faultFacts(result: TestResult, maxNamed: number): readonly Fact[] {
   const during =
     faults.length === 0 ? none : `${faults.length}${ofOthers}: ${listText(names, ', ', maxNamed)}`;
   const elections = electionsOf(result) ?? 0;
+  const maxStarting = startingFaults.length <= FEW_FAULTS ? FEW_FAULTS : maxNamed;
   return [
     ['Faults', elections === 0 ? during : `${during}; ${count(elections, 'election')}`, 2],
-    ['Faults before', listText(startingFaults, '; ', maxNamed), 2],
+    ['Faults before', listText(startingFaults, '; ', maxStarting), 2],
   ];
 }
 
