@@ -169,6 +169,7 @@ const attach = async (
       swap: 'ifeq',
       access,
       announceLift: lease.announceLift,
+      endLease: lease.end,
     },
     livesOn: true,
     close: async () => {

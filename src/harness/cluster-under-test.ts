@@ -25,4 +25,6 @@ export interface ClusterUnderTest {
   readonly connect?: ConnectInThread;
   /** Called before the test lifts the user's faults, so that the cluster can restore them if the test dies. */
   readonly announceLift?: () => Promise<void>;
+  /** Called when the user's faults are back, so that the cluster changes no fault if the test dies or stalls in its check. */
+  readonly endLease?: () => Promise<void>;
 }

@@ -353,7 +353,9 @@ export class TestRun {
       this.options.cleanUp ? deleteKeys(this.cluster, keys, this.load.prefix, deadline) : null,
       this.afterFinalReads && unlessAborted(this.afterFinalReads(), deadline.working),
     ]);
-    return { unrestoredFaults: await this.#restoreFaults(), ...(leftKeys !== null && { leftKeys }) };
+    const unrestoredFaults = await this.#restoreFaults();
+    if (this.cluster.endLease) await unlessAborted(this.cluster.endLease(), deadline.working);
+    return { unrestoredFaults, ...(leftKeys !== null && { leftKeys }) };
   }
 
   /** The test itself sets only the clocks of a minority. A user may set any. */

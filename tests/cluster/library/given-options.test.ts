@@ -63,11 +63,7 @@ test('the faults of startRedis warn of unknown options too', async () => {
 });
 
 test('an unknown value is rejected', async () => {
-  for (const options of [
-    { encoding: 'hex' },
-
-    { restartPolicy: { type: 'hex' } },
-  ])
+  for (const options of [{ encoding: 'hex' }, { restartPolicy: { type: 'hex' } }])
     assert.match(await failureOf(options), /^RangeError: .* found hex$/);
 });
 

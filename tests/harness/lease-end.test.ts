@@ -1,0 +1,32 @@
+/** Tests what the lease of a test does after the final reads. */
+import '../helpers/virtual/clock.js';
+import * as assert from 'node:assert/strict';
+import { test } from 'uvu';
+import { LIFT_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.js';
+import { SEQUENTIAL } from '../../src/harness/test-kinds.js';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { runVirtualTest } from './virtual-test.js';
+
+test("a test that dies after it has restored the user's faults undoes no later change", () => {
+  const plan = faultlessPlan({ seed: 1, nodes: 2, config: LOCAL_CONFIG, workload: { clients: 0 } });
+  return withSimulatedCluster({ plan }, async ({ handle, underTest }) => {
+    const chaos = async (...lines: readonly string[]): Promise<void> => {
+      for (const line of lines) assert.equal((await handle.execute(line)).kind, 'done', line);
+    };
+    const faults = async () => [...activeFaultsOf(await handle.status()).values()].map(lineOf);
+    await chaos('edit 0 1 0.01', 'lease t 9m');
+    await runVirtualTest(
+      { ...underTest, announceLift: () => chaos(`${LIFT_REQUEST}t`), endLease: () => chaos('lease t off') },
+      SEQUENTIAL,
+      { rate: 20 },
+    );
+    assert.deepEqual(await faults(), ['edit 0 1 0.01']);
+    await chaos('heal', 'cut 1 0', 'lease t expire');
+    assert.deepEqual(await faults(), ['edit 1 0 1']);
+  });
+});
+
+test.run();
