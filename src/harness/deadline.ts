@@ -57,11 +57,11 @@ export class Deadline {
   readonly #working = new Alarm();
   readonly #checking = new Alarm();
   /** Ends the open calls, the wait for the nodes to converge, and the final reads. */
-  readonly waiting = this.#waiting.signal;
+  readonly waiting: AbortSignal = this.#waiting.signal;
   /** Ends the check. The test then reports what it knows. */
-  readonly checking = this.#checking.signal;
+  readonly checking: AbortSignal = this.#checking.signal;
   /** Ends the clean-up at the same time, unless the store keeps answering. */
-  readonly working = this.#working.signal;
+  readonly working: AbortSignal = this.#working.signal;
   /** Whether the store's silence has ended the wait. After Ctrl-C, a missing reply says nothing about the store. */
   hasGivenUp = false;
   #state: 'idle' | 'patient' | 'ending' | 'closed' = 'idle';
