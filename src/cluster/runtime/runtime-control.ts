@@ -19,6 +19,7 @@ import type { RunningNode } from '../supervisor/running-node.js';
 import type { ClusterRuntime } from './cluster-runtime.js';
 import { damageDisk, reviveNode } from './damage-disk.js';
 import type { Narrator } from './follow/narrator.js';
+import type { WriteRecord } from './follow/write-record.js';
 import { transferLeadership } from './leadership.js';
 import { addNode, beginRollCall, removeNode } from './membership.js';
 
@@ -141,8 +142,10 @@ export class RuntimeControl extends SupervisedControl {
     };
     if (request.kind !== 'call') return run();
     const { args, typedLine } = request;
-    const tracked =
-      typedLine === undefined ? run : () => fates.command({ node, process }, { line: typedLine, args }, run);
+    const tracked = (followed?: WriteRecord): Promise<ConnectionAnswer> =>
+      typedLine === undefined
+        ? run()
+        : fates.command({ node, process }, { line: typedLine, args }, run, followed);
     return narrator === null || paused !== null
       ? tracked()
       : narrator.command(node, args, tracked, ({ result }) => result);

@@ -79,6 +79,6 @@ export interface ListedFate {
 }
 
 /** Whether nothing more can happen to the write. A replaced entry stays in a log until the leader reaches that node. */
-export const isFinal = ({ outcome, copies }: WriteFate): boolean =>
+export const isFinal = ({ outcome, copies }: Pick<WriteFate, 'outcome' | 'copies'>): boolean =>
   outcome.kind === 'committed' ||
   (outcome.kind === 'replaced' && copies.every(({ storedBy }) => storedBy.length === 0));

@@ -146,6 +146,8 @@ type WriteFact =
   | { readonly kind: 'applied'; readonly nodes: Nodes; readonly hasLearned: boolean }
   /** The entry is committed, but does not execute the write. */
   | { readonly kind: 'skipped'; readonly entry: EntryPosition }
+  /** The entry has deferred commands, and the write may be one of them. */
+  | { readonly kind: 'deferred'; readonly entry: EntryPosition }
   /** `decision` is null if a snapshot or a crash has removed the entry. */
   | {
       readonly kind: 'removed';

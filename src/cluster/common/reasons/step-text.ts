@@ -192,6 +192,8 @@ const WORDINGS: { readonly [Kind in Fact['kind']]: Wording<Kind> } = {
     `${have(nodes)} ${hasLearned ? 'learned of the commit and ' : ''}applied the write.`,
   skipped: ({ entry }) =>
     `Each node skips ${entryText(entry)} after its commit: that entry does not execute the write.`,
+  deferred: ({ entry }) =>
+    `The nodes defer commands of ${entryText(entry)}. Only the reply can tell which entry executes the write.`,
   removed: removedText,
   gone: ({ waitingNode }) =>
     `No log has the write any more, and no node has applied it.${waitingNode === null ? '' : ` But its client still waits at n${waitingNode}.`}`,

@@ -20,6 +20,7 @@ import { ElectionStory } from './election-story.js';
 import { ReadStory } from './read-story.js';
 import { type MessageInFlight, Recording } from './recording.js';
 import type { Passage, Story } from './story.js';
+import { WriteRecord } from './write-record.js';
 import { WriteStory } from './write-story.js';
 
 /** While time runs, commands are followed only for this long after the last request for the record. */
@@ -82,18 +83,18 @@ export class Narrator {
   async command<Ran>(
     origin: number,
     args: readonly string[],
-    run: () => Promise<Ran>,
+    run: (followed?: WriteRecord) => Promise<Ran>,
     resultOf: (ran: Ran) => KvResult | undefined,
   ): Promise<Ran> {
     const { time, now, status, runningNode } = this.#parts;
     if (time.get() === 1 && now() > this.#watchedUntilMs) return run();
-    const fromIndex = status().commit + 1;
+    const write = new WriteRecord(origin, args, status().commit);
     // The router must see the first message, so the recording begins before the node gets the command.
     const command = shortened(args.map(word => word.slice(0, MAX_TEXT_LENGTH + 1)).join(' '));
     const recording = this.#begin({ kind: 'write', origin, command });
     // From this query on, the nodes keep the reasons of their commits.
     const observed = this.#observer.ask(() => ({}));
-    const running = run();
+    const running = run(write);
     const asked = runningNode(origin)?.rpc.call('operatorRequest', ['at-once']);
     const identified = asked?.catch(() => null);
     void this.#inTurn(async () => {
@@ -101,12 +102,15 @@ export class Narrator {
       await observed;
       if (request === null || recording.isOver) return this.#end(recording);
       recording.subject = { kind: request.kind, origin, command };
-      recording.story = this.#storyOf(request, origin, fromIndex);
+      recording.story = this.#storyOf(request, origin, write);
       await this.#update(recording);
     });
     const ran = await running;
     const result = resultOf(ran);
-    if (result !== undefined) recording.answer = answerOf(result);
+    if (result !== undefined) {
+      write.takeReply(result);
+      recording.answer = answerOf(result);
+    }
     if (recording === this.#recording) this.#answeredAtMs = time.passedMs();
     return ran;
   }
@@ -169,10 +173,10 @@ export class Narrator {
     return result;
   }
 
-  #storyOf(request: OperatorRequest, origin: number, fromIndex: number): Story {
+  #storyOf(request: OperatorRequest, origin: number, write: WriteRecord): Story {
     const moment = { ...this.#observer.takeMoment(), answer: null };
     return request.kind === 'write'
-      ? new WriteStory(origin, request.batch, fromIndex, moment)
+      ? new WriteStory(origin, request.batch, write, moment)
       : new ReadStory(origin, request.readId, moment);
   }
 

@@ -81,6 +81,17 @@ export function progressAt(moment: Moment, known: WriteProgress): WriteProgress 
   };
 }
 
+/** Returns the moment with other `entries` in each report. */
+export function withEntries(
+  moment: Moment,
+  entriesOf: (report: Observation) => readonly EntryPosition[],
+): Moment {
+  const nodes = [...moment.nodes].map(
+    ([node, report]) => [node, { ...report, entries: entriesOf(report) }] as const,
+  );
+  return { ...moment, nodes: new Map(nodes) };
+}
+
 /** Returns the progress as if that entry had never held the write. */
 export function withoutCopy(progress: WriteProgress, entry: EntryPosition): WriteProgress {
   const copies = progress.copies.filter(copy => !isSame(copy.entry, entry));

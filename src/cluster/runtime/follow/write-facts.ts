@@ -4,7 +4,6 @@
  * @module
  */
 import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { WriteProgress } from '../../common/actions/followed.js';
 import type { Fact, Tally } from '../../common/reasons/fact.js';
 import {
   decided,
@@ -17,11 +16,10 @@ import {
   withPurpose,
 } from './story.js';
 import { authorOf, doomedCopies, hasEntry, holdersOf, isSame, nodesWhere } from './write-copies.js';
+import type { ObservedWrite } from './write-record.js';
 
 /** The state of a write at one moment. */
-export interface WriteState {
-  readonly moment: Moment;
-  readonly progress: WriteProgress;
+export interface WriteState extends Omit<ObservedWrite, 'isResent'> {
   /** The first entry of a later leader that has the write. That leader commits the write only together with this entry. */
   readonly firstEntry: EntryPosition | null;
 }
@@ -191,11 +189,11 @@ export function commitFacts(step: WriteStep): readonly Fact[] {
       one => one.previousCommit < entry.index && entry.index <= one.entry.index,
     ) ?? null;
   const isNews = decision !== null || !told.isCommitted;
-  const nodes = without(appliedBy, told.appliedBy);
-  return [
-    ...(isNews ? [{ kind: 'write-committed', entry, decision } as const] : []),
-    ...(nodes.length === 0 ? [] : [{ kind: 'applied', nodes, hasLearned: !isNews } as const]),
-  ];
+  const commit = isNews ? [{ kind: 'write-committed', entry, decision } as const] : [];
+  const wasInDoubt = step.before.mayBeDeferred && told.isCommitted;
+  if (step.now.mayBeDeferred) return wasInDoubt ? commit : [...commit, { kind: 'deferred', entry }];
+  const nodes = without(appliedBy, wasInDoubt ? [] : told.appliedBy);
+  return nodes.length === 0 ? commit : [...commit, { kind: 'applied', nodes, hasLearned: !isNews }];
 }
 
 /** Says where entries remain that the working leader will overwrite, but cannot reach. */

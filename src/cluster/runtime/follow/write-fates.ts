@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { READ_COMMANDS, WRITE_COMMANDS } from '../../../base/command-names.js';
+import { READ_COMMANDS } from '../../../base/command-names.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
 import { type BatchReport, batchesVariable } from '../../../store/node/status/batch-report.js';
@@ -13,13 +13,13 @@ import { isBatch } from '../../../store/node/status/observation.js';
 import { decodeMessage } from '../../../store/node/wire/codec.js';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
 import type { ConnectionAnswer } from '../../common/actions/action.js';
-import { isFinal, type ListedFate, writeResult } from '../../common/actions/write-fate.js';
+import { isFinal, type ListedFate } from '../../common/actions/write-fate.js';
 import type { Timers } from '../../common/time/cluster-time.js';
 import { LONGEST_TIMER_MS } from '../../common/time/real-time.js';
 import { blockingMs } from '../../control/clients/client-timeout.js';
 import type { Router } from '../../router/router.js';
 import type { RunningNode } from '../../supervisor/running-node.js';
-import { type NodeEvidence, WriteEvidence } from './write-evidence.js';
+import { type NodeEvidence, WriteRecord } from './write-record.js';
 
 /** Maximum number of tracked writes. A further write replaces the oldest one with a final fate, or else the oldest of all. */
 const MAX_WRITES = 200;
@@ -40,7 +40,8 @@ export interface WriteFatesParts {
 }
 
 interface TrackedWrite {
-  readonly evidence: WriteEvidence;
+  readonly id: string;
+  readonly record: WriteRecord;
   waitingLine: string | null;
 }
 
@@ -61,23 +62,27 @@ export class WriteFates {
   list(): readonly ListedFate[] {
     this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
     if (this.#cancelQuery === null) this.#askLater();
-    return this.#writes.map(({ evidence, waitingLine }) => ({ fate: evidence.fate, waitingLine }));
+    return this.#writes.map(({ id, record, waitingLine }) => ({ fate: { id, ...record.fate }, waitingLine }));
   }
 
-  /** Runs a typed command. If it is a write, its result gets its fate so far. `run` must send the command to the node at once. */
+  /**
+   * Runs a typed command. If it is a write, its result gets its fate so far. `run` must send the command to the node at once.
+   *
+   * @param followed the record of the command, if the narrator follows it
+   */
   async command(
     origin: { readonly node: number; readonly process: RunningNode },
     { line, args }: { readonly line: string; readonly args: readonly string[] },
     run: () => Promise<ConnectionAnswer>,
+    followed?: WriteRecord,
   ): Promise<ConnectionAnswer> {
     const name = args[0]?.toLowerCase() ?? '';
     // A read can share the batch of a write.
     if (READ_COMMANDS.includes(name)) return run();
     const { commit, startedAtMs } = this.#parts.status();
-    const writesKeys = WRITE_COMMANDS.includes(name) || name === 'exec';
     const id = [startedAtMs, origin.node, this.#serial++].join('.');
-    const evidence = new WriteEvidence(id, origin.node, commit, writesKeys);
-    const write: TrackedWrite = { evidence, waitingLine: line };
+    const record = followed ?? new WriteRecord(origin.node, args, commit);
+    const write: TrackedWrite = { id, record, waitingLine: line };
     const running = run();
     let isUntraceable = false;
     const identified = origin.process.rpc
@@ -87,7 +92,7 @@ export class WriteFates {
         this.#remove(write);
         isUntraceable = request?.kind !== 'write';
         if (request?.kind !== 'write') return;
-        evidence.sentIn(request.batch);
+        record.sentIn(request.batch);
         this.#add(write);
       });
     const answer = await running;
@@ -95,18 +100,17 @@ export class WriteFates {
     write.waitingLine = null;
     const hasGivenUp = result?.unknown === true && result.reply === undefined;
     if (!hasGivenUp) await identified;
-    if (evidence.query === null) {
+    if (record.query === null) {
       // A paused node names the batch only when it resumes. A blocking command has no batch of its own.
-      if (isUntraceable || !writesKeys || blockingMs(args) !== null) return answer;
+      if (isUntraceable || !record.writesKeys || blockingMs(args) !== null) return answer;
       this.#add(write);
     }
-    if (result?.index != null && result.term !== null)
-      evidence.executedIn({ index: result.index, term: result.term }, writeResult(result.text, !result.ok));
-    else if (result === undefined || !(result.ok || result.unknown)) {
+    if (result !== undefined) record.takeReply(result);
+    if (result === undefined || !(result.ok || result.unknown || result.index !== null)) {
       this.#remove(write);
       return answer;
     }
-    return { ...answer, result: { ...result, fate: evidence.fate } };
+    return { ...answer, result: { ...result, fate: { id, ...record.fate } } };
   }
 
   dispose(): void {
@@ -116,7 +120,7 @@ export class WriteFates {
 
   #add(write: TrackedWrite): void {
     const writes = this.#writes;
-    const oldest = writes.find(one => isFinal(one.evidence.fate)) ?? writes[0];
+    const oldest = writes.find(one => isFinal(one.record.fate)) ?? writes[0];
     if (writes.length >= MAX_WRITES && oldest !== undefined) this.#remove(oldest);
     writes.push(write);
     this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
@@ -137,7 +141,7 @@ export class WriteFates {
 
   async #ask(): Promise<void> {
     this.#cancelQuery = null;
-    const open = this.#writes.map(({ evidence }) => evidence).filter(({ fate }) => !isFinal(fate));
+    const open = this.#writes.map(({ record }) => record).filter(({ fate }) => !isFinal(fate));
     if (open.length === 0 || this.#parts.now() > this.#watchedUntilMs) return;
     this.#pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * this.#pauseMs);
     this.#isAsking = true;
@@ -149,7 +153,7 @@ export class WriteFates {
     this.#askLater();
   }
 
-  async #askAbout(writes: readonly WriteEvidence[]): Promise<void> {
+  async #askAbout(writes: readonly WriteRecord[]): Promise<void> {
     const { status, read } = this.#parts;
     const { nodes, quorum, leader } = status();
     const asked = writes.flatMap(write => (write.query === null ? [] : [{ write, query: write.query }]));
@@ -170,7 +174,7 @@ export class WriteFates {
       const { origin } = write.fate;
       const isOriginAlive = ['up', 'paused'].includes(nodes[origin]?.state ?? '');
       const isInFlight = this.#isInFlight(origin, query);
-      write.learn({ query, reports, members, hasMajority, isOriginAlive, isInFlight });
+      write.takeRound({ query, reports, members, hasMajority, isOriginAlive, isInFlight });
     }
   }
 

@@ -21,7 +21,7 @@ import {
   type Traffic,
   withPurpose,
 } from './story.js';
-import { doomedCopies, hasEntry, IN_NO_LOG, isSame, progressAt, withoutCopy } from './write-copies.js';
+import { doomedCopies, hasEntry, IN_NO_LOG, isSame, withoutCopy } from './write-copies.js';
 import {
   appendFacts,
   awaitsCommit,
@@ -37,11 +37,12 @@ import {
   tallyOf,
   type WriteState,
 } from './write-facts.js';
+import type { WriteRecord } from './write-record.js';
 
 export class WriteStory implements Story {
   readonly #origin: number;
   readonly #batch: BatchIdentity;
-  readonly #fromIndex: number;
+  readonly #record: WriteRecord;
   #now: WriteState;
   /** The state at the end of the previous step. */
   #told: WriteState;
@@ -57,34 +58,34 @@ export class WriteStory implements Story {
   readonly #toldRefusals = new Set<string>();
   /** The nodes whose pause or full disk a step has named. The leader repeats the entry to them, which is no news. */
   readonly #toldStalls = new Set<number>();
-  /** The committed entries that have not executed the write, for example behind a long script. */
-  readonly #skipped: EntryPosition[] = [];
-  readonly #untoldSkips: Fact[] = [];
+  #toldSkips = 0;
   #wasForwarded = false;
 
-  /** @param fromIndex the lowest index that the entry can have */
-  constructor(origin: number, batch: BatchIdentity, fromIndex: number, moment: Moment) {
+  constructor(origin: number, batch: BatchIdentity, record: WriteRecord, moment: Moment) {
     this.#origin = origin;
     this.#batch = batch;
-    this.#fromIndex = fromIndex;
-    this.#now = { moment, progress: IN_NO_LOG, firstEntry: null };
+    this.#record = record;
+    this.#now = { moment, progress: IN_NO_LOG, mayBeDeferred: false, firstEntry: null };
     this.#told = this.#now;
   }
 
   get write(): WriteProgress {
-    return this.#now.progress;
+    const { progress, mayBeDeferred } = this.#now;
+    return mayBeDeferred ? { ...progress, appliedBy: [] } : progress;
   }
 
   get milestones(): readonly Milestone[] {
-    const { moment, progress } = this.#now;
-    const { entry, storedBy, isCommitted, appliedBy } = progress;
+    const { moment } = this.#now;
+    const { entry, storedBy, isCommitted, appliedBy } = this.write;
     const { answer } = moment;
     const wasAppended = this.#knownEntries.length > 0;
     if (wasAppended && entry === null && answer !== null && answer.outcome !== 'done')
-      return ['appended', this.#skipped.length > 0 ? 'skipped' : 'removed from all logs'].map(name => ({
-        name,
-        isReached: true,
-      }));
+      return ['appended', this.#record.skipped.length > 0 ? 'skipped' : 'removed from all logs'].map(
+        name => ({
+          name,
+          isReached: true,
+        }),
+      );
     const forwards = this.#passages.filter(passage => this.purposeOf(passage) === 'forward');
     const hasReachedLeader = forwards.some(({ fate }) => fate === 'arrived');
     return [
@@ -102,6 +103,8 @@ export class WriteStory implements Story {
     const { answer, reached, leader } = this.#now.moment;
     if (answer === null) return false;
     if (entry === null) return true;
+    // The next reports show the entry that the reply has named.
+    if (this.#now.mayBeDeferred && this.#record.isExecuted) return false;
     return isCommitted && leader !== null && reached.every(node => appliedBy.includes(node));
   }
 
@@ -117,15 +120,18 @@ export class WriteStory implements Story {
   }
 
   queryFor(): ObservationQuery {
-    return { write: { batch: this.#batch, fromIndex: this.#fromIndex } };
+    return { write: { batch: this.#batch, fromIndex: this.#record.fromIndex } };
   }
 
   learn(observed: Moment, passages: readonly Passage[]): void {
-    const moment = this.#withoutSkipped(observed);
+    const { moment, progress, mayBeDeferred, isResent } = this.#record.takeMoment(observed);
+    // An entry that has skipped or deferred the write stays in the logs, so no step may report its removal.
+    const told = this.#record.skipped.reduce(withoutCopy, this.#told.progress);
+    const wasResent = isResent && !isSame(told.entry, progress.entry);
+    this.#told = { ...this.#told, progress: wasResent ? IN_NO_LOG : told };
     this.#passages = passages;
     for (const { firstEntry } of decided(moment, 'elected'))
       this.#firstEntries.set(firstEntry.term, firstEntry);
-    const progress = progressAt(moment, this.#now.progress);
     const { entry } = progress;
     const leader = newestLeader(moment)?.report;
     const isInherited =
@@ -135,7 +141,7 @@ export class WriteStory implements Story {
       this.#acknowledged.clear();
     if (!isSame(entry, this.#now.progress.entry)) this.#toldStalls.clear();
     for (const node of this.#toldStalls) if (!moment.stalls.has(node)) this.#toldStalls.delete(node);
-    this.#now = { moment, progress, firstEntry };
+    this.#now = { moment, progress, mayBeDeferred, firstEntry };
   }
 
   purposeOf({ from, to, message }: Passage): MessagePurpose | null {
@@ -217,7 +223,7 @@ export class WriteStory implements Story {
       ...successionFacts(step),
       ...(wasAppended ? catchUp : []),
       ...removalFacts(step),
-      ...this.#untoldSkips.splice(0),
+      ...this.#record.skipped.slice(this.#toldSkips).map((entry): Fact => ({ kind: 'skipped', entry })),
       ...(isGone
         ? [{ kind: 'gone', waitingNode: moment.answer === null ? this.#origin : null } as const]
         : []),
@@ -236,25 +242,9 @@ export class WriteStory implements Story {
       this.#acknowledged.add(`${from} ${to}`);
     for (const fact of facts) this.#remember(fact);
     this.#told = this.#now;
+    this.#toldSkips = this.#record.skipped.length;
     this.#isFirstStep = false;
     return facts;
-  }
-
-  /** A commit does not prove an execution. As for the fate of a write, the nodes' record of executed batches decides. */
-  #withoutSkipped(moment: Moment): Moment {
-    const counts = (entry: EntryPosition): boolean => !this.#skipped.some(one => isSame(one, entry));
-    for (const entry of [...moment.nodes.values()].flatMap(({ skipped }) => skipped)) {
-      if (!counts(entry)) continue;
-      this.#skipped.push(entry);
-      this.#untoldSkips.push({ kind: 'skipped', entry });
-      this.#now = { ...this.#now, progress: withoutCopy(this.#now.progress, entry) };
-      this.#told = { ...this.#told, progress: withoutCopy(this.#told.progress, entry) };
-    }
-    if (this.#skipped.length === 0) return moment;
-    const nodes = [...moment.nodes].map(
-      ([node, report]) => [node, { ...report, entries: report.entries.filter(counts) }] as const,
-    );
-    return { ...moment, nodes: new Map(nodes) };
   }
 
   #remember(fact: Fact): void {

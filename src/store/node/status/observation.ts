@@ -8,7 +8,7 @@ import { PART, partOf } from '../../kv/batch/batch-parts.js';
 import type { EntryPosition } from '../../raft/types/decision.js';
 import type { Role } from '../../raft/types/ready.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
-import type { BatchIdentity, ExecutedBatches } from '../apply/executed-batches.js';
+import type { BatchIdentity, ExecutedBatches, Execution } from '../apply/executed-batches.js';
 import type { NodeParts } from '../loop/node-parts.js';
 import type { ReadProgress } from '../reads/reads.js';
 import type { DecisionMark, NodeDecision } from '../trace/decision-log.js';
@@ -49,6 +49,8 @@ export interface Observation {
   readonly entries: readonly EntryPosition[];
   /** Those of `entries` that this node has passed without executing the batch, and before any entry that has executed it. */
   readonly skipped: readonly EntryPosition[];
+  /** Null: the node does not remember that it has executed the batch. */
+  readonly execution: Execution | null;
   /** Null: the node does not know the read, or has answered it. */
   readonly read: ReadProgress | null;
 }
@@ -86,10 +88,10 @@ export function entriesWith(
 
 function skippedOf(
   entries: readonly EntryPosition[],
-  batch: BatchIdentity,
+  execution: Execution | null,
   executed: ExecutedBatches,
 ): readonly EntryPosition[] {
-  const end = executed.find(batch)?.entry.index ?? executed.last.index + 1;
+  const end = execution?.entry.index ?? executed.last.index + 1;
   return entries.filter(({ index }) => index >= executed.fromIndex && index < end);
 }
 
@@ -97,13 +99,15 @@ function skippedOf(
 export function answerQuery(
   { storage, reads, decisions, applier }: Pick<NodeParts, 'storage' | 'reads' | 'decisions' | 'applier'>,
   { write, readId, decisionsAfter }: ObservationQuery,
-): Pick<Observation, 'entries' | 'skipped' | 'read' | 'decisions' | 'decisionMark'> {
+): Pick<Observation, 'entries' | 'skipped' | 'execution' | 'read' | 'decisions' | 'decisionMark'> {
   const entries = write === undefined ? [] : entriesWith(storage, write.batch, write.fromIndex);
+  const execution = write === undefined ? null : applier.executed.find(write.batch);
   return {
     decisions: decisions.read(decisionsAfter ?? decisions.mark),
     decisionMark: decisions.mark,
     entries,
-    skipped: write === undefined ? [] : skippedOf(entries, write.batch, applier.executed),
+    skipped: skippedOf(entries, execution, applier.executed),
+    execution,
     read: readId === undefined ? null : reads.progressOf(readId),
   };
 }

@@ -9,7 +9,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterConfig } from '../../../../src/base/config/cluster-config.js';
 import { Random } from '../../../../src/base/random.js';
+import type { Followed } from '../../../../src/cluster/common/actions/followed.js';
 import { truePurpose } from '../../../../src/cluster/common/reasons/fact.js';
+import type { CommandResult } from '../../../../src/cluster/control/handle.js';
+import { debugValueOf } from '../../../../src/cluster/control/old-texts.js';
+import type { Cluster } from '../../../../src/cluster/library/cluster.js';
 import { isLong } from '../../../helpers/long-form.js';
 import { GIVEN_SEED, withVirtualCluster } from '../../../helpers/virtual/cluster.js';
 import { auditStep } from './figure-2.js';
@@ -59,6 +63,68 @@ test('a write that the replicas skip behind a long script is applied only in its
     assert.is(lesson.record?.write?.entry?.index, copies[1]?.index, lesson.story);
     assert.match(lesson.story, new RegExp(`skips entry ${copies[0]?.index} .*applied the write`, 's'));
     assert.not.match(lesson.story, /applied the write.*skips|no longer ha|No log has/s);
+  }));
+
+async function done(running: Promise<CommandResult>): Promise<CommandResult & { kind: 'done' }> {
+  const result = await running;
+  if (result.kind !== 'done') throw new Error(result.text);
+  return result;
+}
+
+const storyOf = ({ earlierSteps, step }: Followed): string => [...earlierSteps, step.text].join('\n');
+
+/** Types a write that shares its batch with a long script, which defers the write. */
+async function sendBehindScript(
+  cluster: Cluster,
+  role: string,
+): Promise<{ origin: number; reply: Promise<CommandResult>; step: () => Promise<Followed> }> {
+  for (const line of ['put key old', 'wait until converged', 'speed 0']) await cluster.execute(line);
+  const origin = ((await cluster.waitForLeader()) + (role === 'leader' ? 0 : 1)) % 3;
+  const script = "for i = 1, 3000000 do end return redis.call('set', 'other', 1)";
+  void cluster.execute(`via ${origin} eval "${script}" 0`, 'tui');
+  const reply = cluster.execute(`via ${origin} put key new`, 'tui');
+  await sleep(120);
+  let steps = 0;
+  const step = async (): Promise<Followed> => {
+    await cluster.execute('step event');
+    await sleep(120);
+    const record = debugValueOf(await done(cluster.execute('debug followed 0'))) as Followed;
+    assert.ok(++steps < 40, storyOf(record));
+    return record;
+  };
+  return { origin, reply, step };
+}
+
+for (const role of ['leader', 'follower'])
+  test(`the steps and the fate name the entry that executes a deferred write of a ${role}`, () =>
+    withVirtualCluster({ nodes: 3, seed: 1 }, async cluster => {
+      const { step, reply } = await sendBehindScript(cluster, role);
+      let record = await step();
+      while (!record.isOver) {
+        if (record.answer === null) assert.equal(record.write?.appliedBy, [], storyOf(record));
+        record = await step();
+      }
+      const { fate } = await done(reply);
+      const entry = record.write?.entry;
+      const logged = await done(cluster.execute(`debug entry:${entry?.index} 0`));
+      assert.match(JSON.stringify(debugValueOf(logged)), /"commands":\[\["set","key","new"]]/i);
+      assert.equal(record.write?.appliedBy, [0, 1, 2]);
+      assert.equal(fate?.outcome, { kind: 'committed', entry, result: { text: 'OK', isError: false } });
+      assert.match(storyOf(record), /defer commands.*applied the write/s);
+      assert.not.match(storyOf(record), /applied the write.*defer|no longer ha|No log has/s);
+    }));
+
+test('no step applies a deferred write whose node was killed', () =>
+  withVirtualCluster({ nodes: 3, seed: 1 }, async cluster => {
+    const { step, origin } = await sendBehindScript(cluster, 'follower');
+    let record = await step();
+    while (record.write?.isCommitted !== true) record = await step();
+    await cluster.execute(`kill ${origin}`);
+    while (!record.isOver) record = await step();
+    assert.not.match(storyOf(record), /applied the write/);
+    assert.equal(record.write?.appliedBy, []);
+    await cluster.execute('speed 1');
+    assert.match((await cluster.execute('get key')).text, 'old');
   }));
 
 test('an entry of an older term waits for the first entry of the new leader', () =>

@@ -1,5 +1,6 @@
 /**
- * Decides the fate of one write from the reports of the nodes.
+ * The record of one write. It decides from the reply and the nodes' reports which entry has executed the write, and with which result.
+ * The fate and the steps of the write are views of this record.
  *
  * - **Committed:** a node has executed the write's batch.
  * - **Replaced:** the cluster has committed an entry of a later term than every copy, and no new copy can appear.
@@ -9,9 +10,12 @@
  *
  * @module
  */
-import type { BatchIdentity, ShortReply } from '../../../store/node/apply/executed-batches.js';
+import { WRITE_COMMANDS } from '../../../base/command-names.js';
+import type { BatchIdentity, Execution, ShortReply } from '../../../store/node/apply/executed-batches.js';
 import type { BatchEvidence, BatchQuery, BatchReport } from '../../../store/node/status/batch-report.js';
 import type { EntryPosition } from '../../../store/raft/types/decision.js';
+import type { KvResult } from '../../common/actions/action.js';
+import type { WriteProgress } from '../../common/actions/followed.js';
 import {
   type Doubt,
   NIL_TEXT,
@@ -20,7 +24,8 @@ import {
   type WriteResult,
   writeResult,
 } from '../../common/actions/write-fate.js';
-import { isSame } from './write-copies.js';
+import type { Moment } from './story.js';
+import { IN_NO_LOG, isSame, progressAt, withEntries, withoutCopy } from './write-copies.js';
 
 export type NodeEvidence = Omit<BatchReport, 'batches'> & BatchEvidence;
 
@@ -46,10 +51,24 @@ const REPLY_TEXTS = { ok: 'OK', nil: NIL_TEXT, error: '(error)' } as const;
 const resultOf = (reply: ShortReply): WriteResult =>
   writeResult(typeof reply === 'number' ? `(integer) ${reply}` : REPLY_TEXTS[reply], reply === 'error');
 
-export class WriteEvidence {
-  readonly #id: string;
+/** What the record knows at one moment of the steps. */
+export interface ObservedWrite {
+  /** The reports in this moment list only the entries that can execute the write. */
+  readonly moment: Moment;
+  /** `appliedBy` names the nodes that have applied the entry, also if the entry has deferred commands. */
+  readonly progress: WriteProgress;
+  /** Whether the entry has deferred commands, and the write may be one of them. */
+  readonly mayBeDeferred: boolean;
+  /** Whether the entry holds the later batch in which the origin has resent the deferred write. */
+  readonly isResent: boolean;
+}
+
+export class WriteRecord {
+  /** If so, all replicas compute the same reply. In contrast, only the origin counts the receivers of PUBLISH. */
+  readonly writesKeys: boolean;
+  /** The lowest index that the write's entry can have. */
+  readonly fromIndex: number;
   readonly #origin: number;
-  readonly #isReplyShared: boolean;
   /** Null until the origin has named it. */
   #batch: BatchIdentity | null = null;
   #outcome: WriteOutcome = { kind: 'unknown', doubt: 'origin-silent' };
@@ -64,14 +83,16 @@ export class WriteEvidence {
   #hasStopped = false;
   /** The end of the newest leader's log after that round. No copy can lie behind it. */
   #horizon: EntryPosition | null = null;
+  readonly #skipped: EntryPosition[] = [];
+  /** The entry that has deferred commands of the write's batch. */
+  #deferredIn: EntryPosition | null = null;
+  #progress = IN_NO_LOG;
 
-  /**
-   * @param commit an index that was committed before the write was sent
-   * @param isReplyShared whether all replicas compute the same reply. For example, only the origin counts the receivers of PUBLISH
-   */
-  constructor(id: string, origin: number, commit: number, isReplyShared: boolean) {
-    this.#isReplyShared = isReplyShared;
-    this.#id = id;
+  /** @param commit an index that was committed before the write was sent */
+  constructor(origin: number, [command = '']: readonly string[], commit: number) {
+    const name = command.toLowerCase();
+    this.writesKeys = WRITE_COMMANDS.includes(name) || name === 'exec';
+    this.fromIndex = commit + 1;
     this.#origin = origin;
     this.#checked = { index: commit, term: 0 };
   }
@@ -80,37 +101,95 @@ export class WriteEvidence {
     return this.#batch === null ? null : { ...this.#batch, index: this.#copies.at(-1)?.index ?? 0 };
   }
 
-  get fate(): WriteFate {
+  /** The committed entries that have not executed the write's batch, for example behind a long script. */
+  get skipped(): readonly EntryPosition[] {
+    return this.#skipped;
+  }
+
+  get isExecuted(): boolean {
+    return this.#outcome.kind === 'committed';
+  }
+
+  get fate(): Omit<WriteFate, 'id'> {
     const held = [...this.#held].sort(([one], [other]) => one - other);
     const copies = this.#copies.map(entry => ({
       entry,
       storedBy: held.flatMap(([node, entries]) => (entries.some(own => isSame(own, entry)) ? [node] : [])),
     }));
-    return { id: this.#id, origin: this.#origin, outcome: this.#outcome, copies, silent: this.#silent };
+    return { origin: this.#origin, outcome: this.#outcome, copies, silent: this.#silent };
   }
 
   sentIn(batch: BatchIdentity): void {
     this.#batch = batch;
-    this.#outcome = { kind: 'unknown', doubt: 'resending' };
+    if (this.#awaitsExecution) this.#outcome = { kind: 'unknown', doubt: 'resending' };
   }
 
-  executedIn(entry: EntryPosition, result: WriteResult | undefined): void {
-    this.#outcome = { kind: 'committed', entry, ...(result !== undefined && { result }) };
+  takeReply({ index, term, text, ok }: KvResult): void {
+    if (index === null || term === null) return;
+    this.#outcome = { kind: 'committed', entry: { index, term }, result: writeResult(text, !ok) };
   }
 
-  learn(round: Round): void {
-    if (this.#outcome.kind === 'committed') return;
+  takeRound(round: Round): void {
+    if (this.isExecuted) return;
     this.#takeCopies(round);
-    const reports = [...round.reports.values()];
-    const execution = reports.find(report => report.execution !== null)?.execution;
-    if (execution?.isComplete === true)
-      this.executedIn(
-        execution.entry,
-        execution.reply === undefined || !this.#isReplyShared ? undefined : resultOf(execution.reply),
-      );
-    else if (execution != null) this.#outcome = { kind: 'unknown', doubt: 'deferred' };
-    else if (this.#outcome.kind === 'unknown' && this.#outcome.doubt !== 'deferred')
-      this.#outcome = this.#judge(round);
+    for (const { execution } of round.reports.values()) this.#takeExecution(execution);
+    if (this.#awaitsExecution) this.#outcome = this.#judge(round);
+  }
+
+  /** The progress never runs ahead of the moment, even if the reply or a round has proved more. */
+  takeMoment(observed: Moment): ObservedWrite {
+    for (const { execution, skipped } of observed.nodes.values()) {
+      this.#takeExecution(execution);
+      this.#skipped.push(...this.#unskipped(skipped));
+    }
+    const resent = this.#resentEntryAt(observed);
+    const moment = withEntries(observed, ({ entries, commit, lastEntry }) => {
+      if (resent === null) return this.#unskipped(entries);
+      // The nodes search only for the first batch. A log that ends in the entry's term is a prefix of the log of that term's leader.
+      const matchedIndex = lastEntry.term === resent.term ? lastEntry.index : commit;
+      return matchedIndex >= resent.index ? [resent] : [];
+    });
+    const known = this.#skipped.reduce(withoutCopy, this.#progress);
+    const progress = progressAt(moment, resent === null || isSame(resent, known.entry) ? known : IN_NO_LOG);
+    this.#progress = progress;
+    const isProved = this.#outcome.kind === 'committed' && isSame(this.#outcome.entry, progress.entry);
+    return {
+      moment,
+      progress,
+      mayBeDeferred: this.#deferredIn !== null && !isProved,
+      isResent: resent !== null,
+    };
+  }
+
+  get #awaitsExecution(): boolean {
+    return this.#outcome.kind === 'unknown' && this.#deferredIn === null;
+  }
+
+  #unskipped(entries: readonly EntryPosition[]): readonly EntryPosition[] {
+    return entries.filter(entry => !this.#skipped.some(one => isSame(one, entry)));
+  }
+
+  /** Returns the later entry that has executed a deferred write, once a report shows its commit. */
+  #resentEntryAt({ nodes }: Moment): EntryPosition | null {
+    if (this.#outcome.kind !== 'committed' || this.#deferredIn === null) return null;
+    const { entry } = this.#outcome;
+    if (isSame(entry, this.#deferredIn)) return null;
+    const isReported = [...nodes.values()].some(({ commit }) => commit >= entry.index);
+    return isReported || isSame(entry, this.#progress.entry) ? entry : null;
+  }
+
+  #takeExecution(execution: Execution | null): void {
+    if (execution === null) return;
+    const { entry, isComplete, reply } = execution;
+    if (!isComplete) this.#deferredIn = entry;
+    if (this.isExecuted) return;
+    this.#outcome = isComplete
+      ? {
+          kind: 'committed',
+          entry,
+          ...(reply !== undefined && this.writesKeys && { result: resultOf(reply) }),
+        }
+      : { kind: 'unknown', doubt: 'deferred' };
   }
 
   #takeCopies({ query, reports, members }: Round): void {
