@@ -129,10 +129,11 @@ export class TextMap<V> {
       const part = this.#parts[this.#placeOf(from)];
       if (part === undefined) break;
       const width = 2 ** (HASH_BITS - part.depth);
+      const last = lastHashNeeded(part.table, from, Math.max(1, count - found.length));
       const inside: typeof found = [];
       part.table.visit((signed, text, value) => {
         const hash = signed >>> 0;
-        if (hash >= from) inside.push({ hash, text, value });
+        if (hash >= from && hash <= last) inside.push({ hash, text, value });
       });
       inside.sort((a, b) => a.hash - b.hash || (a.text < b.text ? -1 : 1));
       for (const each of inside) found.push(each);
@@ -210,3 +211,16 @@ export class TextMap<V> {
 
 /** Returns the hash of a text. It is never 0, which marks free places. */
 const hashOf = (text: string): number => mix(0, hashText(text)) || 1;
+
+/** Returns the hash that follows the first `count` entries from `from` on. A short page then sorts only numbers, and not all entries of its table. */
+function lastHashNeeded<V>(table: TextEntries<V>, from: number, count: number): number {
+  if (count >= table.size) return HASHES;
+  const all = new Uint32Array(table.size);
+  let length = 0;
+  table.visit(signed => {
+    if (signed >>> 0 >= from) all[length++] = signed;
+  });
+  const hashes = all.subarray(0, length).sort();
+  const lastOfPage = hashes[count - 1] ?? HASHES;
+  return hashes.find(hash => hash > lastOfPage) ?? HASHES;
+}
