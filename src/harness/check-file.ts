@@ -87,7 +87,8 @@ export async function judgeHistoryFile(path: string, options: CheckFileOptions =
   try {
     const check = await checkSource(source, options);
     if (check.hasProbes !== true) return { check, lost: [], guarantees: [] };
-    return await judgeChecked(source.path, check, options.signal);
+    // The signal does not stop the judge, because only the judge notices a cut history, whose violations prove nothing.
+    return await judgeChecked(source.path, check);
   } finally {
     source.close();
   }
