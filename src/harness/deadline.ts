@@ -8,7 +8,7 @@ import { setMaxListeners } from 'node:events';
 import type { TestControls } from '../contract/faults/controls.js';
 
 /** The time for the clean-up and the check, after the test has given the store up. */
-const WORK_AFTER_SILENCE_MS = 7_000;
+const WORK_AFTER_SILENCE_MS = 4_000;
 const WAIT_AFTER_INTERRUPT_MS = 1_500;
 const WORK_AFTER_INTERRUPT_MS = 3_500;
 /** The clean-up goes on while its replies are at most this far apart. */

@@ -22,7 +22,6 @@ import {
 } from './load/history-verdict.js';
 import { Load } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
-import { MARKER_INTERVAL_MS } from './load/markers.js';
 import { findLostWrites, type LostWrite } from './lost-writes.js';
 import { pause } from './pause.js';
 import { checkCalls } from './script-calls/check-calls.js';
@@ -156,10 +155,7 @@ export class ScriptWorkload {
     const { workloads, clients, rate, readShare, stale = false } = settings;
     for (const name of workloads) this.#used.add(name);
     this.#load.resume();
-    // The markers must not outnumber the writes of a slow workload.
-    const writeGapMs = rate === null ? 0 : 1_000 / (rate * (1 - readShare));
-    if (readShare < 1)
-      this.#load.startMarkers(Math.min(LONGEST_MS, Math.max(MARKER_INTERVAL_MS, writeGapMs)));
+    if (readShare < 1) this.#load.startMarkers({ rate, hasClientFaults: true });
     const fullSpeed = this.#isSimulated ? { rate: clients * SIMULATED_CLIENT_RATE } : {};
     const pace = rate === null ? fullSpeed : { rate };
     const name = workloads.length === 1 ? String(workloads[0]) : 'mixed';

@@ -130,7 +130,7 @@ const UNCHECKED: CheckResult = {
 const PROGRESS_INTERVAL_MS = 200;
 const DEFAULT_CONVERGE_MS = 30_000;
 /** After the load, the test gives up a store that serves no call for this time. */
-const PATIENCE_MS = 18_000;
+const PATIENCE_MS = 22_000;
 /** With a long election timeout, a cluster gets this many of them instead. */
 const PATIENCE_TIMEOUTS = 10;
 
@@ -210,7 +210,8 @@ export class TestRun {
   #startDeadline(): void {
     const { timeoutMs, convergeMs = 0 } = this.options;
     const electionsMs = PATIENCE_TIMEOUTS * (this.#observer?.timeline.electionTimeoutMs ?? 0);
-    this.#deadline.start(Math.max(PATIENCE_MS, timeoutMs, convergeMs, electionsMs));
+    // A read whose reply is lost needs time for a second try.
+    this.#deadline.start(Math.max(PATIENCE_MS, 2 * timeoutMs, convergeMs, electionsMs));
   }
 
   /** Notes the faults that the cluster has now. Call this before the first phase. */
@@ -231,7 +232,8 @@ export class TestRun {
     if (this.options.signal.aborted) return;
     if (phase.workloads.some(isProbeWorkload) && !this.load.isStopped) this.probes.start();
     if (!this.probes.haveStarted) this.#phasesWithoutProbes.push(phase.name);
-    if (this.options.hasMarkers !== false) this.load.startMarkers();
+    if (this.options.hasMarkers !== false)
+      this.load.startMarkers({ rate: phase.rate, hasClientFaults: this.cluster.controls !== null });
     this.#backlogs.push(...(await this.#withProgress(phase.name, this.load.run({ ...phase, workloads }))));
   }
 

@@ -49,7 +49,7 @@ for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
           lastPhaseMs = performance.now();
         };
         const result = await runVirtualTest(store, KIND, { experiment: 'dynamic', onPhase });
-        assert.ok(performance.now() - lastPhaseMs < 27_000);
+        assert.ok(performance.now() - lastPhaseMs < 28_000);
         assert.match(verdictLine(result), /^FAIL: \d+ keys? could not be read at the end/);
         assert.equal([result.lost, result.guarantees[1]?.status], [[], 'not-tested']);
         assert.ok(result.leftKeys);
@@ -67,11 +67,11 @@ for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
         assert.is(verdictLine(result), 'UNDECIDED: the test was interrupted');
       }));
 
-  test(`a store that ${failure} after the load, and returns after 15 s, passes`, () =>
+  test(`a store that ${failure} after the load, and returns after 21 s, passes`, () =>
     withOutage(fail, async (store, state) => {
       const onLoadEnd = async (): Promise<void> => {
         state.isDown = true;
-        setTimeout(() => Object.assign(state, { isDown: false }), 15_000);
+        setTimeout(() => Object.assign(state, { isDown: false }), 21_000);
       };
       assert.is(
         verdictLine(await runVirtualTest({ ...store, controls: null }, SEQUENTIAL, { onLoadEnd })),
@@ -85,11 +85,23 @@ test('a slow store gets more than 30 s for its final reads', () =>
   withProxiedStore(
     ({ toClient }) => ({ reply: frame => void setTimeout(() => toClient(frame), 500) }),
     async store => {
-      const result = await runVirtualTest(store, SEQUENTIAL, { durationMs: 40_000, rate: 1 });
+      const result = await runVirtualTest(store, SEQUENTIAL, { durationMs: 40_000, rate: 50 });
       assert.is(verdictLine(result), 'PASS');
       assert.ok(Number(result.checkedWrites) > 60);
     },
   ));
+
+test('a final read gets a second try after a long timeout', () => {
+  let toLose = 0;
+  const lossy: Tamper = ({ toClient }) => ({ reply: frame => void (toLose-- > 0 || toClient(frame)) });
+  const onLoadEnd = async (): Promise<void> => {
+    toLose = 1;
+  };
+  return withProxiedStore(lossy, async store => {
+    const result = await runVirtualTest(store, SEQUENTIAL, { durationMs: 300, timeoutMs: 30_000, onLoadEnd });
+    assert.is(verdictLine(result), 'PASS');
+  });
+});
 
 test('the final reads do not overload a store that serves ten calls a second', () => {
   let freeAtMs = 0;

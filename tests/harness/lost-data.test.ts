@@ -80,9 +80,9 @@ for (const [turn, loss] of LOSSES.entries()) {
 test('a long test has few markers in the store, and still sees the loss of one that it has deleted since', () =>
   withLoss('a rollback', async (store, lose) => {
     let markers: unknown[] = [];
-    void pause(45_000).then(lose);
+    void pause(25_000).then(lose);
     const { lost } = await runVirtualTest(store, SEQUENTIAL, {
-      ...{ durationMs: 75_000, rate: 2 },
+      ...{ durationMs: 47_000, rate: 50 },
       onLoadEnd: async () => {
         markers = [await store.ask('KEYS', '*:marker:*')].flat();
       },
@@ -102,6 +102,34 @@ test('a correct store keeps only its foreign key, and the markers count in no fi
       phasesOf(SEQUENTIAL),
     );
     assert.equal(await store.ask('KEYS', '*'), ['foreign']);
+  }));
+
+for (const isRefused of [false, true])
+  test(`${isRefused ? 'refused' : 'stored'} markers add at most a tenth to a fixed rate`, () => {
+    let sent = 0;
+    const counting: Tamper = ({ toStore, toClient }) => ({
+      request: words => {
+        const writesMarker = words[0] === 'SET' && isMarker({ key: words[1] ?? '' });
+        if (writesMarker) sent++;
+        if (writesMarker && isRefused) toClient('-OOM full\r\n');
+        else toStore(words);
+      },
+    });
+    return withProxiedStore(counting, async store => {
+      await runVirtualTest(store, SEQUENTIAL, { durationMs: 19_000, rate: 2 });
+      assert.is(sent, 4);
+    });
+  });
+
+test('the markers use up no client fault', () =>
+  withLoss('a wipe', async store => {
+    assert.ok((await store.controls?.execute('clients error OOM of next set'))?.ok);
+    const workload = new ScriptWorkload({ ...store, members: () => store.nodes, seed: 1 });
+    await workload.start({ workloads: ['counter'], clients: 1, rate: 50, readShare: 0 });
+    await pause(500);
+    assert.match(String(await store.ask('SET', 'mine', '1').catch(String)), 'OOM');
+    assert.match(String(await store.ask('KEYS', '*')), ':marker:');
+    await workload.close();
   }));
 
 test.run();

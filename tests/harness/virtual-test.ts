@@ -35,7 +35,9 @@ export function withProxiedStore<Result>(
   });
 }
 
-interface VirtualTest extends Partial<ExperimentOptions>, Partial<Pick<TestOptions, 'signal' | 'onLoadEnd'>> {
+interface VirtualTest
+  extends Partial<ExperimentOptions>,
+    Partial<Pick<TestOptions, 'signal' | 'onLoadEnd' | 'timeoutMs'>> {
   readonly experiment?: 'static' | 'dynamic';
   /** Gets the name of each phase when the phase begins. */
   readonly onPhase?: (name: string) => void;

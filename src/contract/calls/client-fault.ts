@@ -82,7 +82,7 @@ export const EVENT_MS: Readonly<Partial<Record<CallEvent, number>>> = {
   loading: 1_000,
 };
 
-/** Name of the connection over which `raftkv try` changes keys as a fault. Faults and the record leave its commands out. */
+/** Name of the connection over which `raftkv try` changes keys as a fault, or a test writes its markers. Faults and the record leave its commands out. */
 export const OPERATOR_NAME = 'raftkv-try-operator';
 
 /**

@@ -7,6 +7,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Piscina } from 'piscina';
 import type { NodeAddress } from '../../base/client/index.js';
+import { OPERATOR_NAME } from '../../contract/calls/client-fault.js';
 import type { Access } from '../../contract/faults/controls.js';
 import type { ConnectInThread } from '../cluster-under-test.js';
 import type { Deadline } from '../deadline.js';
@@ -30,7 +31,7 @@ import type { Evidence } from './history-verdict.js';
 import type { LoadClient } from './load-client.js';
 import { LoadCounters, type LoadCounts } from './load-counters.js';
 import { keySpaceOf, type LoadTask, runLoad } from './load-task.js';
-import { MARKER_INTERVAL_MS, MARKER_PHASE, Markers } from './markers.js';
+import { MARKER_PHASE, Markers } from './markers.js';
 import type { Backlog } from './open-loop.js';
 import { type RecordedOperation, socketClient } from './socket-client.js';
 
@@ -70,6 +71,13 @@ export interface PhaseOptions {
   readonly clientNodes?: readonly number[] | undefined;
   /** Set if clients read from their own node without contacting the leader. Such reads may be stale. */
   readonly stale?: boolean;
+}
+
+interface MarkerOptions {
+  /** Calls per second of the load, if they are fixed. */
+  readonly rate: number | null | undefined;
+  /** Whether the store has client faults. The markers must not use them up. */
+  readonly hasClientFaults: boolean;
 }
 
 const DEFAULT_VALUE_BYTES = 16;
@@ -227,17 +235,20 @@ export class Load {
   }
 
   /** Writes markers until `stop` or `stopMarkers`. Has no effect if it writes them already. */
-  startMarkers(intervalMs = MARKER_INTERVAL_MS): void {
+  startMarkers({ rate, hasClientFaults }: MarkerOptions): void {
     if (this.#marking !== null || this.isStopped) return;
     const writer = new HistoryWriter(this.#options.historyPath);
     // The history of a marker ends with its final read, so it lacks the deletion.
-    const client = this.#openClient(MARKER_CLIENT, operation => {
+    const record = (operation: RecordedOperation): void => {
       const phase = operation.op === 'put' ? MARKER_PHASE : operation.phase;
       const named: RecordedOperation = { ...operation, phase };
       if (operation.op !== 'del') writer.write(named);
-    });
+    };
+    const client = this.#openClient(MARKER_CLIENT, record, hasClientFaults ? OPERATOR_NAME : undefined);
     const ending = new AbortController();
-    const done = this.#markers.write(client, intervalMs, ending.signal).finally(() => writer.close());
+    const done = this.#markers
+      .write(client, rate ?? Number.POSITIVE_INFINITY, ending.signal)
+      .finally(() => writer.close());
     // `stopMarkers` reports the error.
     done.catch(() => undefined);
     this.#marking = { ending, done };
@@ -296,10 +307,10 @@ export class Load {
   }
 
   /** Opens a client in this thread. Its calls have the phase `final`. */
-  #openClient(client: number, record: (operation: RecordedOperation) => void): LoadClient {
+  #openClient(client: number, record: (operation: RecordedOperation) => void, name?: string): LoadClient {
     const { nodes, timeoutMs, connect, access } = this.#options;
     return socketClient({
-      ...{ client, nodes, timeoutMs, connect, access, record },
+      ...{ client, nodes, timeoutMs, connect, access, record, name },
       clients: CLIENT_STEP,
       phase: 'final',
       alwaysMoves: true,

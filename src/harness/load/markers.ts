@@ -12,7 +12,9 @@ import type { LoadClient } from './load-client.js';
 
 /** The phase of the markers' writes in a history. They count in no figure. */
 export const MARKER_PHASE = 'marker';
-export const MARKER_INTERVAL_MS = 200;
+const MIN_INTERVAL_MS = 200;
+/** A load with a fixed rate makes at least this many calls for each marker. */
+const CALLS_PER_MARKER = 10;
 /** Beyond this number, the client reads and deletes one marker before it writes the next. */
 export const MAX_MARKERS = 200;
 /** The first markers stay until the end, because a store may lose only old data. */
@@ -44,24 +46,24 @@ export class Markers {
     return `${this.#prefix}${this.#written}`;
   }
 
-  /** Writes markers until the signal is aborted, and then closes the client. */
-  async write(client: LoadClient, intervalMs: number, signal: AbortSignal): Promise<void> {
+  /** Writes markers until the signal is aborted, and then closes the client. @param rate the load's calls per second */
+  async write(client: LoadClient, rate: number, signal: AbortSignal): Promise<void> {
+    const intervalMs = Math.max(MIN_INTERVAL_MS, (CALLS_PER_MARKER * 1_000) / rate);
     while (!signal.aborted) {
+      if (this.#unread.length >= MAX_MARKERS) await this.#retire(client);
       if (this.#retired !== null) await this.#delete(client, this.#retired);
-      else if (this.#unread.length >= MAX_MARKERS) await this.#retire(client);
-      else if (await this.#add(client)) await pause(intervalMs, signal);
+      if (this.#retired === null && this.#unread.length < MAX_MARKERS) await this.#add(client);
+      await pause(intervalMs, signal);
     }
     client.close();
   }
 
-  /** Resolves with false if the store has refused the marker. */
-  async #add(client: LoadClient): Promise<boolean> {
+  async #add(client: LoadClient): Promise<void> {
     const key = this.#nextKey;
     const write = this.#workload.write(key, { token: `marker${this.#tries++}`, valueBytes: 0 });
-    if ((await client.call(() => write)) === 'failed') return false;
+    if ((await client.call(() => write)) === 'failed') return;
     this.#written++;
     this.#unread.push(key);
-    return true;
   }
 
   async #retire(client: LoadClient): Promise<void> {

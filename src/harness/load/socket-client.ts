@@ -34,6 +34,8 @@ export interface SocketClientOptions {
   readonly access: Access;
   /** Set if the client reads from its own node without contacting the leader. Such reads may be stale. */
   readonly stale?: boolean;
+  /** The name of its connections. The store may refuse it. */
+  readonly name?: string | undefined;
   /** Closes the client's sockets. An open call then has an unknown outcome. */
   readonly signal?: AbortSignal | undefined;
   /** Returns nanoseconds since the run began. */
@@ -68,7 +70,8 @@ export async function connectTo(
     stale = false,
     connect: connectInThread,
     signal,
-  }: Pick<SocketClientOptions, 'timeoutMs' | 'access' | 'stale' | 'connect' | 'signal'>,
+    name,
+  }: Pick<SocketClientOptions, 'timeoutMs' | 'access' | 'stale' | 'connect' | 'signal' | 'name'>,
 ): Promise<ClientConnection | null> {
   if (node === undefined || signal?.aborted === true) return null;
   let connection: ClientConnection | null = null;
@@ -78,6 +81,7 @@ export async function connectTo(
         ? await connect({ ...access, ...node, timeoutMs, ...(signal && { signal }) })
         : await connectInThread(node, timeoutMs);
     if (stale) await connection?.command(['READONLY']);
+    if (name !== undefined) await connection?.execute(['CLIENT', 'SETNAME', name]);
     return connection;
   } catch (error) {
     connection?.close();
