@@ -235,6 +235,32 @@ for (const [line, reply, writes] of BUDGETS) {
   });
 }
 
+/** What another client does to one expired key before each removal, the reply of EXISTS, the removals, and the keys that stay in etcd. */
+const RIVALS: readonly (readonly [string, (key: string) => Promise<unknown>, number, number, number])[] = [
+  ['deletes', key => etcd.delete().key(key).exec(), 0, 1, 0],
+  ['rewrites', key => etcd.put(key).value('new').exec(), 8, 8, 40],
+];
+
+for (const [name, interfere, ...expected] of RIVALS) {
+  withEtcd(`a read sends few removals while another client ${name} its expired keys`, async () => {
+    const store = open();
+    repliesOf(await store.write(...names(40).map(key => `SET ${key} v PX ${TTL_MS}`)));
+    aheadMs += TTL_MS;
+    let removals = 0;
+    const { txn } = KVClient.prototype;
+    KVClient.prototype.txn = async function (request, options) {
+      if (request.compare !== undefined) await interfere(`${prefix}k${removals++}`);
+      return txn.call(this, request, options);
+    };
+    try {
+      const [count] = repliesOf(await store.read([`EXISTS ${names(40).join(' ')}`]));
+      assert.equal([count, removals, (await storedKeys()).length], expected);
+    } finally {
+      KVClient.prototype.txn = txn;
+    }
+  });
+}
+
 withEtcd('a lock has one holder although KEYS has only hidden its expiry', async () => {
   const other = open();
   repliesOf(await other.write(TAKE));

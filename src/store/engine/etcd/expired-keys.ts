@@ -68,7 +68,7 @@ export class ExpiredKeys {
   }
 
   /**
-   * Tries to remove what has expired, in one round trip. A transaction changes nothing if one of its keys has another version by now,
+   * Tries to remove what has expired, in one round trip. A transaction changes nothing if one of its keys was written again by now,
    * so the caller must read again.
    *
    * @returns false if etcd does not accept these writes, because it is full or the user may only read
@@ -108,11 +108,12 @@ export class ExpiredKeys {
 
   #transactionOf(expiries: readonly [string, Expiry][]): ITxnRequest {
     return {
-      compare: expiries.map(([key, { version }]) => ({
+      compare: expiries.map(([key, { version, rest }]) => ({
         key: this.#range.toEtcd(key),
         target: 'Mod',
-        result: 'Equal',
-        mod_revision: version,
+        // A missing key has version 0. So a deletion has no conflict with a lease or a reader that has removed the key first.
+        result: rest === null ? 'Less' : 'Equal',
+        mod_revision: rest === null ? version + 1 : version,
       })),
       success: expiries.map(([key, { rest }]) => writeOf(this.#range.toEtcd(key), rest)),
     };

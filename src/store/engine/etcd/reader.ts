@@ -51,6 +51,8 @@ interface Asked {
 const SEEDS = 2 ** 31;
 /** A command that reveals more expiries only hides them, because their removal could outlast the timeout. */
 const MAX_EXPIRIES_OF_COMMAND = 128;
+/** Writers can make each removal fail. After this many removals, a read only hides the remaining expiries. */
+const MAX_REMOVALS = 8;
 
 /** Each method throws EtcdFailure. */
 export class Reader {
@@ -130,10 +132,11 @@ export class Reader {
     const untilMs = performance.now() + timeoutMs;
     const held = keys.filter(key => range.canHold(key));
     let nowMs = Number.POSITIVE_INFINITY;
-    for (;;) {
+    for (let removals = 0; ; removals++) {
       const fetched = await fetcher.fetch(held, serializable, untilMs);
       nowMs = Math.min(nowMs, fetched.nowMs);
-      if (serializable || expiredKeys === null) return answer({ fetched, nowMs, expiries: new Map() }).result;
+      if (serializable || expiredKeys === null || removals === MAX_REMOVALS)
+        return answer({ fetched, nowMs, expiries: new Map() }).result;
       const expiries = expiriesIn(fetched, nowMs);
       const { result, revealed } = answer({ fetched, nowMs, expiries });
       const removed = expiriesToRemove(expiries, revealed);
