@@ -5,7 +5,7 @@
  * ```
  * {"raftkvMigration":2,"from":"…","to":"…"}    the two stores
  * {"pid":7,"startedAt":"…","place":"…"}        a run has begun
- * {"runId":"…","overwrite":false}              the run has checked the target, and copies from this process of the source
+ * {"runId":"…","overwrite":false,"sample":[]}  the run has checked the target, and copies from this process of the source
  * "…"                                          the fingerprints of a page as base64, durable before the page is written
  * ```
  *
@@ -55,6 +55,8 @@ interface Run {
 interface Copy {
   readonly runId?: string | undefined;
   readonly overwrite: boolean;
+  /** Hashes of some key names from the whole source, because a run may copy only the first keys. */
+  readonly sample: readonly string[];
 }
 
 export interface EarlierRuns {
@@ -212,7 +214,7 @@ function isHeader(value: unknown): value is Header {
 }
 
 const isCopy = (value: unknown): value is Copy =>
-  typeof value === 'object' && value !== null && 'overwrite' in value;
+  typeof value === 'object' && value !== null && 'sample' in value;
 
 const isRun = (value: unknown): value is Run =>
   typeof value === 'object' && value !== null && 'pid' in value && Number.isInteger(value.pid);

@@ -13,7 +13,7 @@ import { fingerprintsOf } from './fingerprints.js';
 import { type CopiedLibraries, copyLibraries, type Deletion, mustKeepLibraries } from './libraries.js';
 import { MigrationStopped } from './migration-stopped.js';
 import { type StoredRecord, shown } from './moving-key.js';
-import { examineTarget, foreignKeys, isOwn, lostKeys, suspectedLoss } from './own-keys.js';
+import { examineTarget, foreignKeys, isOwn, lostKeys, sampleOf, suspectedLoss } from './own-keys.js';
 import { listKeys, pagesOf, readPage } from './pages.js';
 import { type CommandWords, ConnectionClosed, type StoreEnd, ValueTooLarge } from './store-end.js';
 import { commandsFor, isSameRecord } from './stored-record.js';
@@ -66,7 +66,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   const keys = await listKeys(from);
   const known = new Set(keys);
   const { warnings, keepsStale } = await removeStale(options, earlier, known);
-  checkpoint.beginCopy({ runId: from.runId, overwrite });
+  checkpoint.beginCopy({ runId: from.runId, overwrite, sample: sampleOf(keys) });
   const resumedAfter = await copy(options, earlier, keys);
   const { hasExpiringFields, rounded, ...result } = await compareStores(options, keys, count =>
     progress.update(HALF + (HALF * count) / keys.length, `compared ${count} of ${keys.length} keys`),
@@ -121,7 +121,7 @@ async function removeStale(
   progress.update(null, `checking the keys of ${to.name}`);
   const target = await examineTarget(options, earlier, keys, overwrite);
   const { foreign } = target;
-  const loss = await suspectedLoss(options, earlier, target);
+  const loss = await suspectedLoss(options, earlier, target, keys);
   // The message about foreign keys promises that --overwrite keeps the other keys, so the message about a deletion comes first.
   const mayDeleteOnlyCopy = loss !== null && target.stale.length > 0;
   if (foreign.length > 0 && !overwrite && !mayDeleteOnlyCopy) throw foreignKeys(options, earlier, foreign);

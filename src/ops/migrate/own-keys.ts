@@ -7,7 +7,7 @@
 import { plainCount } from '../../base/text/count.js';
 import type { EarlierRuns } from './checkpoint.js';
 import { commonRecord, type Stores } from './comparison.js';
-import { Fingerprints, fingerprintsOf } from './fingerprints.js';
+import { Fingerprints, fingerprintOf, fingerprintsOf } from './fingerprints.js';
 import { MigrationStopped } from './migration-stopped.js';
 import { type StoredRecord, shown } from './moving-key.js';
 import { listKeys, pagesOf, readPage } from './pages.js';
@@ -84,13 +84,33 @@ export interface Loss {
   readonly keys: readonly string[];
 }
 
+const SAMPLED_KEYS = 256;
+const hashOfName = (key: string): string => fingerprintOf('name', key, []).toString('base64');
+
+/** Returns the hashes of evenly spaced key names. */
+export function sampleOf(keys: readonly string[]): string[] {
+  const step = Math.ceil(keys.length / SAMPLED_KEYS);
+  return keys.filter((_, at) => at % step === 0).map(hashOfName);
+}
+
+/** Returns whether the source is known to have at least half of the keys that each earlier run has listed. */
+function hasKeptMost(copies: EarlierRuns['copies'], sourceKeys: ReadonlySet<string>): boolean {
+  if (copies.length === 0) return false;
+  const missing = new Set(copies.flatMap(({ sample }) => sample));
+  for (const key of sourceKeys) missing.delete(hashOfName(key));
+  return copies.every(({ sample }) => 2 * sample.filter(hash => missing.has(hash)).length <= sample.length);
+}
+
 /** Returns null if the changes of the source look like the work of its clients. */
 export async function suspectedLoss(
   stores: Stores,
   { copies }: EarlierRuns,
   { stale, shared }: TargetKeys,
+  sourceKeys: ReadonlySet<string>,
 ): Promise<Loss | null> {
-  if (stale.length > shared.length) return { sign: 'most-keys', keys: stale };
+  // After an early interruption, a few deletions can be most of the copied keys.
+  if (stale.length > shared.length && !hasKeptMost(copies, sourceKeys))
+    return { sign: 'most-keys', keys: stale };
   // A run without `overwrite` has passed this check, so the restarts before that run have lost nothing.
   const checkedAt = copies.findLastIndex(({ runId, overwrite }) => runId !== undefined && !overwrite);
   const recent = copies.slice(Math.max(0, checkedAt));

@@ -152,6 +152,17 @@ for (const [state, lines, runId, result, missing] of SOURCES) {
   });
 }
 
+for (const overwrite of [false, true]) {
+  test(`a rerun follows a few deletions that hit all keys of a short first run, overwrite: ${overwrite}`, async () => {
+    await from.write(['a', 'b', ...numbers(600).map(at => `k${at}`)].map(key => ['SET', key, '1']));
+    await interruptAfter(2, overwrite);
+    await from.write([['DEL', 'a', 'b']]);
+    assert.is(await run({}, overwrite), 'done');
+    assert.equal(deletions, [{ keys: ['a', 'b'] }]);
+    assert.equal(await to.read([['DBSIZE']]), [600]);
+  });
+}
+
 test('a command that always had overwrite keeps the keys that the source has lost', async () => {
   await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
   await interruptAfter(4, true);
