@@ -28,6 +28,12 @@ const QUESTIONS: ReadonlyMap<string, string> = new Map([
   ['-h', 'help'],
   ['--help', 'help'],
 ]);
+/** Number of words that the operations need whose syntax is not that of Redis. */
+const OWN_ARITIES: ReadonlyMap<string, number> = new Map([
+  ['put', 3],
+  ['cas', 4],
+  ['scan', 1],
+]);
 const AS_DATA = 'If it is a key or a value, put -- before it';
 
 export const takesOperation = (command: Command): boolean => ['client', 'chaos'].includes(command.name());
@@ -36,25 +42,42 @@ export const takesOperation = (command: Command): boolean => ['client', 'chaos']
  * Returns the words after the name of the command as `OPTIONS -- OPERATION`.
  * @throws InvalidOperation for a word that the user has probably not meant as data
  */
-export function withOptionsFirst(command: Command, words: readonly string[]): readonly string[] {
+export async function withOptionsFirst(
+  command: Command,
+  words: readonly string[],
+): Promise<readonly string[]> {
   demandText(words);
   const [options, operands]: [string[], string[]] = [[], []];
   const rest = [...words];
+  const suspects: { readonly at: number; readonly name: string; readonly meant: string }[] = [];
   for (let word = rest.shift(); word !== undefined && word !== '--'; word = rest.shift()) {
     const [name = ''] = word.split('=', 1);
     const option = command.options.find(({ long }) => long === name);
     if (option === undefined && !QUESTIONS.has(word)) {
       const meant = optionMeant(command, name, rest.length > 0 || name !== word);
-      if (meant !== null)
-        throw new InvalidOperation(`unknown option ${name} (did you mean ${meant}?). ${AS_DATA}`);
+      if (meant !== null) suspects.push({ at: operands.length, name, meant });
       operands.push(word);
     } else if (option?.required !== true || name !== word) options.push(word);
     else if (rest.length === 0) throw new InvalidOperation(`option '${option.flags}' argument missing`);
     else options.push(`${name}=${rest.shift()}`);
   }
   operands.push(...rest);
-  refuseQuestion(command, options, operands);
+  const nameAt = existsSync(operands[0] ?? '') ? 1 : 0;
+  for (const { at, name, meant } of suspects) {
+    if (!(await isData(operands.slice(nameAt), at - nameAt)))
+      throw new InvalidOperation(`unknown option ${name} (did you mean ${meant}?). ${AS_DATA}`);
+  }
+  if (operands.length > nameAt + 1) refuseQuestion(command, options);
   return [...options, '--', ...operands];
+}
+
+/** A word is data if the operation would be incomplete without it, as in `put KEY --data`. So is the value of SET, which rejects stray words. */
+async function isData(operation: readonly string[], at: number): Promise<boolean> {
+  const name = operation[0]?.toLowerCase() ?? '';
+  if (name === 'set' && at === 2) return true;
+  // This module is loaded late, because it imports the whole store.
+  const { commandNamed } = await import('../store/kv/commands/all-commands.js');
+  return operation.length === Math.abs(OWN_ARITIES.get(name) ?? commandNamed(name)?.arity ?? 0);
 }
 
 /** Returns null if the word resembles no option. */
@@ -67,8 +90,7 @@ function optionMeant(command: Command, name: string, hasValue: boolean): string 
 }
 
 /** `client put --help` and `chaos kill leader --help` ask for the help. `client put KEY --help` must not look like a stored value. */
-function refuseQuestion(command: Command, options: readonly string[], operands: readonly string[]): void {
-  if (operands.length <= (existsSync(operands[0] ?? '') ? 2 : 1)) return;
+function refuseQuestion(command: Command, options: readonly string[]): void {
   for (const option of options) {
     const asked = QUESTIONS.get(option);
     if (asked === 'version' || (asked === 'help' && command.name() === 'client'))

@@ -43,7 +43,7 @@ export const runProgram = async (program: Command, argv: readonly string[]): Pro
     const after = argv.indexOf(command.name(), 2) + 1;
     await program.parseAsync(
       takesOperation(command)
-        ? [...argv.slice(0, after), ...withOptionsFirst(command, argv.slice(after))]
+        ? [...argv.slice(0, after), ...(await withOptionsFirst(command, argv.slice(after)))]
         : argv,
     );
     return Number(process.exitCode ?? EXIT_OK);

@@ -51,6 +51,11 @@ test('each operation reaches the majority, in the chosen database', async () => 
   assert.equal(await client('scan n'), [0, '1) "n"']);
 });
 
+test('a read prints the types of its reply', async () => {
+  const ended = await client('eval_ro redis.setresp(3)return{true,{double=1.5}} 0');
+  assert.equal(ended, [0, '1) (true)\n2) (double) 1.5']);
+});
+
 test('a blocking pop waits for its element', async () => {
   const popped = client('blpop jobs 0');
   await eventually('the blocked client', async () =>

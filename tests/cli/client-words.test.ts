@@ -1,5 +1,6 @@
 /** @module Tests how `raftkv client` reads its words, and how it prints a reply. */
 import '../helpers/virtual/clock.js';
+import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/index.js';
@@ -8,22 +9,23 @@ import { withOptionsFirst } from '../../src/cli/operation-words.js';
 import { printedReply } from '../../src/cli/remote/printed-reply.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 
-const sorted = (line: string): string => withOptionsFirst(clientCommand(), line.split(' ')).join(' ');
+const sorted = async (line: string): Promise<string> =>
+  (await withOptionsFirst(clientCommand(), line.split(' '))).join(' ');
 const atEachPlace = (words: string): string[] => [
   `${words} unlink cart`,
   `unlink ${words} cart`,
   `unlink cart ${words}`,
 ];
 
-test('an option works at each place', () => {
+test('an option works at each place', async () => {
   for (const option of ['--json', '--no-raw', '--db 2', '--database=2', '--port 7000', '--config -V'])
     for (const line of atEachPlace(option))
-      assert.is(sorted(line), `${option.replace(' ', '=')} -- unlink cart`);
-  assert.is(sorted('put --help'), '--help -- put');
-  assert.throws(() => sorted('unlink cart --config'), /argument missing/);
+      assert.is(await sorted(line), `${option.replace(' ', '=')} -- unlink cart`);
+  assert.is(await sorted('put --help'), '--help -- put');
+  await rejects(sorted('unlink cart --config'), /argument missing/);
 });
 
-test('a word that was probably meant as an option is refused at each place, and is data after --', () => {
+test('a word that was probably meant as an option is refused at each place, and is data after --', async () => {
   for (const words of [
     '--databse 2',
     '--data=2',
@@ -37,14 +39,28 @@ test('a word that was probably meant as an option is refused at each place, and 
     '--version',
     '--help',
   ]) {
-    for (const line of atEachPlace(words)) assert.throws(() => sorted(line), /put -- before it/, line);
-    assert.is(sorted(`unlink -- ${words}`), `-- unlink ${words}`);
+    for (const line of atEachPlace(words)) await rejects(sorted(line), /put -- before it/, line);
+    assert.is(await sorted(`unlink -- ${words}`), `-- unlink ${words}`);
   }
 });
 
-test('other words with a hyphen are data', () => {
+test('other words with a hyphen are data', async () => {
   for (const value of ['-5', '-inf', '-', '---', '-n', '-Vx3k9', '-hx', '--force', '-----BEGIN'])
-    assert.is(sorted(`put k ${value}`), `-- put k ${value}`);
+    assert.is(await sorted(`put k ${value}`), `-- put k ${value}`);
+});
+
+test('a word like an option is data where the operation needs it', async () => {
+  for (const line of [
+    'put k --data',
+    'put -n 2',
+    'get --row',
+    'cas k -a -p',
+    'HSET h f -json',
+    'set k --data ex 9',
+  ])
+    assert.is(await sorted(`${line} --json`), `--json -- ${line}`);
+  for (const line of ['put k v --data', 'scan --jsno', 'flushdb --db2', 'rpush l a --jsno', 'del -n 2'])
+    await rejects(sorted(line), /put -- before it/, line);
 });
 
 const DATA = [
@@ -76,6 +92,13 @@ const LINES = [
   'incrbyfloat f 1.5',
   'hgetall h',
   'xread streams s 0',
+  'hrandfield h 1 withvalues',
+  'zrange none 0 -1 withscores',
+  'xrange s - +',
+  'xinfo stream s',
+  'eval return{true,false,{double=1.5},{double=1/0},{map={a={double=1e30}}}} 0',
+  'eval_ro redis.setresp(3)return{true,false} 0',
+  "eval return{verbatim_string={format='txt',string='a'}} 0",
   'type h',
   'lpop none 2',
 ];
@@ -83,7 +106,7 @@ const LINES = [
 test('a reply over the socket prints as in the library', () =>
   withVirtualCluster({ nodes: 1 }, async cluster => {
     const { host = '', port = 0 } = (await cluster.status()).nodes[0] ?? {};
-    const connection = await connect({ host, port, timeoutMs: 5_000, encoding: 'latin1' });
+    const connection = await connect({ host, port, timeoutMs: 5_000, encoding: 'latin1', keepsTypes: true });
     const fill = () => Promise.all(DATA.map(line => connection.command(line.split(' '))));
     for (const line of LINES) {
       const words = line.split(' ');

@@ -20,6 +20,8 @@ import type { ClientArgument } from './request.js';
 
 const READS: ReadonlySet<string> = new Set([...READ_COMMANDS, 'ping', 'echo']);
 const HARMLESS_RAFT_COMMANDS: ReadonlySet<string> = new Set(['status', 'leader', 'debug']);
+/** A node that is only overloaded replies with another text after `OOM`. */
+const STORE_FULL = 'OOM command not allowed';
 
 /** Returns whether the command changes nothing, however often it is executed. */
 function isRead([name = '', action = '']: readonly ClientArgument[]): boolean {
@@ -38,6 +40,8 @@ export interface ClusterClientOptions extends Omit<ConnectOptions, 'host' | 'por
   readonly deadlineMs?: number;
   /** Pause in milliseconds after all nodes have rejected the command once; default 50. */
   readonly retryDelayMs?: number;
+  /** Reports a full store at once. By default, the client waits for room until its deadline. */
+  readonly failsWhenFull?: boolean;
 }
 
 export class ClusterClient {
@@ -78,7 +82,8 @@ export class ClusterClient {
       if (!hasMoved && isNodesFault(outcome)) this.#current = (tried + 1) % this.#options.nodes.length;
       if (error.code === 'untrusted') untrusted.add(tried);
       const mayTrustOther = error.code === 'untrusted' && untrusted.size < this.#options.nodes.length;
-      const isRefused = passes(error) && !(error.code === 'reply' && mayFailAfterWriting(args));
+      const isFinal = this.#options.failsWhenFull === true && error.message.startsWith(STORE_FULL);
+      const isRefused = passes(error) && !isFinal && !(error.code === 'reply' && mayFailAfterWriting(args));
       const again = outcome.kind === 'unknown' ? isRead(args) : mayTrustOther || isRefused;
       if (!again || this.#closed || performance.now() >= deadline) {
         return mayHaveHappened ? { kind: 'unknown', error: uncertain(error) } : outcome;

@@ -22,6 +22,8 @@ export interface ConnectOptions extends NodeAddress {
   readonly timeoutMs: number;
   /** Encoding of text arguments and bulk replies; default `utf8`. */
   readonly encoding?: TextEncoding;
+  /** Asks for RESP3, and adds `typed` to each reply. RESP2 cannot tell a double from a string. */
+  readonly keepsTypes?: boolean;
   readonly password?: string;
   readonly username?: string;
   /** Number of the database; default 0. */
@@ -62,11 +64,11 @@ export class ClientConnection {
   #onBytes: ((chunk: Buffer | null) => void) | null = null;
 
   /** Do not call directly. Use `connect`. */
-  constructor(socket: Socket, timeoutMs: number, encoding: TextEncoding) {
+  constructor(socket: Socket, timeoutMs: number, encoding: TextEncoding, keepsTypes = false) {
     this.#socket = socket;
     this.#timeoutMs = timeoutMs;
     this.#encoding = encoding;
-    this.#parser = new ReplyParser(encoding);
+    this.#parser = new ReplyParser(encoding, keepsTypes);
     socket.on('data', chunk => (this.#onBytes === null ? this.#receive(chunk) : this.#onBytes(chunk)));
     socket.on('error', error => this.#closeBecause(error.message));
     socket.on('close', () => this.#closeBecause('the connection was closed'));
@@ -213,7 +215,12 @@ function outcomeOf(result: ClientReply | ClientError): CommandOutcome {
  */
 export async function connect(options: ConnectOptions): Promise<ClientConnection> {
   const socket = await openSocket(options);
-  const connection = new ClientConnection(socket, options.timeoutMs, options.encoding ?? 'utf8');
+  const connection = new ClientConnection(
+    socket,
+    options.timeoutMs,
+    options.encoding ?? 'utf8',
+    options.keepsTypes,
+  );
   try {
     await introduce(connection, options);
     return connection;
@@ -235,6 +242,7 @@ async function introduce(connection: ClientConnection, options: ConnectOptions):
     if (answer.kind === 'unknown') throw answer.error;
   }
   if (database !== 0) await connection.command(['SELECT', String(database)]);
+  if (options.keepsTypes === true) await connection.command(['HELLO', '3']);
 }
 
 /** Converts errors during the setup to errors that are certain: no command of the user was sent yet. */

@@ -10,11 +10,13 @@ import { ReplyFrames } from './reply-frames.js';
 
 export class ReplyParser {
   readonly #options: DecodeOptions;
+  readonly #keepsTypes: boolean;
   readonly #frames = new ReplyFrames();
   /** The part of the current reply that arrived in earlier chunks. */
   readonly #begun: Buffer[] = [];
 
-  constructor(encoding: TextEncoding = 'utf8') {
+  constructor(encoding: TextEncoding = 'utf8', keepsTypes = false) {
+    this.#keepsTypes = keepsTypes;
     this.#options = { encoding, lineEncoding: 'utf8' };
   }
 
@@ -32,7 +34,9 @@ export class ReplyParser {
       if (end < 0) this.#begun.push(part);
       else {
         const bytes = this.#begun.length === 0 ? part : Buffer.concat([...this.#begun.splice(0), part]);
-        receive(toClientReply(decodeReply(bytes, this.#options)), bytes[0] === PUSH);
+        const typed = decodeReply(bytes, this.#options);
+        const reply = toClientReply(typed);
+        receive(this.#keepsTypes ? { ...reply, typed } : reply, bytes[0] === PUSH);
       }
     }
   }

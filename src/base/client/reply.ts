@@ -4,7 +4,12 @@
  * @module
  */
 
-export type ClientReply =
+import type { DecodedReply } from './decode-reply.js';
+
+/** Only a connection with `keepsTypes` adds `typed`: the whole reply as RESP3 has sent it. */
+export type ClientReply = Resp2Reply & { readonly typed?: DecodedReply };
+
+type Resp2Reply =
   | { readonly kind: 'simple'; readonly text: string }
   | { readonly kind: 'bulk'; readonly text: string }
   | { readonly kind: 'integer'; readonly value: bigint }

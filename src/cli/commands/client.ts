@@ -86,7 +86,8 @@ const onKeys =
       throw new InvalidOperation(`${pasted} begins with a typographic quote: use ' or " instead`);
     const action = actionOf(args.map(bytesOfText));
     const words = kvArguments(action);
-    const reply = await explained(() => runKeyCommand(config, words, flags.db).catch(asErrorReply));
+    const choices = { keepsTypes: true, failsWhenFull: true };
+    const reply = await explained(() => runKeyCommand(config, words, flags.db, choices).catch(asErrorReply));
     if (reply.kind === 'error') throw new OperationFailed(printedReply(words, reply));
     if (action.kind === 'cas' && reply.kind === 'nil') throw new OperationFailed(casRefusal(action));
     printText(printedReply(words, reply), flags);

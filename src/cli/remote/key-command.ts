@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { mayFailAfterWriting } from '../../base/client/cluster-client.js';
+import { type ClusterClientOptions, mayFailAfterWriting } from '../../base/client/cluster-client.js';
 import { type ClientReply, ClusterClient } from '../../base/client/index.js';
-import { READ_COMMANDS } from '../../base/command-names.js';
 import { clientAccess } from '../../base/config/client-access.js';
 import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
 import { ANSWER_MARGIN_MS, findServing, type LocatedCluster, nodesOf } from './connection.js';
@@ -21,11 +20,13 @@ export async function runKeyCommand(
   config: LocatedCluster,
   words: readonly string[],
   database: number,
+  choices: Pick<ClusterClientOptions, 'keepsTypes' | 'failsWhenFull'> = {},
 ): Promise<ClientReply> {
-  const access = { ...clientAccess(config, process.env), database, encoding: 'latin1' } as const;
+  const access = { ...clientAccess(config, process.env), ...choices, database, encoding: 'latin1' } as const;
   const [name = '', ...args] = words.map(word => word.toLowerCase());
   const waitMs = blockingMsOf(name, args);
-  if (waitMs === 0 && READ_COMMANDS.includes(name)) return (await findServing(config, access, words)).reply;
+  // The search sends a slow command to all nodes, so KEYS or a script would stall the whole cluster.
+  if (name === 'get') return (await findServing(config, access, words)).reply;
   const { node } = await findServing(config, access);
   const others = nodesOf(config).filter(({ host, port }) => host !== node.host || port !== node.port);
   const client = new ClusterClient({

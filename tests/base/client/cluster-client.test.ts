@@ -9,6 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterClient } from '../../../src/base/client/cluster-client.js';
 import { plain } from '../../../src/base/client/reply.js';
+import { DATA_FULL } from '../../../src/store/kv/replies/error-replies.js';
 import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
 
@@ -58,6 +59,20 @@ test('it follows MOVED, and waits for a leader until its deadline', async () => 
   }, 100);
   assert.is(plain(await client.command(['INCR', 'n'])), 2);
   client.close();
+});
+
+test('with failsWhenFull, it leaves an overloaded node, but reports a full store', async () => {
+  const [overloaded, good] = [await start(), await start()];
+  overloaded.engine.mode = { kind: 'refuse', code: 'overloaded' };
+  const full = createServer(socket => socket.once('data', () => socket.end(`-${DATA_FULL.text}\r\n`)));
+  await once(full.listen(0, '127.0.0.1'), 'listening');
+  const { port } = full.address() as AddressInfo;
+  const nodes = [addressOf(overloaded), { host: '127.0.0.1', port }, addressOf(good)];
+  const client = new ClusterClient({ nodes, timeoutMs: HANG_MS, failsWhenFull: true });
+  const outcome = await client.execute(['INCR', 'n']);
+  client.close();
+  full.close();
+  assert.is(outcome.kind === 'failed' && outcome.error.message, DATA_FULL.text);
 });
 
 test('a write with an unknown outcome is not retried', async () => {
