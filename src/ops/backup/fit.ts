@@ -94,8 +94,8 @@ function limitObjection(
   isOwn: boolean,
 ): Objection | null {
   if (dataLimitMb === 'auto' || dataLimitMb === 0 || dataBytes < dataLimitMb * MIB) return null;
-  // The commands that were in progress at the limit have added this much at most.
-  const reachableMb = dataLimitMb + Math.max(dataLimitMb / 4, 16);
+  // Scripts may fill one reserve. A second one covers the workers' share, the rounding of the limit, and the last command.
+  const reachableMb = dataLimitMb + 2 * Math.max(dataLimitMb / 4, 16);
   return {
     isRefusal: !isOwn || dataBytes > reachableMb * MIB,
     text: `the data has ${sizeText(dataBytes)}, so the cluster would reject writes at its limit of ${dataLimitMb} MiB`,

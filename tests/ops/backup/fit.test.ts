@@ -109,8 +109,14 @@ test('data above data_limit_mb is refused, except the backup of a cluster that w
   const refusals = (mib: number, isOwn: boolean): number =>
     fitOf(sizeOf(mib * MIB), cluster, isOwn).refusals.length;
   assert.equal(
-    [refusals(99, false), refusals(101, false), refusals(101, true), refusals(130, true)],
-    [0, 1, 0, 1],
+    [
+      refusals(99, false),
+      refusals(101, false),
+      refusals(101, true),
+      refusals(132, true),
+      refusals(160, true),
+    ],
+    [0, 1, 0, 0, 1],
   );
   assert.equal(fitOf(sizeOf(200 * MIB), cluster, false).configLines, ['data_limit_mb: 250']);
 });
