@@ -6,7 +6,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { awaitLoaded } from '../../../src/cluster/library/await-loaded.js';
+import { awaitLoaded, awaitServing } from '../../../src/cluster/library/await-loaded.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 
 /** Returns the time that the host waits for a node whose applied index stands still for `stallMs`. */
@@ -34,6 +34,21 @@ test('a host is not ready while its node executes a long entry or receives a sna
 
 test('a host does not wait for a node that cannot catch up', async () => {
   assert.equal([await waitedMs(20_000, false), await waitedMs(20_000, true, 'disk-full')], [2000, 2000]);
+});
+
+test('a host of a full store waits for its loading node', async () => {
+  assert.is(await waitedMs(20_000, true, 'memory-full'), 20_000);
+  const verdicts: boolean[] = [];
+  for (const state of ['memory-full', 'disk-full']) {
+    const own = { node: 1, host: 'self', state: 'up', phase: 'loading', health: { state }, raft: null };
+    const status = { leader: null, nodes: [own], links: [] } as unknown as ClusterStatus;
+    const waitFor: Parameters<typeof awaitServing>[0]['waitFor'] = async isReady => {
+      verdicts.push(isReady(status));
+      return status;
+    };
+    await awaitServing({ waitFor }, 'self');
+  }
+  assert.equal(verdicts, [false, true]);
 });
 
 test.run();
