@@ -27,6 +27,7 @@ interface Member extends DataRoom {
 /** The text in the log has `node:bytes:kind` for each member that has a limit, separated by spaces. */
 const encodeLimits = (members: readonly Member[]): string =>
   members
+    .toSorted((one, other) => one.node - other.node)
     .flatMap(({ node, limitBytes, kind }) => (kind === undefined ? [] : `${node}:${limitBytes}:${kind}`))
     .join(' ');
 
@@ -41,6 +42,10 @@ function loggedRoom(text: string, node: number): DataRoom | undefined {
 
 /** Members without a limit come last. */
 const orderOf = ({ limitBytes }: DataRoom): number => limitBytes || Number.MAX_SAFE_INTEGER;
+
+/** Of equal limits, messages name that of a running member. Removing a host that is down would not help then. */
+const byLimit = (one: Member, other: Member): number =>
+  orderOf(one) - orderOf(other) || Number(one.isDown) - Number(other.isDown) || one.node - other.node;
 
 export class ClusterLimit implements StoreLimit {
   readonly #node: number;
@@ -68,7 +73,7 @@ export class ClusterLimit implements StoreLimit {
     this.#members = addresses
       .map(address => this.#memberAt(address))
       .filter(({ limitBytes, isFull }) => limitBytes > 0 || isFull)
-      .sort((one, other) => orderOf(one) - orderOf(other) || one.node - other.node);
+      .sort(byLimit);
     const own = this.#members.find(({ node }) => node === this.#node);
     const isStricter = ({ kind, limitBytes }: Member): boolean =>
       own === undefined || kind !== own.kind || limitBytes < own.limitBytes;
@@ -82,7 +87,7 @@ export class ClusterLimit implements StoreLimit {
   #memberAt({ node, host, isUp, isFull, room }: NodeAddress): Member {
     const isOwn = node === this.#node;
     const isReporting = !isOwn && isUp === true && room !== undefined;
-    const known = isOwn ? this.#own.room() : isReporting ? room : (loggedRoom(this.#logged, node) ?? room);
+    const known = isReporting ? room : (this.#roomOfHost(host) ?? loggedRoom(this.#logged, node) ?? room);
     return {
       node,
       host,
@@ -93,6 +98,13 @@ export class ClusterLimit implements StoreLimit {
       ...(known?.kind !== undefined && { kind: known.kind }),
       ...(isReporting && room.isReserveSpent && { isReserveSpent: true }),
     };
+  }
+
+  /** Returns the room of a running node of the host. Its other nodes get the same limit when they start. */
+  #roomOfHost(name: string): DataRoom | undefined {
+    const nodes = this.#addresses.filter(({ host }) => host === name);
+    if (nodes.some(({ node }) => node === this.#node)) return this.#own.room() ?? { limitBytes: 0 };
+    return nodes.find(({ isUp, room }) => isUp === true && room !== undefined)?.room;
   }
 
   #followLog(): void {
@@ -149,14 +161,16 @@ export class ClusterLimit implements StoreLimit {
     let freeBytes = Number.POSITIVE_INFINITY;
     for (const member of this.#deciding) freeBytes = Math.min(freeBytes, this.#freeBytes(member));
     if (freeBytes === Number.POSITIVE_INFINITY) return { bytes: 0, isFull };
-    const { byteSize, reserveFromBytes, level } = this.#machine;
+    const { byteSize, reserveFromBytes, lastLimitBytes, level } = this.#machine;
     if (!isFull) return { bytes: byteSize + freeBytes, isFull };
     // The snapshots of older format levels forget where the reserve begins. So it begins at the limit at the latest.
     const latestBytes = level < LOGGED_LIMIT_LEVEL ? byteSize + Math.min(0, freeBytes) : byteSize;
     // The log may have the start of a lower limit, which the operator has raised since. Only measured memory can be full below the limit.
     const earliestBytes = this.#deciding.every(({ kind }) => kind === 'fixed') ? byteSize + freeBytes : 0;
+    // With `auto`, the start moves as far as the limit has risen.
+    const raisedBytes = Math.max(0, Math.min(this.bytes, byteSize + freeBytes) - lastLimitBytes);
     // The value 0 would mean that there is no limit.
-    const bytes = Math.max(1, earliestBytes, Math.min(reserveFromBytes, latestBytes));
+    const bytes = Math.max(1, earliestBytes, Math.min(reserveFromBytes + raisedBytes, latestBytes));
     const isSpent = this.#own.room()?.isReserveSpent ?? this.#members.some(each => each.isReserveSpent);
     return isSpent ? { bytes, isFull, isReserveSpent: true } : { bytes, isFull };
   }

@@ -196,7 +196,7 @@ export class NodeHost {
     this.#cores = IdleCores.open(spec.config.idleCores, why =>
       place.emit({ kind: 'event', detail: { code: 'cores-sleep', message: why } }),
     );
-    this.#ownLimit = nodeLimitOf(spec.config.dataLimitMb, spec.memory, this.#machine);
+    this.#ownLimit = nodeLimitOf(spec.config.dataLimitMb, spec.memory, this.#machine, this.#driver);
     this.#clusterLimit = new ClusterLimit(spec.node, this.#ownLimit, this.#machine);
     this.#setAddresses(spec.addresses);
     const parts = { driver: this.#driver, machine: this.#machine, disk: this.#disk, now };

@@ -6,6 +6,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
+import type { NodeDriver } from '../../store/node/driver.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
 import type { DataRoom } from '../control/status/node-report.js';
 import { BASE_BYTES, LiveMemory } from './live-memory.js';
@@ -27,8 +28,8 @@ const SHARE_TO_END = 0.95;
 const MAX_EXCESS_SHARE = 0.5;
 const MIN_EXCESS_BYTES = 32 * MIB;
 /**
- * The reserve counts as spent only if the data have taken this much of it. Otherwise something else has taken the memory, such as a snapshot
- * that the node receives, and scripts may go on removing jobs.
+ * The reserve counts as spent only if the data have taken this much of it. Otherwise something else has taken the memory, and
+ * scripts may go on removing jobs.
  */
 const MIN_GROWTH_BYTES = MIB;
 
@@ -46,6 +47,7 @@ export interface NodeLimit {
 }
 
 type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'measureNow' | 'close'>;
+type NodeProgress = Pick<NodeDriver, 'isCatchingUp'>;
 
 /** The limit `auto`. */
 export class MeasuredLimit implements NodeLimit {
@@ -53,6 +55,7 @@ export class MeasuredLimit implements NodeLimit {
   readonly #machine: StateMachine;
   readonly #memory: NodeMemory;
   readonly #process: { readonly isFull: boolean };
+  readonly #progress: NodeProgress;
   #isNodeFull = false;
   #restoreCount: number;
 
@@ -61,11 +64,13 @@ export class MeasuredLimit implements NodeLimit {
     machine: StateMachine,
     memory: NodeMemory,
     whole: { readonly isFull: boolean },
+    progress: NodeProgress,
   ) {
     this.#room = { limitBytes, kind: 'auto' };
     this.#machine = machine;
     this.#memory = memory;
     this.#process = whole;
+    this.#progress = progress;
     this.#restoreCount = machine.restoreCount;
   }
 
@@ -78,7 +83,8 @@ export class MeasuredLimit implements NodeLimit {
   }
 
   room(): DataRoom {
-    if (!this.#isNodeFull) return this.#room;
+    // The memory of a node that catches up says nothing about the cluster's reserve.
+    if (!this.#isNodeFull || this.#progress.isCatchingUp) return this.#room;
     const { limitBytes } = this.#room;
     const { byteSize, reserveFromBytes, memoryBytes } = this.#machine;
     const maxBytes = limitBytes + Math.max(MIN_EXCESS_BYTES, MAX_EXCESS_SHARE * limitBytes);
@@ -111,11 +117,13 @@ export function nodeLimitOf(
   setting: ClusterConfig['dataLimitMb'],
   plan: MemoryPlan,
   machine: StateMachine,
+  progress: NodeProgress,
 ): NodeLimit {
   if (setting === 0) return { isReached: () => false, room: () => undefined };
   if (setting === 'auto') {
     const memory = new LiveMemory(() => machine.memoryBytes);
-    return new MeasuredLimit(autoLimitBytes(plan), machine, memory, processMemory(plan.processMb * MIB));
+    const whole = processMemory(plan.processMb * MIB);
+    return new MeasuredLimit(autoLimitBytes(plan), machine, memory, whole, progress);
   }
   const room: DataRoom = { limitBytes: setting * MIB, kind: 'fixed' };
   return { isReached: () => machine.chargedBytes >= room.limitBytes, room: () => room };

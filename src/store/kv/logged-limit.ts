@@ -18,6 +18,7 @@ export class LoggedLimit {
   /** The highest format level of a batch or snapshot so far. */
   #level = 0;
   #reserveFromBytes = UNBOUNDED;
+  #lastLimitBytes = UNBOUNDED;
   #creditBytes = 0;
 
   /**
@@ -28,6 +29,11 @@ export class LoggedLimit {
     return level >= LOGGED_LIMIT_LEVEL && this.#level < LOGGED_LIMIT_LEVEL
       ? UNBOUNDED
       : this.#reserveFromBytes;
+  }
+
+  /** The last limit that had room. A node compares it with the present limit, to see how far the operator has raised the limit since. */
+  get lastLimitBytes(): number {
+    return this.#lastLimitBytes;
   }
 
   /**
@@ -42,6 +48,7 @@ export class LoggedLimit {
   noteLevel(level: number): void {
     if (level <= this.#level) return;
     this.#reserveFromBytes = this.reserveFromBytes(level);
+    if (this.#reserveFromBytes === UNBOUNDED) this.#lastLimitBytes = UNBOUNDED;
     this.#level = level;
     if (level < LOGGED_LIMIT_LEVEL) this.#creditBytes = level < DATA_COST_LEVEL ? UNBOUNDED : 0;
   }
@@ -52,7 +59,10 @@ export class LoggedLimit {
     if (level < this.#level) return;
     const limitBytes = bytes || UNBOUNDED;
     if (isFull) this.#reserveFromBytes = Math.min(this.#reserveFromBytes, dataBytes);
-    else if (dataBytes < limitBytes) this.#reserveFromBytes = limitBytes;
+    else if (dataBytes < limitBytes) {
+      this.#reserveFromBytes = limitBytes;
+      this.#lastLimitBytes = limitBytes;
+    }
   }
 
   /** @param extraBytes what `DATA_COST_LEVEL` adds to the size of the present data */
@@ -67,12 +77,14 @@ export class LoggedLimit {
 
   write(out: ByteWriter): void {
     out.f64(this.reserveFromBytes(LOGGED_LIMIT_LEVEL));
+    out.f64(this.#level < LOGGED_LIMIT_LEVEL ? UNBOUNDED : this.#lastLimitBytes);
     out.f64(this.#creditBytes);
     out.text(this.members);
   }
 
   read(input: ByteReader): void {
     this.#reserveFromBytes = input.f64();
+    this.#lastLimitBytes = input.f64();
     this.#creditBytes = input.f64();
     this.members = input.text();
   }

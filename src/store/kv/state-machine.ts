@@ -188,6 +188,11 @@ export class StateMachine {
     return this.#state.context.loggedLimit.reserveFromBytes(this.#state.level);
   }
 
+  /** The limit in the last batch that had room. Infinity if there is none. */
+  get lastLimitBytes(): number {
+    return this.#state.context.loggedLimit.lastLimitBytes;
+  }
+
   /** The data limits of the members, as a leader has last written them. */
   get memberLimits(): string {
     return this.#state.context.loggedLimit.members;

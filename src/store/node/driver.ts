@@ -308,6 +308,11 @@ export class NodeDriver {
     return this.#parts.reads.takeUnordered();
   }
 
+  /** Whether the node loads its data, or holds a second state that it receives as a snapshot. */
+  get isCatchingUp(): boolean {
+    return this.phase === 'loading' || this.#parts.snapshots.isReceiving;
+  }
+
   /** Why the last snapshot has failed, so that the log keeps growing. Null if it has succeeded. */
   get snapshotError(): string | null {
     return this.#parts.snapshots.failure;

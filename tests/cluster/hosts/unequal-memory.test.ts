@@ -57,4 +57,12 @@ for (const remedy of ['a higher limit', 'no limit', 'its removal'] as const) {
     }));
 }
 
+test('with equal limits, the error does not advise removing a host that is down', () =>
+  withThreeHosts({ dataLimitMb: 1 }, async ({ room, a, b }) => {
+    await a.run(`via 0 redis SETRANGE large ${MIB} x`);
+    await room.stop(a.machine);
+    await room.run(5000);
+    await assert.rejects(b.run('via 1 redis SET more 1'), /\(node 1\): delete keys, or restart/);
+  }));
+
 test.run();

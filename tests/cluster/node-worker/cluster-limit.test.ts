@@ -24,6 +24,7 @@ class Node {
   /** The last measurement of the memory, and the part of it that has become garbage since. */
   usedMib = 0;
   garbageMib = 0;
+  isCatchingUp = false;
 
   /** @param from the node whose snapshot this one starts with */
   constructor(mib: number, kind: 'auto' | 'fixed', level = NEWEST_LEVEL, from?: Node) {
@@ -39,8 +40,8 @@ class Node {
     };
     const own =
       kind === 'auto'
-        ? new MeasuredLimit(mib * MIB, machine, memory, { isFull: false })
-        : nodeLimitOf(mib, planMemory(1), machine);
+        ? new MeasuredLimit(mib * MIB, machine, memory, { isFull: false }, this)
+        : nodeLimitOf(mib, planMemory(1), machine, this);
     this.limit = new ClusterLimit(0, own, machine);
     this.limit.setAddresses([SELF]);
   }
@@ -131,6 +132,44 @@ test('a raised limit has its whole reserve, also if the store is still full', ()
   const raised = new Node(12, 'fixed', NEWEST_LEVEL, before);
   assert.is(raised.grow(), 28);
   assert.is(new Node(12, 'fixed', NEWEST_LEVEL, raised).grow(), 28);
+});
+
+test('more memory moves the reserve up, also if the store is still full', () => {
+  const restart = (mib: number, from: Node): Node =>
+    Object.assign(new Node(mib, 'auto', NEWEST_LEVEL, from), { usedMib: 40 });
+  const before = new Node(20, 'auto');
+  before.grow(10);
+  before.usedMib = 20;
+  assert.equal([before.grow(), restart(20, before).grow()], [27, 27]);
+  const raised = restart(30, before);
+  assert.equal([raised.grow(), restart(30, raised).grow()], [37, 37]);
+});
+
+test('a node that holds the data twice while it catches up does not end the reserve', () => {
+  const node = new Node(20, 'auto');
+  node.grow(25);
+  Object.assign(node, { usedMib: 60, isCatchingUp: true });
+  assert.is(node.grow(1), 26);
+  node.isCatchingUp = false;
+  assert.is(node.grow(1), 26);
+});
+
+test('a node that is down takes the raised limit of its running host', () => {
+  const node = new Node(100, 'fixed');
+  const at = (number: number, host: string, mib: number, isUp: boolean): NodeAddress => ({
+    node: number,
+    host,
+    port: 0,
+    isUp,
+    room: { limitBytes: mib * MIB, kind: 'fixed' },
+  });
+  node.limit.setAddresses([
+    SELF,
+    at(1, 'here', 1, false),
+    at(2, 'there', 1, false),
+    at(3, 'there', 50, true),
+  ]);
+  assert.equal([node.limit.bytes, node.limit.status()?.node], [50 * MIB, 3]);
 });
 
 test('the reserve ends when the data in it take far more memory than the store counts', () => {

@@ -52,6 +52,10 @@ export class SnapshotInbox {
     return this.#installing;
   }
 
+  get isEmpty(): boolean {
+    return this.#incoming === null && this.#installing === null;
+  }
+
   /** @throws DiskError, after the partial snapshot was discarded */
   take(chunk: SnapshotChunk, nowTick: number): ChunkResult {
     // No newer snapshot replaces a complete one. While the disk hangs, each of them would otherwise leave an open file and its buffers.

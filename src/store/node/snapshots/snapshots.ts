@@ -318,6 +318,10 @@ export class Snapshots {
 
   // ── receiving ───────────────────────────────────────────────────────────────────────────────────────────────
 
+  get isReceiving(): boolean {
+    return !this.#inbox.isEmpty;
+  }
+
   receiveChunk(chunk: SnapshotChunk): void {
     const { raft } = this.#parts;
     if (chunk.term < raft.term || this.#inbox.installing !== null) return;
