@@ -12,7 +12,7 @@
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { rpcTimeoutMsFor } from '../../base/config/cluster-config.js';
 import { CONFIG_NAME, type ConfigFiles, collectConfig, missingLinkSecret } from './config-files.js';
@@ -66,6 +66,7 @@ interface Probe {
   readonly wasLinked: boolean;
   readonly directory: string;
   readonly runningConfig: string;
+  readonly hasEditedFiles: boolean;
   readonly pid: number | null;
   readonly ready: string | null;
 }
@@ -89,11 +90,12 @@ export async function deploy(
   }
 }
 
-/** A link secret is created only if every host says that it has none. */
-function linkSecretRefusal({ configFile, installations = [] }: DeployTarget): DeployError | null {
+/** A link secret is created only if no host has one, and every host of this deployment says so. */
+function linkSecretRefusal({ configFile, hosts, installations = [] }: DeployTarget): DeployError | null {
   const file = missingLinkSecret(configFile);
   const holder =
-    installations.find(each => each.ok && each.value.hasLinks) ?? installations.find(each => !each.ok);
+    installations.find(each => each.ok && each.value.hasLinks) ??
+    installations.find(each => !each.ok && hosts.includes(each.host));
   if (file === null || holder === undefined) return null;
   const reason = holder.ok
     ? 'already has links to other hosts: copy config/link.secret from its installation directory'
@@ -201,6 +203,7 @@ class Deployment {
         answers.get('config')?.[0] === this.#config.name,
       directory: answers.get('directory')?.[0] ?? '',
       runningConfig: answers.get('running-config')?.[0] ?? '',
+      hasEditedFiles: answers.has('edited'),
       pid,
       ready: answers.get('ready')?.[0] ?? null,
     });
@@ -208,13 +211,21 @@ class Deployment {
 
   /** Copies what is missing, and lets the new release check its start. */
   async #prepare(host: string): Promise<void> {
-    const { missing = [], pid = null, directory, runningConfig } = this.#probes.get(host) ?? {};
+    const {
+      missing = [],
+      pid = null,
+      directory,
+      runningConfig,
+      hasEditedFiles = true,
+    } = this.#probes.get(host) ?? {};
     const { isDryRun, isInstallOnly, onProgress } = this.#options;
     if (missing.length > 0 && !isDryRun) onProgress(host, `copying ${missing.join(' and ')}`);
     const configFile = `${directory}/configs/${runningConfig}/${CONFIG_NAME}`;
     const check: CheckRequest = {
       isInstallOnly,
       running: pid === null || isInstallOnly ? null : { pid, configFile },
+      linkedConfigFile: `${directory}/config/${CONFIG_NAME}`,
+      hasEditedFiles,
     };
     const answers = await this.#run(host, PREPARE_SCRIPT, {
       upload: missing.includes('program') ? await this.#uploadProgram(host) : '',
@@ -236,6 +247,12 @@ class Deployment {
       const said = (answers.get('refusal')?.join('\n  ') || 'no answer')
         .split(`${answers.get('folder')?.[0]}/`)
         .join(`${dirname(this.#target.configFile)}/`);
+      // A service may run under another account, or get its files after the installation.
+      const lacksFile = answers.get('unreadable')?.some(file => file !== '' && said.includes(basename(file)));
+      if (isInstallOnly && lacksFile === true) {
+        onProgress(host, `not checked, because this login cannot read a file that the server needs: ${said}`);
+        return;
+      }
       throw new DeployError('refused', `left as it was, because the new server fails its check: ${said}`);
     }
     const { linkConflict, warning } = JSON.parse(reply) as CheckReply;

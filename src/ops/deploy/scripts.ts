@@ -134,7 +134,9 @@ set_deadline() {
 has_time() { [ "$(date +%s)" -le "$until_s" ]; }
 
 # Before version 0.12, a server took the link secret of its login. Its peers need that secret until the operator changes the file.
+# A file outside the config has no earlier copy, so this function sets secret_hash, which $inherited keeps.
 inherits_link_secret() {
+  secret_hash=
   env | grep -Eq '^RAFTKV_LINK_SECRET(_FILE)?=.' || return 1
   case $(readlink "$dir/current") in
     releases/0.[0-9].* | releases/0.1[01].*) ;;
@@ -142,7 +144,14 @@ inherits_link_secret() {
   esac
   find_server
   [ ! -r "/proc/$pid/environ" ] || grep -q RAFTKV_LINK_SECRET "/proc/$pid/environ" || return 1
-  [ -f "$1/$secret_file" ] && [ "$(cat "$1/$secret_file")" = "$(cat "$dir/config/$secret_file")" ]
+  case $secret_file in
+    /*) path=$secret_file ;;
+    '~/'*) path=$HOME/${'$'}{secret_file#??} ;;
+    *) [ -f "$1/$secret_file" ] && [ "$(cat "$1/$secret_file")" = "$(cat "$dir/config/$secret_file")" ]; return ;;
+  esac
+  [ "$(head -n 1 "$path")" != "${'$'}{RAFTKV_LINK_SECRET:-$(head -n 1 "$RAFTKV_LINK_SECRET_FILE")}" ] || return 1
+  secret_hash=$(hash_of "$path" '["."]') || fail "$node has failed"
+  [ ! -s "$inherited" ] || [ "$(cat "$inherited")" = "$secret_hash" ]
 }
 
 # Lets the link secret of the config in the folder $1 override that of the login. Returns 1 if the server inherits the latter.
@@ -168,7 +177,7 @@ quoted() { printf "'%s'" "$(printf '%s' "$1" | sed "s/'/'\\\\''/g")"; }
 link_release() {
   check_directory
   [ "$found" = "$owner" ] || printf '%s\n' "$owner" >"$marker" || no_room
-  if override_link_secret "$dir/configs/$config"; then must rm -f "$inherited"; else must touch "$inherited"; fi
+  if override_link_secret "$dir/configs/$config"; then must rm -f "$inherited"; else echo "$secret_hash" >"$inherited" || no_room; fi
   must ln -sfn "releases/$release" "$dir/current"
   must ln -sfn "configs/$config" "$dir/config"
   must mkdir -p "$dir/bin"
@@ -233,7 +242,7 @@ main() {
   describe
   [ ! -d "$dir/configs/$config" ] || [ "$(hash_of "$dir/configs/$config" "$files")" = "$config" ] ||
     fail "the files in $dir/configs/$config were edited on this host. Make the change in the files next to your own config, and deploy again. To drop the change, delete that folder"
-  [ -z "$pid" ] || [ "$(outside_hash)" = "$(cat "$dir/run/serve.outside" 2>/dev/null)" ] || say edited outside
+  [ "$(outside_hash)" = "$(cat "$dir/run/serve.outside" 2>/dev/null)" ] || say edited outside
   [ -d "$dir/releases/$release" ] && [ "$(hash_of "$dir/releases/$release" "$program_files")" = "\${release##*-}" ] || say missing program
   [ -d "$dir/configs/$config" ] || say missing config
 }`;
@@ -331,6 +340,15 @@ fill() {
   must rm -rf "$2/$3"
   must mv "$part" "$2/$3"
 }
+# Prints the files outside the config that this login may not read. Before the first start, a missing file counts too.
+unreadable_files() {
+  "$node" -e '
+    const fs = require("fs"), [outside, data] = process.argv.slice(1);
+    for (const name of JSON.parse(outside)) {
+      try { fs.readFileSync(name.replace(/^~/, require("os").homedir)); }
+      catch ({ code }) { if (code === "EACCES" || !fs.existsSync(data)) console.log(name); }
+    }' "$outside" "$dir/data/cluster.json"
+}
 main() {
   temporary=$upload
   check_directory
@@ -351,7 +369,8 @@ main() {
   override_link_secret "$root/configs/$config" || say inherited link-secret
   for name in $overriding; do eval "[ -z \\"\\\${$name:-}\\" ]" || say ignored "$name"; done
   detach=
-  said=$(serve "$releases/$release" "$root/configs/$config" --deploy-check "$check" 2>&1) || { say refusal "$said"; return 0; }
+  said=$(serve "$releases/$release" "$root/configs/$config" --deploy-check "$check" 2>&1) ||
+    { say refusal "$said"; say unreadable "$(unreadable_files)"; return 0; }
   say checked "$said"
 }`;
 

@@ -27,6 +27,10 @@ export interface CheckRequest {
   readonly isInstallOnly: boolean;
   /** The server that the new one would replace. */
   readonly running: { readonly pid: number; readonly configFile: string } | null;
+  /** The config that the host has for its next start. The file is missing on a new host. */
+  readonly linkedConfigFile: string;
+  /** Whether the files outside the config may have changed since the last start. */
+  readonly hasEditedFiles: boolean;
 }
 
 export interface CheckReply {

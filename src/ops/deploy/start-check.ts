@@ -5,6 +5,8 @@
  * @module
  */
 import { createServer } from 'node:net';
+import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { isLoopback, isWildcard, listenAddresses } from '../../base/addresses/listen-addresses.js';
 import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.js';
 import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
@@ -13,6 +15,7 @@ import { OperationFailed } from '../../base/console/cli-error.js';
 import { readProc } from '../../base/system/proc-files.js';
 import { codeOf } from '../../base/text/errors.js';
 import {
+  type CertificateUse,
   certificateProblem,
   gatewayUse,
   linkUse,
@@ -31,19 +34,35 @@ import { newestLevelOf } from '../../cluster/runtime/placement.js';
 import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
 import type { CheckReply, CheckRequest } from './server-protocol.js';
 
+/** Whether the host had the same certificates at its last start. */
+type IsDeployed = (useOf: (config: ClusterConfig) => CertificateUse | null) => boolean;
+
 /** @throws the error of the start, or OperationFailed */
 export async function checkStart(
   options: ClusterOptions,
-  { isInstallOnly, running }: CheckRequest,
+  { isInstallOnly, running, linkedConfigFile, hasEditedFiles }: CheckRequest,
 ): Promise<CheckReply> {
   const spec = resolveOptions(options);
   const { config, hosts } = spec;
   const host = options.host ?? '';
   const before = running === null ? null : ifReadable(() => loadConfig({ path: running.configFile }).config);
+  const isDeployed: IsDeployed = useOf => {
+    const use = useOf(config);
+    const isOutside = (file: string): boolean =>
+      file !== '' && !file.startsWith(dirname(options.configFile ?? ''));
+    if (use === null || (hasEditedFiles && Object.values(use.files).some(isOutside))) return false;
+    const path = running?.configFile ?? linkedConfigFile;
+    return isDeepStrictEqual(
+      use.read(),
+      ifReadable(() => useOf(loadConfig({ path }).config)?.read()),
+    );
+  };
   checkData(spec);
-  const warning = await checkGatewayCertificate(config, before, host);
+  const warning = await checkGatewayCertificate(config, before, host, isDeployed);
   const links =
-    hosts === null ? null : await checkedLinks(hosts, isInstallOnly ? [] : [...config.servers, host]);
+    hosts === null
+      ? null
+      : await checkedLinks(hosts, isInstallOnly ? [] : [...config.servers, host], isDeployed);
   if (!isInstallOnly && spec.users.length === 0 && !isLoopback(host))
     throw new OperationFailed(`${host} is outside loopback, so the config needs password_file or users_file`);
   // Without the config of a running server, the ports of that server are unknown.
@@ -90,26 +109,39 @@ function checkData({ dataDirectory, config, hosts, nodes }: RuntimeSpec): void {
   }
 }
 
-/** Tries the certificate as a renewal. Returns a warning if only some clients would refuse it. */
+/** Tries the certificate as a renewal. Returns a warning if only some clients would refuse it, or if they get it already. */
 async function checkGatewayCertificate(
   config: ClusterConfig,
   before: ClusterConfig | null,
   host: string,
+  isDeployed: IsDeployed,
 ): Promise<string | null> {
   if (config.tlsCertFile === '') return null;
   const use = gatewayUse(config, host);
   const material = use.read();
   const current = before?.tlsCertFile ? ifReadable(() => gatewayUse(before, host).read()) : null;
-  refuse(await certificateProblem(use, material, current));
-  return (await use.doubt?.(material, current)) ?? null;
+  const problem = await certificateProblem(use, material, current);
+  if (problem === null) return (await use.doubt?.(material, current)) ?? null;
+  if (isDeployed(each => gatewayUse(each, host))) return `${problem}: clients that verify it will refuse it`;
+  const isValidAlone = (await certificateProblem(use, material)) === null;
+  const advice = `. If your clients accept this certificate, run deploy --stop --only ${host} first`;
+  throw new OperationFailed(isValidAlone ? problem + advice : problem);
 }
 
 async function checkedLinks(
   { self, secret, tls, acceptedSecrets }: HostsSpec,
   names: readonly string[],
+  isDeployed: IsDeployed,
 ): Promise<LinkSecurity> {
   const links = linkSecurity(secret, tls, names, acceptedSecrets);
-  if (tls !== null && links.tls !== null) refuse(await certificateProblem(linkUse(tls, self), links.tls));
+  if (tls === null || links.tls === null) return links;
+  const isKept = isDeployed(config => {
+    const files = linkTlsOf(config);
+    return files && linkUse(files, self);
+  });
+  // A host with a self-signed certificate may list only its peers in `link_tls_ca`.
+  const ca = isKept ? `${links.tls.ca}\n${links.tls.cert}` : links.tls.ca;
+  refuse(await certificateProblem(linkUse(tls, self), { ...links.tls, ca }));
   return links;
 }
 
@@ -131,7 +163,7 @@ async function linkConflictOf(next: LinkSecurity, old: LinkSecurity, host: strin
   const accepts = ({ secret, acceptedSecrets = [] }: LinkSecurity, dialer: LinkSecurity): boolean =>
     [secret, ...acceptedSecrets].some(each => each.equals(dialer.secret));
   if (!accepts(next, old) || !accepts(old, next)) return 'the running server has another link secret';
-  if (next.tls === null && old.tls === null) return null;
+  if (isDeepStrictEqual(next.tls, old.tls)) return null;
   if (next.tls === null || old.tls === null) return 'only one of the two configs has link_tls_cert';
   const refusal = await handshakeProblem({ ...old.tls, requestCert: true }, { ...next.tls, host });
   return refusal && `the new and the running link certificates fail a handshake (${refusal})`;

@@ -1,0 +1,98 @@
+/** Unusual setups that version 0.11.0 deploys. The checks of `deploy` must let them pass, and still refuse a real mistake. */
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { DeployedSite } from '../../helpers/deployed-site.js';
+import { freePorts } from '../../helpers/free-ports.js';
+import { deployableBuild } from '../../helpers/released-build.js';
+import { RELEASES } from '../../helpers/releases.js';
+import { RAFTKV } from '../../helpers/serve.js';
+import { Authority, pemOf } from '../../helpers/servers/certificates.js';
+
+const [A, B] = ['127.0.13.1', '127.0.13.2'];
+const released = deployableBuild(RELEASES.find(({ version }) => version === '0.11.0')?.commit ?? '');
+if (released === null) process.stdout.write('skipped: needs the git history\n');
+const authority = new Authority();
+
+function check(name: string, hosts: readonly string[], play: (site: DeployedSite) => Promise<void>): void {
+  (released === null ? test.skip : test)(name, async () => {
+    const site = new DeployedSite(hosts, await freePorts(1));
+    site.write({ password: 'the-password' });
+    await play(site).finally(() => site.remove());
+  });
+}
+
+async function upgrade(site: DeployedSite, ...flags: readonly string[]): Promise<string> {
+  site.program = released ?? '';
+  await site.deployed(...flags);
+  site.program = RAFTKV;
+  return site.deployed(...flags);
+}
+
+test.after(() => authority.remove());
+
+check(
+  'servers keep the link secret of their login until the file on the host changes',
+  [A, B],
+  async site => {
+    const secret = 'the-secret-of-the-logins';
+    site.write({ secret: 'a-secret-that-is-not-in-use', login: `export RAFTKV_LINK_SECRET=${secret}` });
+    site.configure({ link_secret_file: join(site.root, 'secret') });
+    assert.match(await upgrade(site), 'keeps the RAFTKV_LINK_SECRET');
+    await site.deployed('--stop', '--only', B);
+    assert.match(await site.deployed(), 'keeps the RAFTKV_LINK_SECRET');
+    site.write({ secret: 'a-secret-replaced-in-one-step' });
+    assert.match(await site.refused('--only', A), 'another link secret');
+    site.write({ secret });
+    assert.match(await site.deployed('--only', A), 'its login sets RAFTKV_LINK_SECRET, but');
+  },
+);
+
+check('an expired tls_cert prevents a start only if it is new', [A], async site => {
+  site.write(pemOf(authority.issue('old', [`IP:${A}`], -1)));
+  site.configure({ tls_cert: join(site.root, 'cert'), tls_key: 'key' });
+  assert.match(await upgrade(site), 'expired');
+  await site.deployed('--stop');
+  assert.match(await site.deployed(), 'expired');
+  site.write(pemOf(authority.issue('new', [`IP:${A}`], -1)));
+  assert.match(await site.refused(), 'expired');
+});
+
+check('a tls_cert may lose the name of its host after a stop', [A], async site => {
+  site.write(pemOf(authority.issue('host', [`IP:${A}`])));
+  site.configure({ tls_cert: 'cert', tls_key: 'key' });
+  await site.deployed();
+  site.write(pemOf(authority.issue('balancer', ['DNS:store.invalid'])));
+  assert.match(await site.refused(), `--stop --only ${A}`);
+  await site.deployed('--stop', '--only', A);
+  await site.deployed();
+});
+
+check('self-signed hosts may trust only each other', [A, B], async site => {
+  for (const host of site.hosts) {
+    const { cert, key } = pemOf(authority.selfSigned(host, [`IP:${host}`]));
+    site.write({ [`${host}/cert`]: cert, [`${host}/key`]: key, [`${host === A ? B : A}/peer`]: cert });
+  }
+  // The hosts share a file system, so an open folder gives each its own files under the same absolute path.
+  site.write({ login: 'exec 9<"$HOME"' });
+  const home = '/proc/self/fd/9';
+  site.configure({ link_tls_cert: `${home}/cert`, link_tls_key: `${home}/key`, link_tls_ca: `${home}/peer` });
+  assert.match(await upgrade(site), 'restarted');
+});
+
+check('--no-start installs before the host has its own files', [A], async site => {
+  site.configure({ tls_cert: join(site.root, 'later.pem'), tls_key: join(site.root, 'later.key') });
+  assert.match(await upgrade(site, '--no-start'), /not checked.*later\.pem/);
+  assert.match(await site.refused(), 'later.pem');
+  site.write({ password: '""' });
+  assert.match(await site.refused('--no-start'), 'password:1');
+});
+
+check('--only installs the first host before the others exist', [A, B], async site => {
+  site.write({ login: `case $HOME in */${B}) exit 255 ;; esac` });
+  site.configure();
+  assert.match(await site.refused('--no-start'), 'has not told whether it has a link secret');
+  assert.match(await site.deployed('--no-start', '--only', A), 'installed');
+});
+
+test.run();
