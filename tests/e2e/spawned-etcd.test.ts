@@ -11,6 +11,7 @@ import { connect, plain } from '../../src/base/client/index.js';
 import type { ControlError } from '../../src/cluster/common/rpc/control-error.js';
 import { startEtcdCluster } from '../../src/cluster/external/etcd/start-etcd-cluster.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
+import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { getSurely } from '../cluster/cluster-helpers.js';
 import { freePorts } from '../helpers/free-ports.js';
@@ -120,6 +121,15 @@ check(
     await run('expect no acknowledged write lost');
   },
 );
+
+check('random faults of links end, and leave an earlier fault', async () => {
+  await healthy();
+  await run('duplicate 0 1 0.1');
+  await run('random partition,delay every 100ms for 400ms');
+  const faults = [...activeFaultsOf(await cluster.status()).values()].map(lineOf);
+  await run('heal');
+  assert.equal(faults, ['duplicate 0 1 0.1']);
+});
 
 check('members are killed, revived, paused and resumed; the leadership is handed over', async () => {
   const { leader } = await healthy();

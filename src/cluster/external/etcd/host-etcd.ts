@@ -56,12 +56,16 @@ class EtcdControl extends ProcessControl {
   }
 
   protected readonly actions: AllPerformers<ProcessAction> = {
-    matrix: ({ rows }) => {
-      this.links.setMatrix(rows);
+    matrix: ({ rows, layer }) => {
+      this.links.setMatrix(rows, layer);
       this.#runtime.network.linksChanged();
     },
-    link: ({ from, to, faults }) => {
-      this.links.setLink(from, to, faults);
+    link: ({ from, to, faults, layer }) => {
+      this.links.setLink(from, to, faults, layer);
+      this.#runtime.network.linksChanged();
+    },
+    layers: action => {
+      this.links.changeLayers(action);
       this.#runtime.network.linksChanged();
     },
     add: () => refuse('the members of a spawned etcd are those it was started with'),
