@@ -109,6 +109,26 @@ test('try names the lines that come too late for its program', () => {
   assert.match(output, /line 5: the program ended before `expect up = 7`[\s\S]*line 6: never ran/);
 });
 
+test('a line that fails only in a control run of try hides no finding', () => {
+  // The fault has another number in each run.
+  const lines = ['nodes 1', 'clients break before reply of next get', 'put begun 1', 'at 1ms clients heal 1'];
+  const failing = `${PROGRAM}
+socket.on('data', reply => reply.includes('0') || setTimeout(() => process.exit(3), 500));`;
+  const { output } = program(
+    lines,
+    RAFTKV,
+    'try',
+    '--script',
+    'a.chaos',
+    '--',
+    process.execPath,
+    '-e',
+    failing,
+  );
+  assert.match(output, /exit\D*3/);
+  assert.doesNotMatch(output, /no fault of clients/);
+});
+
 test('an attached script names the lines that describe another cluster', async () => {
   const { output } = await ENTRIES.attached(['nodes 5', 'config reads lease', 'status']);
   assert.match(output, /line 1: `nodes 5` was ignored.*\n.*line 2: `config reads` was ignored/);

@@ -270,7 +270,7 @@ export class TrySession {
       onRun: (request, trial) => {
         if (request.purpose === 'search') this.#last = { trial, seed: request.seed };
         if (request.purpose === 'search') this.#showProgress(request);
-        this.#noteFailedLine(trial);
+        if (request.purpose === 'search') this.#noteFailedLine(trial);
         return this.#output.flush();
       },
     });
@@ -366,11 +366,11 @@ export class TrySession {
     if (this.#runSignal.aborted) return null;
     this.#maySeeHang ||= hasHung(trial);
     if (isSearch) this.#last = { trial, seed: request.seed };
-    this.#noteFailedLine(trial);
+    if (isSearch) this.#noteFailedLine(trial);
     return this.#broken === null ? trial : null;
   }
 
-  /** Only the user's script can fail the session. A line that the search has generated is no evidence against the program. */
+  /** Only the user's script can fail the session. A generated line, or a line of a control run, must not replace a finding. */
   #noteFailedLine(trial: Trial): void {
     const { failure, verdict } = trial.scriptReport;
     if (this.#environment.script === null || failure === null || isInterrupted(failure.result)) return;
