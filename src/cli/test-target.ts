@@ -170,6 +170,7 @@ const attach = async (
       access,
       announceLift: lease.announceLift,
       endLease: lease.end,
+      abandonLease: lease.abandon,
     },
     livesOn: true,
     close: async () => {

@@ -27,4 +27,6 @@ export interface ClusterUnderTest {
   readonly announceLift?: () => Promise<void>;
   /** Called when the user's faults are back, so that the cluster changes no fault if the test dies or stalls in its check. */
   readonly endLease?: () => Promise<void>;
+  /** Called if the deadline has cut the clean-up short, so that the cluster removes the test's faults. */
+  readonly abandonLease?: () => void;
 }

@@ -198,6 +198,7 @@ export class TestRun {
               of === 'nodes' ? this.#userFaults?.restoreNodes() : this.#userFaults?.restoreLinks(),
           });
     this.#deadline.waiting.addEventListener('abort', () => this.load.abandon());
+    this.#deadline.working.addEventListener('abort', () => cluster.abandonLease?.());
     if (options.signal.aborted) this.#interrupt();
     options.signal.addEventListener('abort', this.#interrupt, { once: true });
   }

@@ -3,8 +3,10 @@ import '../helpers/virtual/clock.js';
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { LIFT_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
+import { holdLease } from '../../src/cluster/chaos/remote/hold-lease.js';
 import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
 import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.js';
+import type { TestControls } from '../../src/contract/faults/controls.js';
 import { SEQUENTIAL } from '../../src/harness/test-kinds.js';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
@@ -26,6 +28,33 @@ test("a test that dies after it has restored the user's faults undoes no later c
     assert.deepEqual(await faults(), ['edit 0 1 0.01']);
     await chaos('heal', 'cut 1 0', 'lease t expire');
     assert.deepEqual(await faults(), ['edit 1 0 1']);
+  });
+});
+
+test('the lease removes the faults that an interrupted test had no time to remove', () => {
+  const plan = faultlessPlan({ seed: 1, nodes: 3, config: LOCAL_CONFIG, workload: { clients: 0 } });
+  return withSimulatedCluster({ plan }, async ({ handle, underTest }) => {
+    const { announceLift, abandon, end } = await holdLease([], underTest.nodes, {});
+    const real = underTest.controls ?? assert.fail();
+    const interruption = new AbortController();
+    const controls: TestControls = {
+      changeOf: line => real.changeOf(line),
+      status: () => real.status(),
+      execute: line => {
+        if (!/^disk \d ok$/.test(line)) return real.execute(line);
+        interruption.abort();
+        return new Promise(() => {});
+      },
+    };
+    await runVirtualTest(
+      { ...underTest, controls, announceLift, endLease: end, abandonLease: abandon },
+      SEQUENTIAL,
+      { rate: 20, experiment: 'dynamic', signal: interruption.signal },
+    );
+    await end();
+    assert.equal(activeFaultsOf(await handle.status()).size, 1);
+    await handle.execute('wait 6s');
+    assert.equal(activeFaultsOf(await handle.status()).size, 0);
   });
 });
 

@@ -13,7 +13,8 @@ import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
 import { openProxy, type Tamper, type Words } from './guarantees/breaking-proxy.js';
 
-export interface ProxiedStore extends Required<Omit<ClusterUnderTest, 'announceLift' | 'endLease'>> {
+export interface ProxiedStore
+  extends Required<Omit<ClusterUnderTest, 'announceLift' | 'endLease' | 'abandonLease'>> {
   /** Sends a command past the proxy. */
   readonly ask: (...words: Words) => Promise<PlainReply>;
 }

@@ -3,6 +3,7 @@ import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { connect } from '../../../src/base/client/connection.js';
 import { controlsOf } from '../../../src/cluster/chaos/harness-controls.js';
+import { nodeFaultsOf, repairsOf } from '../../../src/cluster/chaos/language/execution/fault-undo.js';
 import { LIFT_REQUEST, withOwner } from '../../../src/cluster/chaos/owner-requests.js';
 import { drawnFaultsOf } from '../../../src/cluster/chaos/script/fault-periods.js';
 import { noteText } from '../../../src/cluster/chaos/script/outcome-text.js';
@@ -50,6 +51,13 @@ for (const [name, lines] of Object.entries({
   'the roles of a partition are different nodes':
     'partition follower | leader | follower; expect no leader within 3s',
   'a majority consists of running nodes': 'transfer 2; kill 0; partition majority; expect available for 1s',
+  'a minority takes no running node in place of a dead one':
+    'add 3; add 4; transfer 4; wait 1s; kill 0; partition minority; expect leader is not 4 within 5s',
+  'the files of a stopped node can be damaged': 'kill all; disk follower corrupt; disk random lose',
+  'a stopped follower is isolated with the others':
+    'transfer 0; wait 1s; kill 1; isolate followers; revive 1; expect unavailable within 3s',
+  'a wait under load ends when a slow replica has the earlier entries':
+    'transfer 0; workload counter rate 10; disk 1 slow 2s; wait 3s; wait until converged within 10s',
   'a wait outlasts an election': 'pause leader; wait until available via leader',
   'single lines build on each other':
     'let n = follower; workload counter rate 50; kill $n; wait 1s; expect linearizable',
@@ -129,6 +137,23 @@ for (const [when, lines] of [
       assert.deepEqual(await faults(), before);
     },
   );
+
+simulated("a killed test of 0.11.0 leaves the user's faults", async ({ chaos, faults }) => {
+  await chaos('edit * * 0.1; pause 2; lease test-3b241101-e2bb-4255-8caf-4136c566a962 1s');
+  const before = await faults();
+  await chaos('heal; edit * * 0.1; resume all; kill 1; delay 0 1 5ms; wait 2s');
+  assert.deepEqual(await faults(), before);
+});
+
+simulated('a random disk error revives the node of an older host', async ({ handle, chaos }) => {
+  await chaos('transfer 0; disk 1 eio; put a 1; wait until node 1 is not up');
+  const status = await handle.status();
+  const older = {
+    ...status,
+    nodes: status.nodes.map(({ hasCrashed: _, deviceChanges: __, ...node }) => node),
+  };
+  assert.deepEqual(repairsOf(nodeFaultsOf(older)[0] ?? assert.fail(), older), ['disk 1 ok', 'try revive 1']);
+});
 
 simulated('a list with one node twice gets a note', async ({ script }) => {
   const { notes } = await script('let a = 1; let b = 1; pause $a,2; resume all; kill $a,$b; revive $a,$b');

@@ -12,10 +12,13 @@ import { AttachedControls } from './attached-controls.js';
 
 const LEASE_MS = 5_000;
 const RENEW_EVERY_MS = 1_000;
+const ABANDONED = 'abandoned';
 
 interface HeldLease {
   /** Tells the cluster that this program is about to lift the user's faults for a while. */
   readonly announceLift: () => Promise<void>;
+  /** Stops the renewals, so that the cluster undoes the faults. A later `end` changes nothing. */
+  readonly abandon: () => void;
   readonly end: () => Promise<void>;
 }
 
@@ -28,7 +31,7 @@ export async function holdLease(
   nodes: readonly NodeAddress[],
   access: Access,
 ): Promise<HeldLease> {
-  const name = `test-${randomUUID()}`;
+  const name = `harness-${randomUUID()}`;
   const lease = `lease ${name}`;
   const holders: AttachedControls[] = [];
   const ending = new AbortController();
@@ -38,7 +41,7 @@ export async function holdLease(
     const { signal } = ending;
     while (await sleep(RENEW_EVERY_MS, true, { signal }).catch(() => false))
       await holder.execute(`${lease} renew`);
-    await holder.execute(`${lease} off`);
+    if (signal.reason !== ABANDONED) await holder.execute(`${lease} off`);
   };
   const begin = async (addresses: readonly NodeAddress[]): Promise<void> => {
     const holder = new AttachedControls(addresses, access);
@@ -54,6 +57,7 @@ export async function holdLease(
     announceLift: async () => {
       await Promise.all(holders.map(holder => holder.execute(LIFT_REQUEST + name)));
     },
+    abandon: () => ending.abort(ABANDONED),
     end: async () => {
       ending.abort();
       await Promise.all(renewals);

@@ -226,7 +226,7 @@ class Session {
     );
     const one = this.#selector(sender);
     const set = this.#any(one, one, one, `random,${one}`, `${one},follower`, 'random 2', 'followers', 'all');
-    const followers = (verb === 'kill' ? allowed : roles).filter(
+    const followers = (verb === 'kill' || verb === 'isolate' ? allowed : roles).filter(
       node => node !== statusAt(sender.server).leader,
     );
     const selectors = { all: allowed, followers, 'random 2': ['random', 'random'] }[set] ?? set.split(',');

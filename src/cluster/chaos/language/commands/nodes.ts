@@ -32,7 +32,10 @@ const readDiskAction = (reader: ArgumentReader): DiskAction => {
 
 const damageDisk = async (action: Picked<'damage'>, context: ExecutionContext): Promise<CommandAnswer> => {
   const { damage } = action;
-  const node = resolvePick(action.node, context);
+  const node = resolvePick(action.node, context, {
+    command: 'damage',
+    prefers: ({ state }) => state === 'up',
+  });
   await context.control.perform({ ...action, node });
   return {
     text: `disk of ${node}: ${damage === 'lose' ? 'lost' : 'corrupted'}`,

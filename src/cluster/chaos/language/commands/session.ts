@@ -212,7 +212,7 @@ export const SESSION_COMMANDS = {
       }
       const { condition, withinMs } = action;
       if (readsStatus(condition)) await awaitFreshStatus(context);
-      const result = await pollFor(condition, withinMs, 'holds', context, caller);
+      const result = await pollFor(condition, withinMs, 'holds', context, caller, true);
       if (result.holds) return { text: `${result.seen} after ${Math.round(result.elapsedMs)} ms` };
       const wanted = `${printCondition(condition)} within ${printDuration(withinMs)}`;
       throw new ControlError(

@@ -47,7 +47,7 @@ export const partition = async (shape: PartitionShape, context: ExecutionContext
 };
 
 export const isolate = async (set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
-  const nodes = resolveSet(set, context);
+  const nodes = resolveSet(set, context, 'isolate');
   await onEveryLink(nodes, { drop: 1 }, context);
   return {
     text: `isolated: ${nodes.join(',')}`,
@@ -91,7 +91,8 @@ const groupsOf = (
     case 'leader':
       return withLeader(1, context, members);
     case 'majority':
-      return withLeader(majorityOf(members), context, members);
+      // A majority of dead nodes could not commit.
+      return withLeader(majorityOf(members), context, members, resolveSet({ kind: 'followers' }, context));
     case 'minority':
       if (members.length < 3) throw needs('a minority', 3);
       return withLeader(members.length - majorityOf(members), context, members);
@@ -115,6 +116,7 @@ const withLeader = (
   count: number,
   context: ExecutionContext,
   members: readonly number[],
+  preferred: readonly number[] = [],
 ): readonly (readonly number[])[] => {
   if (count > members.length) {
     throw new ControlError(
@@ -123,9 +125,8 @@ const withLeader = (
     );
   }
   const leader = centerOf(context, members);
-  // A majority of dead nodes could not commit.
-  const runningFirst = new Set([leader, ...resolveSet({ kind: 'followers' }, context), ...members]);
-  const inside = [...runningFirst].slice(0, count).toSorted((one, other) => one - other);
+  const inOrder = new Set([leader, ...preferred, ...members]);
+  const inside = [...inOrder].slice(0, count).toSorted((one, other) => one - other);
   return [inside, members.filter(node => !inside.includes(node))].filter(group => group.length > 0);
 };
 

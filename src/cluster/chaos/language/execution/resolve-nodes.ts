@@ -23,7 +23,7 @@ const MEMBER: readonly NodeState[] = [...ALIVE, ...DEAD];
 interface Candidates {
   /** The states of the nodes that `all` means. */
   readonly all: readonly NodeState[];
-  /** The states of the nodes that a role means. Only a command that ends a fault looks beyond the running nodes. */
+  /** The states of the nodes that a role means. Only a command that ends a fault or damages files looks beyond the running nodes. */
   readonly roles: readonly NodeState[];
   /** Default: `roles`. */
   readonly followers?: readonly NodeState[];
@@ -33,11 +33,13 @@ interface Candidates {
 export const CANDIDATES = {
   any: { all: MEMBER, roles: RUNNING },
   kill: { all: ALIVE, roles: RUNNING, followers: ALIVE },
+  isolate: { all: MEMBER, roles: RUNNING, followers: MEMBER },
   pause: { all: RUNNING, roles: RUNNING },
   timeout: { all: RUNNING, roles: RUNNING, skipsLeader: true },
   revive: { all: DEAD, roles: DEAD },
   resume: { all: ['paused'], roles: ['paused'] },
   heal: { all: MEMBER, roles: MEMBER },
+  damage: { all: MEMBER, roles: MEMBER },
   add: { all: ['removed'], roles: ['removed'] },
 } satisfies Readonly<Record<string, Candidates>>;
 
