@@ -6,15 +6,14 @@
 
 const BIAS = 1023;
 const bits = new DataView(new ArrayBuffer(8));
+const LOWEST = -1074;
+const POWERS = new Float64Array(BIAS - LOWEST + 1);
+for (let at = 0, power = Number.MIN_VALUE; at < POWERS.length; at++, power *= 2) POWERS[at] = power;
 
 /** Returns 2 to the power of an integer. Beyond the range of a double, that is 0 or infinity. */
 export function powerOfTwo(exponent: number): number {
   if (exponent > BIAS) return Number.POSITIVE_INFINITY;
-  if (exponent < -1074) return 0;
-  if (exponent <= -BIAS) return powerOfTwo(exponent + 64) * powerOfTwo(-64);
-  bits.setUint32(0, (exponent + BIAS) << 20);
-  bits.setUint32(4, 0);
-  return bits.getFloat64(0);
+  return exponent < LOWEST ? 0 : (POWERS[exponent - LOWEST] ?? Number.NaN);
 }
 
 /** Returns the exponent of the highest bit of a finite number other than 0. */

@@ -68,7 +68,7 @@ export function sumOfSeries(first: Wide, ratio: (n: number) => Wide): Wide {
 }
 
 /** Returns a table for the indexes below `size`, which computes each entry at its first use. */
-export function lazyTable(size: number, compute: (index: number) => Wide): (index: number) => Wide {
-  const entries = new Array<Wide | undefined>(size).fill(undefined);
+export function lazyTable<Entry>(size: number, compute: (index: number) => Entry): (index: number) => Entry {
+  const entries = new Array<Entry | undefined>(size).fill(undefined);
   return index => (entries[index] ??= compute(index));
 }

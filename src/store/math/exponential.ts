@@ -11,22 +11,19 @@ import {
   lazyTable,
   multiply,
   ONE,
-  subtract,
   sumOfSeries,
   type Wide,
   wide,
 } from './double-double.js';
 
 const LN_2 = wide(Math.LN2, 2.3190468138462996e-17);
-const LN_10 = wide(Math.LN10, -2.1707562233822494e-16);
+/** log10(2) in two parts. The first has 40 bits, so that its product with an exponent is exact. */
+const LOG10_2 = 0.30102999566361177;
+const LOG10_2_REST = 3.694239077158931e-13;
 /** Entries of a table between 1 and 2. */
 const ENTRIES = 128;
 /** Beyond this size of its argument, `exp` is 0 or infinite. */
 const EXP_RANGE = 750;
-/** From here on, e^-x is too small to change e^x. */
-const ONE_SIDED = 40;
-/** Below this size, sinh x and tanh x round to x. */
-const TINY = 7e-9;
 
 /** 2^(index / ENTRIES) */
 const rootOfTwo = lazyTable(ENTRIES, index => {
@@ -60,11 +57,6 @@ function roundedExp(x: Wide, doublings = 0): number {
   return scale(fraction.high, exponent + doublings);
 }
 
-function wideExp(x: number): Wide {
-  const { fraction, exponent } = splitExp(wide(x));
-  return multiply(fraction, wide(powerOfTwo(exponent)));
-}
-
 /** `x` must be positive and finite. */
 function wideLog(x: number): Wide {
   // The fraction is near 1, so that no digits cancel for an `x` just below 1.
@@ -85,7 +77,16 @@ function specialLog(x: number): number | null {
 
 export const exp = (x: number): number => roundedExp(wide(x));
 export const log = (x: number): number => specialLog(x) ?? wideLog(x).high;
-export const log10 = (x: number): number => specialLog(x) ?? divide(wideLog(x), LN_10).high;
+/** Returns e^x / 2, also where e^x overflows. */
+export const halfExp = (x: number): number => roundedExp(wide(x), -1);
+
+/** Rounds where glibc 2.36 does, so that the last digit is that of Redis on Linux. */
+export function log10(x: number): number {
+  const special = specialLog(x);
+  if (special !== null) return special;
+  const exponent = exponentOf(x) + (x < 1 ? 1 : 0);
+  return exponent * LOG10_2_REST + Math.LOG10E * log(scale(x, -exponent)) + exponent * LOG10_2;
+}
 
 /** The special cases follow C: 1 to any power is 1, even to the power of NaN. */
 export function pow(x: number, y: number): number {
@@ -102,27 +103,4 @@ export function pow(x: number, y: number): number {
   const logarithm = special === null ? wideLog(x) : wide(special);
   const rough = logarithm.high * y;
   return Math.abs(rough) > EXP_RANGE ? exp(rough) : roundedExp(multiply(logarithm, wide(y)));
-}
-
-export function sinh(x: number): number {
-  const size = Math.abs(x);
-  if (size < TINY) return x;
-  if (!(size < ONE_SIDED)) return Math.sign(x) * roundedExp(wide(size), -1);
-  const growth = wideExp(size);
-  return (Math.sign(x) * subtract(growth, divide(ONE, growth)).high) / 2;
-}
-
-export function cosh(x: number): number {
-  const size = Math.abs(x);
-  if (!(size < ONE_SIDED)) return roundedExp(wide(size), -1);
-  const growth = wideExp(size);
-  return add(growth, divide(ONE, growth)).high / 2;
-}
-
-export function tanh(x: number): number {
-  const size = Math.abs(x);
-  if (size < TINY) return x;
-  if (!(size < ONE_SIDED)) return Math.sign(x);
-  const growth = wideExp(2 * size);
-  return Math.sign(x) * divide(subtract(growth, ONE), add(growth, ONE)).high;
 }

@@ -3,12 +3,13 @@
  *
  * @module
  */
-import { cosh, exp, log, log10, pow, sinh, tanh } from './exponential.js';
+import { exp, log, log10, pow } from './exponential.js';
+import { cosh, sinh, tanh } from './hyperbolic.js';
 import { acos, asin, atan, atan2, cos, sin, tan } from './trigonometric.js';
 
 /**
  * These use only operations that IEEE 754 defines exactly, so all versions of Node.js and all processors get the same bits. Nearly every result
- * is the double nearest to the true value. A change of any result needs a new format level.
+ * is that of glibc 2.36. A change of any result needs a new format level.
  */
 export const PORTABLE_MATH = {
   acos,

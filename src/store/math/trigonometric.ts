@@ -36,6 +36,9 @@ export const HUGE_ANGLE = 1e12;
 const PI_BITS = 1280;
 const REST_BITS = 192;
 const TANGENTS = 64;
+const SINES = 256;
+/** Nearer to 1, the series of asin converges too slowly. This is the sine for a GEO distance of 13,000 km. */
+const MAX_SERIES_SINE = 0.86;
 /** Below this size, the Taylor polynomials need no table. The distances of a GEO search are mostly that small. */
 const SMALL = 1 / 128;
 
@@ -142,11 +145,37 @@ const otherLeg = (x: number): Wide => squareRoot(multiply(exactSum(1, x), exactS
 
 const hasMinus = (x: number): boolean => x < 0 || Object.is(x, -0);
 
+/** The Taylor series of asin around index / SINES: its value, its slope, and the coefficients from the ninth power down to the second. */
+const arcSineSeries = lazyTable(SINES, index => {
+  const x = index / SINES;
+  const slope = divide(ONE, otherLeg(x));
+  const higher: number[] = [];
+  // The coefficients follow from (1 - x²) y'' = x y'.
+  for (let n = 0, before = 0, last = slope.high; n < 8; n++) {
+    const next = ((n + 1) * (2 * n + 1) * x * last + n * n * before) / ((n + 1) * (n + 2) * (1 - x * x));
+    higher.unshift(next);
+    [before, last] = [last, next];
+  }
+  return { value: angleOf(wide(x), otherLeg(x)), slope, higher };
+});
+
+function nearArcSine(x: number): number {
+  const index = Math.round(x * SINES);
+  const r = x - index / SINES;
+  const { value, slope, higher } = arcSineSeries(index);
+  let tail = 0;
+  for (const coefficient of higher) tail = (tail + coefficient) * r;
+  const linear = slope.high * r;
+  const errors = sumError(value.high, linear) + productError(slope.high, r) + value.low;
+  return value.high + linear + (errors + (slope.low + tail) * r);
+}
+
 export function asin(x: number): number {
   const size = Math.abs(x);
   const square = x * x;
   if (size < SMALL)
     return x + x * square * (1 / 6 + square * (3 / 40 + square * (5 / 112 + square * (35 / 1152))));
+  if (size <= MAX_SERIES_SINE) return Math.sign(x) * nearArcSine(size);
   return size <= 1 ? Math.sign(x) * angleOf(wide(size), otherLeg(x)).high : Number.NaN;
 }
 

@@ -65,20 +65,20 @@ const DIGESTS: Readonly<Record<string, string>> = {
   'math.atan(x)': '1878f658e7c2',
   'math.ceil(x)': '3b3f28667b5f',
   'math.cos(x)': '2d9ad470451d',
-  'math.cosh(x)': 'b168c9dbf269',
+  'math.cosh(x)': '172c7fddf9cd',
   'math.deg(x)': '38758edfb9f0',
   'math.exp(x)': '6cbb4235fa9f',
   'math.floor(x)': 'bdc1cc5debf7',
   'math.frexp(x)': '3f75d90d500b',
   'math.log(x)': '74f89c325aa6',
-  'math.log10(x)': '9e0c957f3085',
+  'math.log10(x)': 'ec4f204639fb',
   'math.modf(x)': 'a9ec64a0a471',
   'math.rad(x)': 'b031c2e7a1de',
   'math.sin(x)': '0cdd5a6f0af2',
-  'math.sinh(x)': 'b59ae97a4891',
+  'math.sinh(x)': '2d4c6180b954',
   'math.sqrt(x)': 'b12b377fd086',
   'math.tan(x)': 'edda65a9a56c',
-  'math.tanh(x)': '3bda5b6e5a84',
+  'math.tanh(x)': '367598d50617',
   'math.atan2(x, y)': 'bac6bfc22414',
   'math.fmod(x, y)': '4b30cd893c69',
   'math.ldexp(x, y)': 'f7b8527c3704',
@@ -153,6 +153,13 @@ test('a result that a double can hold is exact', () => {
     assert.is(pow(base * base, 0.5), base);
   }
   for (let n = -22; n <= 22; n++) assert.equal([pow(10, n), log10(Number(`1e${n}`))], [Number(`1e${n}`), n]);
+});
+
+test('a result is that of glibc 2.36, also where another double is nearer to the true value', () => {
+  assert.is(PORTABLE_MATH.log10(0.6), -0.22184874961635637);
+  assert.is(PORTABLE_MATH.sinh(0.2), 0.20133600254109402);
+  assert.is(PORTABLE_MATH.cosh(0.4), 1.081072371838455);
+  assert.is(PORTABLE_MATH.tanh(0.7), 0.6043677771171636);
 });
 
 test('the engine computes powers of 2 exactly, which constants and geohashes rely on', () => {
