@@ -13,6 +13,8 @@ const TWO_64 = 2n ** 64n;
 
 /** Number of steps charged for a call, and for each conversion in the format. */
 const CALL_STEPS = 10;
+/** `CALL_STEPS` pays for this many digits of a float. */
+const USUAL_PRECISION = 14;
 
 interface Conversion {
   readonly flags: string;
@@ -96,7 +98,7 @@ function convert(reader: ArgumentReader, args: Args, at: number, conversion: Con
     case 'f':
     case 'g':
     case 'G':
-      reader.operations.machine.surcharge(CALL_STEPS + (precision ?? 0));
+      if (precision !== null && precision > USUAL_PRECISION) reader.operations.machine.surcharge(precision);
       return padNumber(floating(reader.number(args, at), conversion), conversion, true);
     case 'q':
       return quoted(reader.operations.machine, reader.text(args, at));

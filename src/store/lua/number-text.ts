@@ -123,6 +123,24 @@ export function untilZero(text: string): string {
   return zero < 0 ? text : text.slice(0, zero);
 }
 
+/** Parses a short number such as `12` or `-0.5` many times faster than `parseNumber`. Returns undefined for every other text. */
+export function parsePlainNumber(text: string): number | undefined {
+  if (text.length > EXACT_DIGITS) return undefined;
+  const start = text[0] === '-' ? 1 : 0;
+  let digits = 0;
+  // The divisor is 0 before the point. Both numbers are exact, so only the division rounds.
+  let divisor = 0;
+  for (let at = start; at < text.length; at++) {
+    const digit = text.charCodeAt(at) - 48;
+    if (digit >= 0 && digit <= 9) {
+      digits = 10 * digits + digit;
+      divisor *= 10;
+    } else if (text[at] === '.' && divisor === 0 && at > start) divisor = 1;
+    else return undefined;
+  }
+  return text.length === start ? undefined : (start === 0 ? digits : -digits) / (divisor || 1);
+}
+
 /** Parses a number as Lua does for a string operand. Returns undefined if the text is not a number. */
 export function parseNumber(source: string): number | undefined {
   if (DECIMAL.test(source) || SHORT_HEXADECIMAL.test(source)) return Number(source);

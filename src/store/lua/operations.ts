@@ -4,7 +4,7 @@
  * @module
  */
 import { type Machine, nameOf } from './machine.js';
-import { numberText, parseNumber } from './number-text.js';
+import { numberText, parseNumber, parsePlainNumber } from './number-text.js';
 import {
   Coroutine,
   first,
@@ -75,6 +75,8 @@ export class Operations {
   /** Returns a number, or the number that a string spells. Charges for the string. */
   toNumber(value: Value): number | undefined {
     if (typeof value !== 'string') return typeof value === 'number' ? value : undefined;
+    const plain = parsePlainNumber(value);
+    if (plain !== undefined) return plain;
     this.machine.chargeFlattening(value);
     this.machine.chargeSteps(value.length >>> 4);
     this.machine.surcharge(PARSE_STEPS);

@@ -72,7 +72,8 @@ export function scriptCost(words: readonly string[], level = RELEASED_LEVEL): st
   const store = { size: KEYS, peek: () => ({ value: { size: ELEMENTS } }) };
   const context = { store, runner: { machine }, commandNamed, isPartial: false, valueLimit: 1e6, level };
   try {
-    const reply = new ScriptCalls(context as unknown as Context, false, [], []).run(words);
+    const call = { name: 'script', keys: [], args: [], isReadOnly: false };
+    const reply = new ScriptCalls(context as unknown as Context, false, call).run(words);
     return isErrorReply(reply) ? reply.text : 'free';
   } catch (error) {
     if (!(error instanceof Cost)) throw error;

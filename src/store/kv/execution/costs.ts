@@ -69,6 +69,9 @@ export const weighted = (weight: number, cost: Cost): Cost => ({ ...cost, weight
 /** For a command whose weight was too low below level 14. */
 export const reweighted = (revisedWeight: number, cost: Cost): Cost => ({ ...cost, revisedWeight });
 
+/** For a command that is slow even with the smallest input. A higher weight would overcharge its large inputs. */
+export const withSetup = (setupSteps: number, cost: Cost): Cost => ({ ...cost, setupSteps });
+
 /** Each member is placed in the order of a sorted set. */
 export const ORDERED_WRITE = weighted(10, BY_ARGUMENTS);
 /** The key is placed in the order of the deadlines. */

@@ -10,7 +10,7 @@
  * @module
  */
 
-import { setSparse } from './sparse.js';
+import { type Cursor, setSparse } from './sparse.js';
 
 const MULTIPLIER = 0xc6a4a7935bd1e995n;
 const MASK = 2n ** 64n - 1n;
@@ -79,25 +79,32 @@ export function keptCount(value: string): number | null {
   return count;
 }
 
-/** Returns one byte per register, or null if the string is damaged. */
-export function readRegisters(value: string): Uint8Array | null {
-  const registers = new Uint8Array(REGISTERS);
+/** Raises `registers`, one byte each, to those of `value`. Returns false if the string is damaged. */
+export function mergeRegisters(registers: Uint8Array, value: string): boolean {
   if (isDense(value)) {
-    for (let index = 0; index < REGISTERS; index++) registers[index] = denseAt(value, index);
-    return registers;
+    const bytes = Buffer.from(value, 'latin1');
+    // Three bytes hold four registers.
+    for (let index = 0, at = HEAD_BYTES; index < REGISTERS; at += 3) {
+      const word = (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
+      for (let shift = 0; shift < 24; shift += 6) raiseTo(registers, index++, (word >> shift) & 63);
+    }
+    return true;
   }
   let index = 0;
   for (let at = HEAD_BYTES; at < value.length; at++) {
     const byte = value.charCodeAt(at);
     if (byte >= 0x80) {
       const end = index + (byte & 3) + 1;
-      if (end > REGISTERS) return null;
-      registers.fill(((byte >> 2) & 31) + 1, index, end);
-      index = end;
+      if (end > REGISTERS) return false;
+      while (index < end) raiseTo(registers, index++, ((byte >> 2) & 31) + 1);
     } else if (byte < 0x40) index += byte + 1;
     else index += (((byte & 0x3f) << 8) | value.charCodeAt(++at)) + 1;
   }
-  return index === REGISTERS ? registers : null;
+  return index === REGISTERS;
+}
+
+function raiseTo(registers: Uint8Array, index: number, rank: number): void {
+  if (rank > (registers[index] ?? 0)) registers[index] = rank;
 }
 
 /** Returns the register that an element changes, and the value that it gives the register. */
@@ -114,9 +121,9 @@ export function placeOf(element: string): { readonly index: number; readonly ran
 }
 
 /** Raises a register to `rank`. Returns the same string if the register is already as high, or null if the string is damaged. */
-export function raise(value: string, index: number, rank: number): string | null {
+export function raise(value: string, index: number, rank: number, cursor?: Cursor): string | null {
   if (!isDense(value)) {
-    const raised = setSparse(value, index, rank);
+    const raised = setSparse(value, index, rank, cursor);
     if (raised !== 'too large') return raised;
     const dense = toDense(value);
     return dense === null ? null : raise(dense, index, rank);
@@ -134,22 +141,23 @@ export function raise(value: string, index: number, rank: number): string | null
 /** Converts to the dense encoding and keeps the header. Returns null if the string is damaged. */
 function toDense(value: string): string | null {
   if (isDense(value)) return value;
-  const registers = readRegisters(value);
-  return registers === null ? null : denseOf(value, registers);
+  const registers = new Uint8Array(REGISTERS);
+  return mergeRegisters(registers, value) ? denseOf(value, registers) : null;
 }
 
 /** Returns the header of `value` with these registers in the dense encoding. */
 export function denseOf(value: string, registers: Uint8Array): string {
-  const bytes = Buffer.alloc(DENSE_BYTES + 1);
+  const bytes = Buffer.alloc(DENSE_BYTES);
   bytes.write(value.slice(0, HEAD_BYTES), 'latin1');
   bytes[ENCODING_AT] = DENSE;
-  for (const [index, rank] of registers.entries()) {
-    const at = HEAD_BYTES + ((index * 6) >> 3);
-    const shift = (index * 6) & 7;
-    const word = bytes.readUInt16LE(at) | (rank << shift);
-    bytes.writeUInt16LE(word & 0xffff, at);
+  for (let index = 0, at = HEAD_BYTES; index < REGISTERS; at += 3) {
+    let word = 0;
+    for (let shift = 0; shift < 24; shift += 6) word |= (registers[index++] ?? 0) << shift;
+    bytes[at] = word;
+    bytes[at + 1] = word >> 8;
+    bytes[at + 2] = word >> 16;
   }
-  return bytes.toString('latin1', 0, DENSE_BYTES);
+  return bytes.toString('latin1');
 }
 
 /** Marks the cached count as outdated after a change. */

@@ -6,7 +6,7 @@
 
 const HEAD_BYTES = 16;
 /** Default of Redis's setting `hll-sparse-max-bytes`. */
-const MAX_BYTES = 3000;
+export const MAX_SPARSE_BYTES = 3000;
 const HIGHEST_RANK = 32;
 const LONGEST_ZERO = 64;
 const LONGEST_VALUE = 4;
@@ -36,15 +36,30 @@ function encode(rank: number, length: number): string {
     : String.fromCharCode(rest);
 }
 
-/** Returns the same string if the register is already as high, or null if the string is damaged. */
-export function setSparse(value: string, index: number, rank: number): string | null | 'too large' {
+/** The code at which the next search begins, so that raising registers in their order passes the string once. */
+export interface Cursor {
+  at: number;
+  /** Index of the code's first register. */
+  first: number;
+}
+
+export const firstCode = (): Cursor => ({ at: HEAD_BYTES, first: 0 });
+
+/** Returns the same string if the register is already as high, or null if the string is damaged. Moves `cursor` to the code before the register's. */
+export function setSparse(
+  value: string,
+  index: number,
+  rank: number,
+  cursor = firstCode(),
+): string | null | 'too large' {
   if (rank > HIGHEST_RANK) return 'too large';
-  let at = HEAD_BYTES;
-  let before = at;
-  let first = 0;
+  // The last change may have merged the register into the cursor's code.
+  if (index < cursor.first + codeAt(value, cursor.at).length) Object.assign(cursor, firstCode());
+  let { at, first } = cursor;
   let code = codeAt(value, at);
   while (index >= first + code.length) {
-    before = at;
+    cursor.at = at;
+    cursor.first = first;
     at += code.bytes;
     first += code.length;
     if (at >= value.length) return null;
@@ -54,8 +69,8 @@ export function setSparse(value: string, index: number, rank: number): string | 
   const changed =
     encode(code.rank, index - first) + encode(rank, 1) + encode(code.rank, first + code.length - 1 - index);
   const added = changed.length - code.bytes;
-  if (added > 0 && value.length + added > MAX_BYTES) return 'too large';
-  return merged(value.slice(0, at) + changed + value.slice(at + code.bytes), before);
+  if (added > 0 && value.length + added > MAX_SPARSE_BYTES) return 'too large';
+  return merged(value.slice(0, at) + changed + value.slice(at + code.bytes), cursor.at);
 }
 
 /** Merges neighbouring codes with the same rank near `start`. */

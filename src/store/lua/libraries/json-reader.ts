@@ -5,7 +5,7 @@
  */
 
 import type { ArgumentReader } from '../arguments.js';
-import { parseNumber } from '../number-text.js';
+import { parseNumber, parsePlainNumber } from '../number-text.js';
 import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.js';
 import type { LuaError, Value } from '../value.js';
 import { LuaTable } from '../value.js';
@@ -174,10 +174,9 @@ class JsonReader {
   }
 
   #number(at: number): Token {
-    this.#reader.operations.machine.surcharge(SLOW_CALL_STEPS);
     NUMBER.lastIndex = at;
     const match = NUMBER.exec(this.#text)?.[0];
-    const value = match === undefined ? undefined : parseNumber(match);
+    const value = match === undefined ? undefined : (parsePlainNumber(match) ?? parseNumber(match));
     const isPlain = match !== undefined && /^-?(?:[1-9]|0(?![\dx]))/i.test(match);
     if (match === undefined || value === undefined) return { kind: 'T_ERROR', value: 'invalid token', at };
     if (!isPlain && !this.#settings.decodeInvalidNumbers)

@@ -268,4 +268,9 @@ test('a reader may inspect scripts and queue SELECT, and its scripts know that t
     assert.is(await ask(check('get'), check('del')), '1,null');
   }));
 
+test('redis.acl_check_cmd allows a writer to write, also in a script with the flag no-writes', () =>
+  withRole('read-write', async ask => {
+    assert.is(await ask(['EVAL', "#!lua flags=no-writes\nreturn redis.acl_check_cmd('del', 'k')", '0']), '1');
+  }));
+
 test.run();

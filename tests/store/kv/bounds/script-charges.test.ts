@@ -135,7 +135,7 @@ test('the list of calls has every built-in function', () => {
 for (const [level, digest] of [
   [4, '134897a9db91'],
   [13, '43bd99e04325'],
-  [14, 'f12fea378989'],
+  [14, 'd39e7f55a31f'],
 ] as const) {
   test(`the built-in functions have their pinned steps and memory at level ${level}`, () => {
     const costs = BUILT_IN_CALLS.map(call => measure(`${CALL_DATA} i = 3 ${call}`, level));
@@ -152,5 +152,28 @@ test('a script pays more for each claimed entry from level 14 on', () => {
   assert.is(new Replica(limits, 13).run('eval', script, '0'), null);
   assert.match(JSON.stringify(new Replica(limits, 14).run('eval', script, '0')), 'took more than');
 });
+
+test('plain numbers in strings and usual formats cost the same steps as at level 13', () => {
+  const script = "return ('%.2f %g'):format(tonumber('1700000000000') + '-0.25', math.max('3', '19.99'))";
+  assert.equal(measure(script), measure(script, 13));
+});
+
+for (const [call, count] of [
+  ["'pfmerge', 'all', 'visitors'", 80],
+  ["'geosearch', 'shops', 'frommember', i, 'byradius', 50, 'km', 'count', 1", 100],
+  ["'zscan', 'shops', 0, 'count', 500, 'match', 'none*'", 100],
+] as const) {
+  test(`a hundredth of the default steps suffices for ${count} calls of ${call}`, () => {
+    const replica = new Replica({
+      keyBytes: 1024,
+      valueBytes: 2 ** 20,
+      script: { ...LIMITS, steps: 300_000 },
+    });
+    const fill =
+      "for i = 1, 500 do redis.call('geoadd', 'shops', i / 1e4, 50, i) redis.call('pfadd', 'visitors', i % 50) end";
+    assert.is(replica.run('eval', fill, '0'), null);
+    assert.is(replica.run('eval', `for i = 1, ${count} do redis.call(${call}) end`, '0'), null);
+  });
+}
 
 test.run();

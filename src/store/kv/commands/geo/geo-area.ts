@@ -14,6 +14,7 @@ import {
   distanceBetween,
   FINEST_STEP,
   neighbour,
+  type Point,
   type Position,
 } from './geo-cells.js';
 
@@ -31,15 +32,24 @@ const FARTHER_NORTH = 80;
 export function distanceInside(
   math: MathFunctions,
   shape: Shape,
-  centre: Position,
-  place: Position,
+  centre: Point,
+  place: Point,
 ): number | null {
-  const distance = distanceBetween(math, centre, place);
-  if (shape.kind === 'circle') return distance <= shape.radius ? distance : null;
-  const east = distanceBetween(math, place, { longitude: centre.longitude, latitude: place.latitude });
-  const north = distanceBetween(math, place, { longitude: place.longitude, latitude: centre.latitude });
-  return east <= shape.width / 2 && north <= shape.height / 2 ? distance : null;
+  if (shape.kind === 'circle') {
+    const distance = distanceBetween(math, centre, place);
+    return distance <= shape.radius ? distance : null;
+  }
+  const isInside =
+    distanceBetween(math, place, onMeridian(centre, place.longitude)) <= shape.height / 2 &&
+    distanceBetween(math, place, onMeridian(place, centre.longitude)) <= shape.width / 2;
+  return isInside ? distanceBetween(math, centre, place) : null;
 }
+
+const onMeridian = ({ latitude, cosine }: Point, longitude: number): Point => ({
+  longitude,
+  latitude,
+  cosine,
+});
 
 /** Returns the grid step at which a cell and its neighbours usually cover `radius`. */
 function stepFor(radius: number, latitude: number): number {

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { powerOfTwo } from '../../../math/binary-exponent.js';
 import type { MathFunctions } from '../../../math/math-functions.js';
 
 export interface Position {
@@ -41,7 +42,7 @@ export function cellAt({ longitude, latitude }: Position, step: number, latitude
 }
 
 function indexOf(value: number, { min, max }: Bounds, step: number): number {
-  return Math.floor(((value - min) / (max - min)) * 2 ** step);
+  return Math.floor(((value - min) / (max - min)) * (1 << step));
 }
 
 /**
@@ -53,7 +54,7 @@ export function neighbour({ column, row, step }: Cell, columns: number, rows: nu
 }
 
 function moved(index: number, by: number, step: number): number {
-  const size = 2 ** step;
+  const size = 1 << step;
   return by === 0 ? index : (index + by + size) % size;
 }
 
@@ -64,14 +65,16 @@ export function areaOf({ column, row, step }: Cell): {
   return { longitude: sliceOf(column, step, LONGITUDES), latitude: sliceOf(row, step, LATITUDES) };
 }
 
-function sliceOf(index: number, step: number, { min, max }: Bounds): Bounds {
-  const at = (edge: number) => min + (edge / 2 ** step) * (max - min);
-  return { min: at(index), max: at(index + 1) };
+function sliceOf(index: number, step: number, all: Bounds): Bounds {
+  return { min: edgeOf(index, step, all), max: edgeOf(index + 1, step, all) };
 }
+
+const edgeOf = (index: number, step: number, { min, max }: Bounds): number =>
+  min + (index / (1 << step)) * (max - min);
 
 /** Returns the range of scores of all positions in a cell: from `start` (included) to `end` (not included). */
 export function scoresIn(cell: Cell): { readonly start: number; readonly end: number } {
-  const width = 2 ** (2 * (FINEST_STEP - cell.step));
+  const width = powerOfTwo(2 * (FINEST_STEP - cell.step));
   return { start: woven(cell) * width, end: woven(cell, 1) * width };
 }
 
@@ -104,18 +107,18 @@ export function scoreOfPosition(position: Position): number {
 
 /** Returns the centre of the finest cell. */
 export function positionOfScore(score: number): Position {
-  const [high, low] = [Math.floor(score / WOVEN_HALF), Math.trunc(score) % WOVEN_HALF];
-  const column = gather(high >> 1) * HALF + gather(low >> 1);
-  const { longitude, latitude } = areaOf({
-    column,
-    row: gather(high) * HALF + gather(low),
-    step: FINEST_STEP,
-  });
-  return { longitude: middleOf(longitude, LONGITUDES), latitude: middleOf(latitude, LATITUDES) };
+  const high = Math.floor(score / WOVEN_HALF);
+  const low = Math.trunc(score) - Math.trunc(score / WOVEN_HALF) * WOVEN_HALF;
+  return {
+    longitude: middleOf(gather(high >> 1) * HALF + gather(low >> 1), LONGITUDES),
+    latitude: middleOf(gather(high) * HALF + gather(low), LATITUDES),
+  };
 }
 
-const middleOf = ({ min, max }: Bounds, all: Bounds): number =>
-  Math.max(all.min, Math.min(all.max, (min + max) / 2));
+function middleOf(index: number, all: Bounds): number {
+  const middle = (edgeOf(index, FINEST_STEP, all) + edgeOf(index + 1, FINEST_STEP, all)) / 2;
+  return Math.max(all.min, Math.min(all.max, middle));
+}
 
 const GEOHASH_LETTERS = '0123456789bcdefghjkmnpqrstuvwxyz';
 
@@ -124,17 +127,25 @@ export function geohashText(position: Position): string {
   const bits = woven(cellAt(position, FINEST_STEP, ALL_LATITUDES));
   let text = '';
   for (let shift = 2 * FINEST_STEP - 5; shift > 0; shift -= 5) {
-    text += GEOHASH_LETTERS[Math.floor(bits / 2 ** shift) % 32];
+    text += GEOHASH_LETTERS[Math.floor(bits / powerOfTwo(shift)) & 31];
   }
   return `${text}0`;
 }
 
+/** A position with the cosine of its latitude. The cosine is the slowest part of a distance, so a search computes it once for each position. */
+export interface Point extends Position {
+  readonly cosine: number;
+}
+
+export function pointAt(math: MathFunctions, { longitude, latitude }: Position): Point {
+  return { longitude, latitude, cosine: math.cos(latitude * RADIANS) };
+}
+
 /** Returns the distance along the surface in metres (haversine formula). */
-export function distanceBetween(math: MathFunctions, a: Position, b: Position): number {
-  const [latitudeA, latitudeB] = [a.latitude * RADIANS, b.latitude * RADIANS];
-  const u = math.sin((latitudeB - latitudeA) / 2);
+export function distanceBetween(math: MathFunctions, a: Point, b: Point): number {
+  const u = math.sin((b.latitude * RADIANS - a.latitude * RADIANS) / 2);
   const v = math.sin((b.longitude * RADIANS - a.longitude * RADIANS) / 2);
-  return 2 * EARTH_RADIUS_M * math.asin(Math.sqrt(u * u + math.cos(latitudeA) * math.cos(latitudeB) * v * v));
+  return 2 * EARTH_RADIUS_M * math.asin(Math.sqrt(u * u + a.cosine * b.cosine * v * v));
 }
 
 /** Converts metres to degrees: northwards here, eastwards at a given latitude in `degreesEast`. */

@@ -13,6 +13,7 @@ import {
   searching,
   sizedBelowLevel4,
   weighted,
+  withSetup,
 } from '../../execution/costs.js';
 import { behindWords, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
 import { wholeReach } from '../../execution/reach.js';
@@ -24,6 +25,7 @@ import {
   distanceBetween,
   geohashText,
   type Position,
+  pointAt,
   positionOfScore,
   scoreOfPosition,
 } from './geo-cells.js';
@@ -67,8 +69,12 @@ function geodist(context: Context, args: readonly string[]): Reply {
   if (set === WRONG) return WRONG_TYPE;
   const [a, b] = [set?.scoreOf(from), set?.scoreOf(to)];
   if (a === undefined || b === undefined) return NIL;
-  return distanceReply(distanceBetween(context.math, positionOfScore(a), positionOfScore(b)) / unit);
+  const pointOf = (score: number) => pointAt(context.math, positionOfScore(score));
+  return distanceReply(distanceBetween(context.math, pointOf(a), pointOf(b)) / unit);
 }
+
+const SEARCH = withSetup(60, weighted(4, searching(null)));
+const STORING_SEARCH = withSetup(60, weighted(4, searching(wholeReach)));
 
 const reads = { access: 'read', family: 'geo', keys: ONE_KEY } as const;
 const writes = { access: 'write', family: 'geo', keys: ONE_KEY } as const;
@@ -113,7 +119,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'geohash',
     opcode: 263,
     arity: -2,
-    cost: reweighted(16, sizedBelowLevel4(BY_ARGUMENTS)),
+    cost: reweighted(4, sizedBelowLevel4(BY_ARGUMENTS)),
     summary: 'Returns the geohashes of places',
     execute: eachPosition(position => (position === undefined ? NIL : geohashText(position))),
   },
@@ -122,7 +128,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'geosearch',
     opcode: 264,
     arity: -7,
-    cost: reweighted(12, weighted(4, searching(null))),
+    cost: SEARCH,
     summary: 'Returns the places in a circle or a box',
     ...inSteps(search({ name: 'geosearch', mayStore: false, isFree: true })),
   },
@@ -131,7 +137,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'geosearchstore',
     opcode: 265,
     arity: -8,
-    cost: reweighted(12, weighted(4, searching(wholeReach))),
+    cost: STORING_SEARCH,
     keyFlags: 'OW update|RO access',
     keys: TWO_KEYS,
     summary: 'Stores the places in a circle or a box',
@@ -142,7 +148,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadius',
     opcode: 266,
     arity: -6,
-    cost: reweighted(12, weighted(4, searching(wholeReach))),
+    cost: STORING_SEARCH,
     keyFlags: 'RO access|OW update',
     events: ['georadiusstore'],
     keys: storing(6),
@@ -155,7 +161,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadiusbymember',
     opcode: 267,
     arity: -5,
-    cost: reweighted(12, weighted(4, searching(wholeReach))),
+    cost: STORING_SEARCH,
     keyFlags: 'RO access|OW update',
     events: ['georadiusstore'],
     keys: storing(5),
@@ -168,7 +174,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadius_ro',
     opcode: 268,
     arity: -6,
-    cost: reweighted(12, weighted(4, searching(null))),
+    cost: SEARCH,
     summary: 'Returns the places around a position',
     ...inSteps(radiusAroundPlace({ name: 'georadius_ro', mayStore: false, isFree: false })),
   },
@@ -177,7 +183,7 @@ export const GEO_COMMANDS: readonly Command[] = [
     name: 'georadiusbymember_ro',
     opcode: 269,
     arity: -5,
-    cost: reweighted(12, weighted(4, searching(null))),
+    cost: SEARCH,
     summary: 'Returns the places around another place',
     ...inSteps(radiusAroundMember({ name: 'georadiusbymember_ro', mayStore: false, isFree: false })),
   },

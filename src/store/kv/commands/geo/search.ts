@@ -16,7 +16,7 @@ import { orderNumbers } from '../../sorting.js';
 import { SortedSetValue } from '../../values/sorted-set-value.js';
 import { storeResult } from '../sorted-sets/result.js';
 import { cellsAround, distanceInside } from './geo-area.js';
-import { type Position, positionOfScore, scoresIn } from './geo-cells.js';
+import { type Position, pointAt, positionOfScore, scoresIn } from './geo-cells.js';
 import { parseSearchOptions, type SearchForm, type SearchOptions } from './search-options.js';
 import { type MeasuredShape, parseCircle, parsePlace } from './units.js';
 
@@ -64,9 +64,10 @@ function* findAround(
   const count = near.reduce((sum, { start, end }) => sum + end - start, 0);
   // Other commands may change the set in the pauses.
   const source = count >= STEP_ELEMENTS ? set.copy() : set;
+  const origin = pointAt(math, centre);
   const look = (member: string, score: number): void => {
     if (members.length >= limit) return;
-    const distance = distanceInside(math, shape, centre, positionOfScore(score));
+    const distance = distanceInside(math, shape, origin, pointAt(math, positionOfScore(score)));
     if (distance === null) return;
     members.push(member);
     scores.push(score);
@@ -141,7 +142,7 @@ function* inOrder(
 ): Pausing<ArrayLike<number> | null> {
   if (order === null) return null;
   // Subtract from 0, because negating 0 would give -0.
-  const numbers = Float64Array.from(distances, distance => (order === 'ASC' ? distance : 0 - distance));
+  const numbers = new Float64Array(distances).map(distance => (order === 'ASC' ? distance : 0 - distance));
   if (numbers.length > STEP_ELEMENTS) return yield* orderNumbers(numbers);
   return distances.map((_, row) => row).sort((a, b) => (numbers[a] ?? 0) - (numbers[b] ?? 0));
 }

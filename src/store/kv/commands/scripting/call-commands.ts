@@ -80,21 +80,32 @@ const FEW_WORDS = 16;
 const equalWord = (words: readonly string[], word: string): string | undefined =>
   words.length > FEW_WORDS ? undefined : words.find(each => each === word);
 
+export interface ScriptInvocation {
+  readonly name: string;
+  readonly keys: readonly string[];
+  readonly args: readonly string[];
+  /** Whether the command is EVAL_RO, EVALSHA_RO or FCALL_RO. */
+  readonly isReadOnly: boolean;
+}
+
 /** Runs the commands that one run of a script calls. */
 export class ScriptCalls implements ScriptCommands {
   readonly #context: Context;
   readonly #isReadOnly: boolean;
+  /** The log has no users. But only a user who may write can send EVAL, EVALSHA or FCALL. */
+  readonly #userMayWrite: boolean;
   /** Keys that the call of the script names. */
   readonly #keys: readonly string[];
   readonly #args: readonly string[];
   #hasWritten = false;
   #copiedBytes = 0;
 
-  constructor(context: Context, isReadOnly: boolean, keys: readonly string[], args: readonly string[]) {
-    this.#args = args;
+  constructor(context: Context, isReadOnly: boolean, call: ScriptInvocation) {
+    this.#args = call.args;
     this.#context = context;
     this.#isReadOnly = isReadOnly;
-    this.#keys = keys;
+    this.#userMayWrite = !call.isReadOnly;
+    this.#keys = call.keys;
   }
 
   /** A limit of the store ends the script even in `redis.pcall`. Otherwise the script could keep its other writes without this one. */
@@ -125,6 +136,7 @@ export class ScriptCalls implements ScriptCommands {
     const steps = callSteps(context, command, args);
     const weight = weightOf(context, command);
     machine.takeSteps(weight * steps);
+    machine.surcharge(command.cost.setupSteps ?? 0);
     const { shared } = context.databases;
     shared.cause = command.name;
     shared.args = args;
@@ -181,9 +193,8 @@ export class ScriptCalls implements ScriptCommands {
     const name = (words[0] ?? '').toLowerCase();
     const command = this.#context.commandNamed(name);
     if (command === undefined && OWN[name] === undefined) return null;
-    // The log has no users. But a read-only user can run only read-only scripts.
     const isWrite = PUBLISHING.has(name) || (command?.access === 'write' && name !== 'select');
-    if (this.#isReadOnly && isWrite && this.#context.level >= ACL_CHECK_LEVEL) return false;
+    if (!this.#userMayWrite && isWrite && this.#context.level >= ACL_CHECK_LEVEL) return false;
     return !NOT_FROM_SCRIPTS.has(name);
   }
 

@@ -8,17 +8,10 @@ import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
 import { wordsOfFirstLine } from '../../scripts/first-line.js';
 import { type RegisteredFunction, SCRIPT_FLAGS } from '../../scripts/register-function.js';
 import type { Run } from '../../scripts/script-runner.js';
-import { ScriptCalls } from './call-commands.js';
+import { ScriptCalls, type ScriptInvocation } from './call-commands.js';
 
 const NO_FUNCTION = error('ERR Function not found');
 const MAY_WRITE = error('ERR Can not execute a script with write flag using *_ro command.');
-
-interface ScriptInvocation {
-  readonly name: string;
-  readonly keys: readonly string[];
-  readonly args: readonly string[];
-  readonly isReadOnly: boolean;
-}
 
 export interface ScriptCall extends ScriptInvocation {
   readonly text: string;
@@ -89,7 +82,8 @@ function functionNamed(
   );
 }
 
-function runOf(context: Context, { name, keys, args }: ScriptInvocation, isReadOnly: boolean): Run {
+function runOf(context: Context, call: ScriptInvocation, isReadOnly: boolean): Run {
+  const { name, keys, args } = call;
   return {
     name,
     keys,
@@ -98,7 +92,7 @@ function runOf(context: Context, { name, keys, args }: ScriptInvocation, isReadO
     seed: context.random(2 ** 31),
     level: context.level,
     keepAlive: context.keepAlive,
-    commands: new ScriptCalls(context, isReadOnly, keys, args),
+    commands: new ScriptCalls(context, isReadOnly, call),
   };
 }
 

@@ -19,6 +19,7 @@ import {
   STORED_RANGE,
   sizedBelowLevel4,
   UNION,
+  withSetup,
 } from '../../execution/costs.js';
 import { COUNTED_KEYS, KEY_AND_COUNTED_KEYS, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
 import {
@@ -293,7 +294,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
     name: 'zscan',
     opcode: 224,
     arity: -3,
-    cost: reweighted(16, ELEMENT_SCAN),
+    cost: withSetup(100, reweighted(4, ELEMENT_SCAN)),
     summary: 'Returns members and scores step by step',
     difference: 'A cursor may be used at any node that has caught up.',
     ...inSteps(zscan),

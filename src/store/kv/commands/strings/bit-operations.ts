@@ -6,7 +6,7 @@
 
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { BIT_OPERATION, reweighted, searching } from '../../execution/costs.js';
+import { BIT_OPERATION, reweighted, searching, withSetup } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
 import { parsePosition } from '../../numbers/integer.js';
@@ -54,6 +54,8 @@ const COMBINATIONS: ReadonlyMap<string, Combine> = new Map<string, Combine>([
 
 /** Number of string pieces combined in one step. */
 const PIECES_IN_A_STEP = 8;
+/** Allocating pieces takes much longer than combining short strings. A paused command keeps its pieces until it ends. */
+let sparePieces: readonly [TextPiece, TextPiece] | null = null;
 
 function bitop(context: Context, args: readonly string[]): Reply | PausingReply {
   const [name = '', target = '', ...keys] = args;
@@ -84,7 +86,8 @@ function* combineTexts(
   length: number,
 ): PausingReply {
   const result = Buffer.allocUnsafe(length);
-  const [into, from] = [new TextPiece(), new TextPiece()];
+  const [into, from] = sparePieces ?? [new TextPiece(), new TextPiece()];
+  sparePieces = null;
   const [first = '', ...others] = sources;
   let taken = 0;
   for (let at = 0; at < length; at += into.length) {
@@ -95,6 +98,7 @@ function* combineTexts(
     }
     into.bytes.copy(result, at, 0, into.length);
   }
+  sparePieces = [into, from];
   // `toString` allocates a lot of memory at once, so let other commands run first.
   if (taken > PIECES_IN_A_STEP) yield;
   const before = store.getForWrite(target);
@@ -169,7 +173,7 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
     name: 'bitop',
     opcode: 400,
     arity: -4,
-    cost: reweighted(4, BIT_OPERATION),
+    cost: withSetup(60, reweighted(4, BIT_OPERATION)),
     keyFlags: 'OW update|RO access',
     events: ['set'],
     access: 'write',

@@ -5,7 +5,7 @@
  */
 
 import type { Command, Context } from '../../execution/command.js';
-import { REGISTER_MERGE, REGISTER_UPDATE, reweighted } from '../../execution/costs.js';
+import { REGISTER_MERGE, REGISTER_UPDATE } from '../../execution/costs.js';
 import { ALL_KEYS, ONE_KEY } from '../../execution/key-places.js';
 import { estimate } from '../../hyperloglog/estimate.js';
 import {
@@ -14,12 +14,14 @@ import {
   isDense,
   isHyperLogLog,
   keptCount,
+  mergeRegisters,
   placeOf,
   REGISTERS,
   raise,
-  readRegisters,
   withoutCount,
 } from '../../hyperloglog/registers.js';
+import { firstCode, MAX_SPARSE_BYTES } from '../../hyperloglog/sparse.js';
+import { PORTABLE_MATH_LEVEL } from '../../level.js';
 import { WRONG_TYPE } from '../../replies/error-replies.js';
 import { type ErrorReply, error, OK, type Reply } from '../../replies/reply.js';
 
@@ -64,12 +66,8 @@ function merge(context: Context, keys: readonly string[]): Merged | ErrorReply {
     const value = valueAt(context, key);
     if (value === null) continue;
     if (typeof value === 'object') return value;
-    const others = readRegisters(value);
-    if (others === null) return DAMAGED;
+    if (!mergeRegisters(registers, value)) return DAMAGED;
     hasDense ||= isDense(value);
-    for (let index = 0; index < REGISTERS; index++) {
-      registers[index] = Math.max(registers[index] ?? 0, others[index] ?? 0);
-    }
   }
   return { registers, hasDense };
 }
@@ -93,12 +91,15 @@ function pfcount(context: Context, keys: readonly string[]): Reply {
 
 /** Writes the registers into `value`. The result stays sparse as long as possible, as in Redis. Returns null if `value` is damaged. */
 function withRegisters(value: string, { registers, hasDense }: Merged): string | null {
+  if (hasDense) return denseOf(value, registers);
+  const cursor = firstCode();
   let sparse: string | null = value;
   for (let index = 0; index < REGISTERS; index++) {
-    if (sparse === null) return null;
-    if (hasDense || isDense(sparse)) return denseOf(sparse, registers);
     const rank = registers[index] ?? 0;
-    if (rank > 0) sparse = raise(sparse, index, rank);
+    if (rank === 0) continue;
+    sparse = raise(sparse, index, rank, cursor);
+    if (sparse === null) return null;
+    if (isDense(sparse)) return denseOf(sparse, registers);
   }
   return sparse;
 }
@@ -108,8 +109,12 @@ function pfmerge(context: Context, keys: readonly string[]): Reply {
   if ('kind' in merged) return merged;
   const [target = ''] = keys;
   const before = valueAt(context, target);
-  const value = withRegisters(typeof before === 'string' ? before : EMPTY, merged);
+  const start = typeof before === 'string' ? before : EMPTY;
+  const value = withRegisters(start, merged);
   if (value === null) return DAMAGED;
+  // Each new register of a sparse value copies the string.
+  if (!merged.hasDense && context.level >= PORTABLE_MATH_LEVEL)
+    context.meter.work += Math.max(0, Math.min(value.length, MAX_SPARSE_BYTES) - start.length);
   put(context, target, withoutCount(value));
   return OK;
 }
@@ -144,7 +149,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
     name: 'pfmerge',
     opcode: 412,
     arity: -2,
-    cost: reweighted(8, REGISTER_MERGE),
+    cost: REGISTER_MERGE,
     keyFlags: 'RW access insert|RO access',
     events: ['pfadd'],
     access: 'write',
