@@ -77,15 +77,15 @@ export class LoggedLimit {
 
   write(out: ByteWriter): void {
     out.f64(this.reserveFromBytes(LOGGED_LIMIT_LEVEL));
-    out.f64(this.#level < LOGGED_LIMIT_LEVEL ? UNBOUNDED : this.#lastLimitBytes);
     out.f64(this.#creditBytes);
     out.text(this.members);
+    out.f64(this.#level < LOGGED_LIMIT_LEVEL ? UNBOUNDED : this.#lastLimitBytes);
   }
 
-  read(input: ByteReader): void {
+  read(input: ByteReader, end: number): void {
     this.#reserveFromBytes = input.f64();
-    this.#lastLimitBytes = input.f64();
     this.#creditBytes = input.f64();
     this.members = input.text();
+    if (input.position < end) this.#lastLimitBytes = input.f64();
   }
 }

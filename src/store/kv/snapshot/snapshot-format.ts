@@ -16,8 +16,8 @@
  * watches     f64 number of marks so far, u32 count, count × (u16 database, f64 change of its last swap),
  *             u32 count, count × (u16 database, text key, f64 version, f64 number) (store/watch-versions.ts); missing: no mark and no swap
  * hosts       text: the list of hosts as JSON (host-list.ts); missing: the hosts have never changed
- * limit       f64 start of the reserve, f64 last limit with room, f64 credit, text limits of the members (logged-limit.ts);
- *             missing: Infinity, Infinity, 0, none
+ * limit       f64 start of the reserve, f64 credit, text limits of the members, optionally f64 last limit with room (logged-limit.ts);
+ *             missing: Infinity, 0, none, Infinity
  * string      u32 slot, f64 deadlineMs, f64 version, text key, text value
  * collection  u32 slot, f64 deadlineMs, f64 version, text key, u8 type, u32 number of elements
  * elements    u32 slot, u32 count, count texts (a hash: field, value, field, …)

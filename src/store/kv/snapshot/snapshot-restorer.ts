@@ -143,7 +143,7 @@ export class Restorer {
     if (this.#complete) throw corrupt('bytes after the end');
     try {
       if (kind === RECORD.string && this.#header !== null) this.#readString(input, data, end);
-      else this.#dispatch(kind, input);
+      else this.#dispatch(kind, input, end);
     } catch (cause) {
       if (cause instanceof RangeError || cause instanceof SyntaxError) throw corrupt(cause.message);
       throw cause;
@@ -151,7 +151,7 @@ export class Restorer {
     if (input.position !== end) throw corrupt(`record of kind ${kind} has a wrong length`);
   }
 
-  #dispatch(kind: number, input: ByteReader): void {
+  #dispatch(kind: number, input: ByteReader, end: number): void {
     if ((this.#header === null) !== (kind === RECORD.header)) throw corrupt('header misplaced');
     switch (kind) {
       case RECORD.header:
@@ -173,7 +173,7 @@ export class Restorer {
         this.#state.databases.shared.watchVersions.read(input);
         break;
       case RECORD.limit:
-        this.#state.context.loggedLimit.read(input);
+        this.#state.context.loggedLimit.read(input, end);
         break;
       case RECORD.hosts:
         this.#state.hosts = parseHostList(input.text());
