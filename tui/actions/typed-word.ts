@@ -41,8 +41,12 @@ function nameStartIn(text: string): string {
   return ends.find(end => NAMES.some(name => name.startsWith(end))) ?? '';
 }
 
-/** Several waiting letters are an unfinished or misspelled name. Only `xr`, which kills and revives a node, is a usual pair of keys. */
-const isUnfinishedName = ({ waiting }: TypedWord): boolean => /^[a-z]{2,}$/.test(waiting) && waiting !== 'xr';
+/** `xr` kills and revives a node. `xl` cuts a link and selects the next one. */
+const USUAL_PAIR = /^(?:xr|.[hjkl])$/;
+
+/** If more text follows, several waiting letters are an unfinished or misspelled name. */
+const isUnfinishedName = ({ text, waiting }: TypedWord): boolean =>
+  /^[a-z]{2,}$/.test(waiting) && !USUAL_PAIR.test(nameStartIn(text));
 
 const changesOnlyView = ({ state, effects }: Transition): boolean =>
   takesWords(state) && effects.every(({ kind }) => kind === 'read-calls' || kind === 'replay');
@@ -73,7 +77,9 @@ function pressAll(state: State, letters: string, press: Press): Transition {
 export function endWait(state: State, press: Press): Transition {
   const { word } = state;
   if (word === null || word.waiting === '') return only(state);
-  if (isUnfinishedName(word)) return only(openLine(state, word));
+  // Two letters alone are keys, except in `pu`: an undo cannot act in the same moment as its change.
+  const isPairOfKeys = nameStartIn(word.text).length === 2 && !word.waiting.endsWith('u');
+  if (isUnfinishedName(word) && !isPairOfKeys) return only(openLine(state, word));
   return pressAll({ ...state, word: { ...word, waiting: '', before: {} } }, word.waiting, press);
 }
 
@@ -95,7 +101,7 @@ function pressOrWait(state: State, word: TypedWord, key: KeyPress, press: Press)
 function typeLetter(state: State, word: TypedWord, key: KeyPress, press: Press): Transition {
   const asKeys = pressAll(state, word.waiting, press);
   const text = (word.text + key.text).slice(-MAX_LETTERS);
-  const isAnswer = key.text === 'n' && asKeys.state.mode.kind === 'confirm';
+  const isAnswer = asKeys.state.mode.kind === 'confirm' && bindingOf(key.text, asKeys.state) !== null;
   const hasStrayLetter = word.hasStrayLetter || !(isAnswer || isKey(asKeys.state, key.text));
   const longer = { ...word, text, hasStrayLetter };
   const nameStart = nameStartIn(text);
@@ -115,8 +121,9 @@ export function typeKey(state: State, key: KeyPress, nowMs: number, press: Press
   const word = known.waiting !== '' || nowMs - known.lastMs < WORD_GAP_MS ? known : NO_WORD;
   if (takesWords(state) && !isTypedAhead(state, key)) {
     if (/^[a-z]$/i.test(key.text)) return typeLetter(state, { ...word, lastMs: nowMs }, key, press);
-    // As in `n2> get a`.
-    if (word.hasStrayLetter && /^[^:?]/.test(key.text)) return press(openLine(state, word), key);
+    // As in `n2> get a` and `pt 3 2`.
+    const isText = word.hasStrayLetter ? /^[^:?]/.test(key.text) : key.text === ' ' && isUnfinishedName(word);
+    if (isText) return press(openLine(state, word), key);
   }
   return andThen(endWord(state, press), at => press(at, key));
 }

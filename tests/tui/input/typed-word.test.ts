@@ -76,13 +76,20 @@ test('quick keys that spell no name act in their order, each on the node that wa
   const sent = (keys: string) => typeAt(new User(), 100, keys).press().sent();
   assert.equal(sent('xjjx'), ['kill 0', 'kill 2']);
   assert.equal(sent('xr'), ['kill 0', 'revive 0']);
+  assert.equal(sent('st'), ['snapshot 0', 'transfer 0']);
   assert.equal(sent('jjki'), ['isolate 1']);
   assert.equal(new User().press('x', 'down').sent(), ['kill 0']);
   assert.equal(new User().press('e').press('x').sent(), ['kill 0']);
 });
 
-test('a quick n answers the question of q', () => {
-  assert.is(typeAt(new User(), 200, 'qn').state.mode.kind, 'panels');
+test('x and l in turns cut a row of links, although xl begins XLEN', () => {
+  const user = new User({}, { focus: 'links', link: { from: 0, to: 1 } });
+  assert.equal(typeAt(user, 200, 'xlxlx').press().sent(), ['edit 0 1 1', 'edit 0 2 1', 'edit 0 3 1']);
+});
+
+test('a quick letter answers the question of q', () => {
+  for (const keys of ['qn', 'qN']) assert.is(typeAt(new User(), 200, keys).state.mode.kind, 'panels');
+  for (const keys of ['qy', 'qY']) assert.equal(typeAt(new User(), 200, keys).effects(), [{ kind: 'quit' }]);
 });
 
 test('a reply that opens its window does not swallow a waiting key', () => {
@@ -99,6 +106,8 @@ test('a misspelled or unfinished name goes to the command line as it is', () => 
     'gset a 1',
     'kkill 1',
     'hello there',
+    'pt 3 2',
+    'kil',
     'pu',
   ]) {
     const user = typeAt(new User(), 150, line).press();
