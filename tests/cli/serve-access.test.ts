@@ -93,6 +93,13 @@ test('the command line and the terminal UI take the password from the environmen
   assert.match(stranger.stderr, /NOAUTH/);
 });
 
+test('a connection that keeps types reports a missing password like any other', async () => {
+  const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS, keepsTypes: true });
+  const refusal = await client.command(['INCR', 'n']).catch(String);
+  client.close();
+  assert.match(String(refusal), 'NOAUTH Authentication required');
+});
+
 test('metrics and health are served', async () => {
   assert.match(server.output(), `metrics: http://127.0.0.1:${METRICS_PORT}/metrics and /health\n`);
   const health = await eventually('health', async () => {

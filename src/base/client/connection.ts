@@ -242,7 +242,10 @@ async function introduce(connection: ClientConnection, options: ConnectOptions):
     if (answer.kind === 'unknown') throw answer.error;
   }
   if (database !== 0) await connection.command(['SELECT', String(database)]);
-  if (options.keepsTypes === true) await connection.command(['HELLO', '3']);
+  if (options.keepsTypes !== true) return;
+  const hello = await connection.execute(['HELLO', '3']);
+  // The next command reports a missing password, without advice about a HELLO that the user has not sent.
+  if (hello.kind !== 'ok' && hello.error.replyCode !== 'NOAUTH') throw hello.error;
 }
 
 /** Converts errors during the setup to errors that are certain: no command of the user was sent yet. */
