@@ -37,14 +37,14 @@ test('a write shows its result, also if an older server leaves the result out of
   assert.match(textOf(user), 'Committed as entry 9 of term 7. Its result is OK.');
 });
 
-test('the selected call stays selected and readable while newer calls replace it', () => {
+test('a listed call stays reachable and readable while newer calls arrive', () => {
   const calls = (...ids: number[]) =>
     ids.map(id => ({ id, args: ['GET'], clientName: '' }) as unknown as RecentCall);
   const user = new User()
     .press('L')
-    .learns({ kind: 'calls', calls: calls(2, 1) })
+    .learns({ kind: 'calls', calls: calls(3, 2, 1) })
     .press('down');
-  user.learns({ kind: 'calls', calls: calls(5, 4, 3) }).press('enter');
+  user.learns({ kind: 'calls', calls: calls(6, 5, 4) }).press('down', 'enter');
   user.learns({ kind: 'life', life: 'call:1', lines: ['executed'] });
   user.learns({ kind: 'life', life: 'call:1', lines: ['no call 1 is known'], hasFailed: true });
   assert.match(user.screen(), /Call 1 \(as of.*executed/s);

@@ -49,19 +49,17 @@ function isTyped(call: RecentCall, { atMs, reply, fate }: EventLine, name: strin
   );
 }
 
-/** Renews the open list. Below the first row, the selection stays on its call, and that call stays listed. */
+/** Renews the open list. Once the selection has left the first row, the rows stay in place, so that the user can reach a call under load. */
 export function takeCalls(state: State, { calls, problem }: Extract<SessionEvent, { kind: 'calls' }>): State {
   const { mode } = state;
   if (mode.kind !== 'calls') return state;
   const own = ownCalls(state);
   const typed = own.map(line => ({ line, name: clientOf(line) }));
   const others = calls.filter(call => !typed.some(({ line, name }) => isTyped(call, line, name)));
-  const selected = mode.at === 0 ? undefined : [...(mode.own ?? []), ...(mode.calls ?? [])][mode.at];
-  const isSelected = ({ id }: EventLine | RecentCall): boolean => id === selected?.id;
-  const isOfOther = selected !== undefined && 'args' in selected;
-  if (isOfOther && !others.some(isSelected)) others.push(selected);
-  const at = isOfOther ? own.length + others.findIndex(isSelected) : Math.max(0, own.findIndex(isSelected));
-  return { ...state, mode: { ...mode, own, calls: others, problem, at } };
+  if (mode.at === 0) return { ...state, mode: { ...mode, own, calls: others, problem } };
+  const listed = mode.calls ?? [];
+  const renewed = listed.map(call => others.find(({ id }) => id === call.id) ?? call);
+  return { ...state, mode: { ...mode, calls: listed.length === 0 ? others : renewed, problem } };
 }
 
 export const openCalls: ActionHandler = state => ({
