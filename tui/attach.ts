@@ -70,7 +70,10 @@ class AttachedCluster implements ClusterHandle {
   /** The control ports of all hosts. */
   #hosts: readonly NodeAddress[];
   readonly #heldSpeed: HeldSpeed | null;
-  readonly #heldClients = new HeldClients(line => this.#ask(line));
+  readonly #heldClients = new HeldClients(
+    line => this.#ask(line),
+    line => this.#tellNodes(line),
+  );
   #isStopping = false;
   #isStopped = false;
 
@@ -112,6 +115,21 @@ class AttachedCluster implements ClusterHandle {
   async #askHosts(line: string): Promise<void> {
     if (this.#hosts.length <= 1) return;
     await Promise.all(this.#hosts.map(host => new AttachedControls([host], this.#access).execute(line)));
+  }
+
+  /** Sends a line to every node, unless this program uses a control port, which no fault pauses. */
+  #tellNodes(line: string): void {
+    if (this.#followsHosts) return;
+    for (const node of this.#nodes) {
+      const times = { timeoutMs: STATUS_TIMEOUT_MS, deadlineMs: STATUS_TIMEOUT_MS };
+      const client = new ClusterClient({ ...this.#access, nodes: [node], ...times });
+      const close = (): void => {
+        client.close();
+        this.#controls.delete(client);
+      };
+      this.#controls.add(client);
+      executeRemotely(client, line).then(close, close);
+    }
   }
 
   async #ask(line: string): Promise<CommandResult> {

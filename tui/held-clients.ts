@@ -19,6 +19,7 @@ type Ask = (line: string) => Promise<CommandResult>;
 export class HeldClients {
   readonly #program = randomUUID();
   readonly #ask: Ask;
+  readonly #tellNodes: (line: string) => void;
   /** By the name of each owner. */
   readonly #renewals = new Map<string, NodeJS.Timeout>();
   /** Each named client that a server has known, as its owner and its name. */
@@ -27,9 +28,13 @@ export class HeldClients {
   #isOlderServer = false;
   #isReleased = false;
 
-  /** @param ask sends the text of a `CHAOS` command */
-  constructor(ask: Ask) {
+  /**
+   * @param ask sends the text of a `CHAOS` command
+   * @param tellNodes sends a renewal while the previous one has no reply, because the node of `ask` may be paused
+   */
+  constructor(ask: Ask, tellNodes: (line: string) => void = () => {}) {
     this.#ask = ask;
+    this.#tellNodes = tellNodes;
   }
 
   async execute(line: string, sender: Sender = 'tui'): Promise<CommandResult> {
@@ -73,7 +78,7 @@ export class HeldClients {
     };
     this.#renewals.set(
       owned.owner,
-      setInterval(() => isAsking || void renew(), RENEW_EVERY_MS),
+      setInterval(() => (isAsking ? this.#tellNodes(withOwner(owned, '')) : void renew()), RENEW_EVERY_MS),
     );
   }
 

@@ -27,6 +27,7 @@ import { callOutcomeOf } from './language/commands/calls.js';
 import type { LogKind } from './language/commands/command-row.js';
 import { KvFailure } from './language/commands/kv.js';
 import { ExpectationFailure } from './language/commands/session.js';
+import { membersOf } from './language/commands/shape-links.js';
 import { isScript, type OwnerId } from './language/execution/client-owners.js';
 import {
   type CommandAnswer,
@@ -196,7 +197,8 @@ class LineInterpreter implements Interpreter {
       return { kind: 'failed', text: control.noLinks, code: 'unsupported' };
     // Programs pass their users' data through the library and CHAOS.
     const isLiteral = caller.role === 'operator' && owner.name === '';
-    const action = parse(line, { nodes: control.matrix().length, names, anyMessage, isLiteral });
+    const members = () => membersOf(caller.context);
+    const action = parse(line, { nodes: control.matrix().length, members, names, anyMessage, isLiteral });
     if (action === null) return DONE;
     const isData = isLiteral && rowOf(withoutTry(action)).group === 'KV';
     const onNames = isData || !line.includes('$') ? null : remarkOnNames(wordsOf(line), action, names);

@@ -18,6 +18,7 @@ import { activeFaultsOf, lineOf } from '../../../src/contract/faults/active-faul
 import { restoreLinks } from '../../../src/contract/faults/restore-faults.js';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
+import { attach } from '../../../tui/attach.js';
 import { withThreeHosts } from '../hosts/simulated-hosts.js';
 
 const fileOf = (lines: string) => ({ path: '', script: parseScript(lines.replaceAll('; ', '\n')) });
@@ -155,6 +156,13 @@ simulated('a random disk error revives the node of an older host', async ({ hand
   assert.deepEqual(repairsOf(nodeFaultsOf(older)[0] ?? assert.fail(), older), ['disk 1 ok', 'try revive 1']);
 });
 
+simulated('a partition that omits a member is a syntax error', async ({ handle }) => {
+  assert.equal((await handle.execute('partition 0 | 1')).kind, 'invalid');
+  assert.throws(() => parseScript('partition 0 | 1', { nodes: 3 }), /every node in a group, also 2/);
+  for (const change of ['remove 2', 'try remove follower', 'start remove 2'])
+    assert.doesNotThrow(() => parseScript(`${change}\npartition 0 | 1`, { nodes: 3 }));
+});
+
 simulated('a list with one node twice gets a note', async ({ script }) => {
   const { notes } = await script('let a = 1; let b = 1; pause $a,2; resume all; kill $a,$b; revive $a,$b');
   assert.match(notes.map(noteText).join('\n'), /^line 5: .*names node 1 twice.*$/);
@@ -195,6 +203,21 @@ simulated('a suspended script learns that its workload has ended', async ({ hand
   const result = await handle.execute(owned('expect linearizable'), 'gateway');
   assert.ok(result.kind === 'failed' && result.isUndecided, result.text);
 });
+
+simulated(
+  'a script keeps its workload while the node of its connection is paused',
+  async ({ handle, chaos }) => {
+    const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+    const attached = await attach({ host, port }, {}, false);
+    const [{ failure }] = await Promise.all([
+      toolsOf(attached).script(
+        'workload counter rate 10; random delay every 2s for 10s; expect linearizable',
+      ),
+      chaos('wait 1500ms; pause 0; wait 7s; resume 0'),
+    ]).finally(() => attached.stop());
+    assert.equal(failure, null);
+  },
+);
 
 simulated('the clients of a workload reach every member', async ({ handle, chaos }) => {
   await chaos('workload counter rate 50; add 3; remove 0; add 4; wait 2s');

@@ -12,6 +12,8 @@ import { isOneTypoAway } from './typo.js';
 export interface ParseContext {
   /** Number of nodes in the cluster. */
   readonly nodes?: number;
+  /** Returns the nodes that will be members when the line runs. Absent if they are unknown. */
+  readonly members?: () => readonly number[];
   /** Names set with `let` so far. */
   readonly names?: ReadonlySet<string>;
   /** Clients that `as` has named so far. */

@@ -124,6 +124,7 @@ class ScriptParser {
   #hasCommands = false;
   /** Cluster size after the last `add` command: the number of its node plus 1. */
   #added = 0;
+  #hasChangedMembers = false;
 
   constructor(context: ParseContext) {
     this.#context = context;
@@ -202,7 +203,11 @@ class ScriptParser {
   #parseContext(): ParseContext {
     const founders = this.#nodes ?? this.#context.nodes;
     const known = { ...this.#context, names: this.#names, clients: this.#clients };
-    return founders === undefined ? known : { ...known, nodes: Math.max(founders, this.#added) };
+    if (founders === undefined) return known;
+    // Without a size from the caller, the script may meet a running cluster that has removed nodes.
+    const knowsMembers = this.#context.nodes !== undefined && !this.#hasChangedMembers;
+    const members = () => Array.from({ length: founders }, (_, node) => node);
+    return { ...known, nodes: Math.max(founders, this.#added), ...(knowsMembers && { members }) };
   }
 
   #isHeader(): boolean {
@@ -294,6 +299,7 @@ class ScriptParser {
     this.#hasCommands ||= action.kind !== 'seed';
     const plain = effectiveAction(action);
     if (plain.kind === 'add') this.#countAdded(plain.node);
+    this.#hasChangedMembers ||= plain.kind === 'add' || plain.kind === 'remove';
     const remark =
       remarkOn(tokens.map(({ text }) => text).join(' ')) ?? remarkOnNames(tokens, action, this.#names);
     this.#blocks.at(-1)?.body.push({

@@ -72,6 +72,7 @@ const readGroups = (reader: ArgumentReader): readonly Group[] => {
   }
   if (groups.at(-1)?.length === 0) reader.fail(end, reader.nodeExpectation(), 'the end of the line');
   checkSecondGroup(reader, groups, end);
+  checkCoverage(reader, groups, end);
   return groups;
 };
 
@@ -97,7 +98,16 @@ const picksIn = (
   return picks;
 };
 
-/** A single group must leave out a node. Only the running cluster knows whether several groups cover its members. */
+/** Several groups of plain numbers must contain every member. */
+const checkCoverage = (reader: ArgumentReader, groups: readonly Group[], end: number): void => {
+  const named = groups.flat().map(pick => (pick.kind === 'node' ? pick.node : null));
+  if (groups.length === 1 || named.includes(null)) return;
+  const missing = reader.context.members?.().find(node => !named.includes(node));
+  if (missing !== undefined)
+    reader.fail(end, `every node in a group, also ${missing}`, 'the end of the line');
+};
+
+/** A single group must leave out a node. */
 const checkSecondGroup = (reader: ArgumentReader, [first, second]: readonly Group[], end: number): void => {
   if (second === undefined && first?.length === reader.context.nodes)
     reader.fail(
