@@ -43,7 +43,7 @@ test('a host of a full store waits for its loading node', async () => {
     const own = { node: 1, host: 'self', state: 'up', phase: 'loading', health: { state }, raft: null };
     const status = { leader: null, nodes: [own], links: [] } as unknown as ClusterStatus;
     const waitFor: Parameters<typeof awaitServing>[0]['waitFor'] = async isReady => {
-      verdicts.push(isReady(status));
+      verdicts.push(await isReady(status));
       return status;
     };
     await awaitServing({ waitFor }, 'self');
