@@ -1,10 +1,21 @@
 /** Runs Sidekiq, BullMQ and Celery through one rolling restart. The seed chooses the first host. */
-import { QUEUE_PROGRAMS } from '../../../bench/restarts/queue-programs.js';
+import { QUEUE_PROGRAMS, type QueueProgram } from '../../../bench/restarts/queue-programs.js';
 import { isInstalled, rollingRestarts } from '../../../bench/restarts/rolling-restarts.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { need } from '../search.js';
 
-const programs = QUEUE_PROGRAMS.filter(({ name }) => ['sidekiq', 'bullmq', 'celery'].includes(name));
+/**
+ * On a busy machine, BullMQ's bulk of jobs can delay a reply beyond Sidekiq's timeout of 7 s. Sidekiq then drops the job in that reply,
+ * although no host has stopped.
+ */
+function withLongTimeout(program: QueueProgram): QueueProgram {
+  if (program.name !== 'sidekiq') return program;
+  const setting = 'Sidekiq.configure_server { |config| config.redis = { network_timeout: 60 } }';
+  return { ...program, files: { ...program.files, 'jobs.rb': `${program.files['jobs.rb']}\n${setting}` } };
+}
+
+const NAMES = ['sidekiq', 'bullmq', 'celery'];
+const programs = QUEUE_PROGRAMS.filter(({ name }) => NAMES.includes(name)).map(withLongTimeout);
 for (const program of programs) need(isInstalled(program), String(program.needs));
 const port = await freePorts(1);
 
