@@ -209,13 +209,17 @@ simulated(
   async ({ handle, chaos }) => {
     const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
     const attached = await attach({ host, port }, {}, false);
-    const [{ failure }] = await Promise.all([
-      toolsOf(attached).script(
-        'workload counter rate 10; random delay every 2s for 10s; expect linearizable',
-      ),
-      chaos('wait 1500ms; pause 0; wait 7s; resume 0'),
-    ]).finally(() => attached.stop());
-    assert.equal(failure, null);
+    try {
+      const [{ failure }] = await Promise.all([
+        toolsOf(attached).script(
+          'workload counter rate 10; random delay every 2s for 10s; expect linearizable',
+        ),
+        chaos('wait 1500ms; pause 0; wait 7s; resume 0'),
+      ]);
+      assert.equal(failure, null);
+    } finally {
+      await attached.stop();
+    }
   },
 );
 
