@@ -37,7 +37,7 @@ export class LoggedLimit {
   }
 
   /**
-   * The most bytes that a fixed limit leaves uncounted. An upgrade from below `DATA_COST_LEVEL` counts the same data higher, and gets the
+   * The most bytes that the limit leaves uncounted. An upgrade from below `DATA_COST_LEVEL` counts the same data higher, and gets the
    * difference as a credit. The credit shrinks with such data, and never grows again.
    */
   get creditBytes(): number {

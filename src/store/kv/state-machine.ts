@@ -178,9 +178,10 @@ export class StateMachine {
     return this.byteSize - Math.min(creditBytes, Math.max(0, context.extraBytes));
   }
 
-  /** The size that the limit `auto` bounds: the best estimate of the memory after a restart. It does not depend on the format level. */
+  /** The size that the limit `auto` bounds: the estimate of the memory after a restart, but no more than a fixed limit charges. */
   get memoryBytes(): number {
-    return this.#state.context.dataBytesAt(DATA_COST_LEVEL) - this.#state.databases.overcountBytes;
+    const { context, databases } = this.#state;
+    return Math.min(this.chargedBytes, context.dataBytesAt(DATA_COST_LEVEL) - databases.overcountBytes);
   }
 
   /** The value of `byteSize` at which the reserve of a full store begins. Infinity if no batch has shown that yet. */

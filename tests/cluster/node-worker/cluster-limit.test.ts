@@ -199,6 +199,18 @@ test('an upgrade does not fill a fixed limit, but new data count in full', () =>
   assert.ok(restarted.isFull && restarted.replica.machine.byteSize < 1.01 * MIB);
 });
 
+test('with auto, an upgrade fills the store only if the measured memory is full', () => {
+  const old = new Node(1, 'fixed', 12);
+  old.addWideEntries('old', 2200);
+  for (const level of [12, NEWEST_LEVEL]) {
+    const upgraded = new Node(1, 'auto', level, old);
+    upgraded.run('del', 'missing');
+    assert.not(upgraded.isFull || new Node(1, 'auto', level, upgraded).isFull, `level ${level}`);
+    upgraded.usedMib = 1;
+    assert.ok(upgraded.isFull);
+  }
+});
+
 test('only a running node that measures its memory can be full alone', () => {
   const node = new Node(100, 'fixed');
   const isFullWith = (report: Partial<NodeAddress>): boolean => {
