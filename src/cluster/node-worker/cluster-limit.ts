@@ -123,9 +123,11 @@ export class ClusterLimit implements StoreLimit {
     return this.#members[0]?.limitBytes ?? 0;
   }
 
-  #freeBytes({ limitBytes, kind }: Member): number {
+  #freeBytes({ limitBytes, kind, isDown }: Member): number {
     if (limitBytes === 0) return Number.POSITIVE_INFINITY;
-    return limitBytes - (kind === 'auto' ? this.#machine.memoryBytes : this.#machine.chargedBytes);
+    if (kind !== 'auto') return limitBytes - this.#machine.chargedBytes;
+    // A member that is down cannot measure whether the credit of an upgrade hides real memory.
+    return limitBytes - (isDown ? this.#machine.restartBytes : this.#machine.memoryBytes);
   }
 
   readonly #isFull = (member: Member): boolean =>

@@ -178,10 +178,15 @@ export class StateMachine {
     return this.byteSize - Math.min(creditBytes, Math.max(0, context.extraBytes));
   }
 
-  /** The size that the limit `auto` bounds: the estimate of the memory after a restart, but no more than a fixed limit charges. */
-  get memoryBytes(): number {
+  /** The estimate of the memory after a restart. It is at most `byteSize`. */
+  get restartBytes(): number {
     const { context, databases } = this.#state;
-    return Math.min(this.chargedBytes, context.dataBytesAt(DATA_COST_LEVEL) - databases.overcountBytes);
+    return Math.min(this.byteSize, context.dataBytesAt(DATA_COST_LEVEL) - databases.overcountBytes);
+  }
+
+  /** The size that the limit `auto` bounds while a node also measures its memory: `restartBytes` with the credit of an upgrade. */
+  get memoryBytes(): number {
+    return Math.min(this.chargedBytes, this.restartBytes);
   }
 
   /** The value of `byteSize` at which the reserve of a full store begins. Infinity if no batch has shown that yet. */

@@ -211,6 +211,16 @@ test('with auto, an upgrade fills the store only if the measured memory is full'
   }
 });
 
+test('with auto, a smaller host that is down grants no credit, so that it can return', () => {
+  const old = new Node(1, 'fixed', 12);
+  old.addWideEntries('old', 2200);
+  const upgraded = new Node(100, 'auto', NEWEST_LEVEL, old);
+  for (const isUp of [true, false]) {
+    upgraded.hear({ isUp, room: { limitBytes: MIB, kind: 'auto' } });
+    assert.is(upgraded.isFull, !isUp);
+  }
+});
+
 test('only a running node that measures its memory can be full alone', () => {
   const node = new Node(100, 'fixed');
   const isFullWith = (report: Partial<NodeAddress>): boolean => {
