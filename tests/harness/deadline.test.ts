@@ -98,7 +98,9 @@ test('a final read gets a second try after a long timeout', () => {
     toLose = 1;
   };
   return withProxiedStore(lossy, async store => {
-    const result = await runVirtualTest(store, SEQUENTIAL, { durationMs: 300, timeoutMs: 30_000, onLoadEnd });
+    // This is virtual time, and longer than the test's usual wait for a silent store.
+    const timeoutMs = 30_000;
+    const result = await runVirtualTest(store, SEQUENTIAL, { durationMs: 300, timeoutMs, onLoadEnd });
     assert.is(verdictLine(result), 'PASS');
   });
 });
