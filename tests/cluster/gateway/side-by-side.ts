@@ -144,12 +144,17 @@ const CHANGE = />2\r\n\$10\r\ninvalidate\r\n\*1\r\n\$1\r\n\w\r\n/g;
 /** Removes invalidation messages and replaces stream IDs, which contain the time of the server. */
 const withoutChanges = (text: string): string => text.replace(CHANGE, '').replace(/\b\d{13}-\d+/g, 'ID');
 
+/** Redis 7.0 has its own error for a consumer whose stream is gone. This store replies as Redis 8 does. */
+const STREAM_GONE = '-UNBLOCKED the stream key no longer exists';
+const asRedis7 = (here: string, redis: string): string =>
+  redis.includes(STREAM_GONE) ? here.replace(/-(?:WRONGTYPE|NOGROUP No such key) .*/, STREAM_GONE) : here;
+
 /**
  * Compares the messages of both servers. A client may receive invalidations earlier or more often than from Redis, but never fewer. A
  * blocked client is served by a separate log entry, so it is notified both of the change before that entry and of its own change.
  */
 const agrees = (here: string, redis: string): boolean =>
-  withoutChanges(here) === withoutChanges(redis) &&
+  withoutChanges(asRedis7(here, redis)) === withoutChanges(redis) &&
   (redis.match(CHANGE) ?? []).every(change => here.includes(change));
 
 const isWait = ({ commands: [first = []] }: Step): boolean => /^(B[LRZ]|XREAD)/.test(first[0] ?? '');

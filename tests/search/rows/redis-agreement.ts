@@ -36,6 +36,12 @@ async function fewest(
   return left;
 }
 
+/** In Redis, SORT gives a sorted set a hash table, which ZSCAN then reads in a random order. */
+function withoutScansAfterSort(commands: readonly Words[]): readonly Words[] {
+  const sortAt = commands.findIndex(([name = '']) => name.startsWith('sort'));
+  return sortAt < 0 ? commands : commands.filter(([name], at) => at < sortAt || name !== 'zscan');
+}
+
 need(isRedisInstalled(), 'Redis 7');
 const redis = await RedisProcess.start(await freePorts(1));
 
@@ -44,7 +50,7 @@ export async function run(seed: number): Promise<void> {
   // Half of the seeds draw from only one family.
   const only = FAMILY_NAMES[(seed >> 1) % (2 * FAMILY_NAMES.length)];
   const families = only === undefined ? FAMILY_NAMES : [only];
-  const commands = randomCommands(seed, COMMANDS, families);
+  const commands = withoutScansAfterSort(randomCommands(seed, COMMANDS, families));
   const differs = (some: readonly Words[]) =>
     firstDisagreement(redis, some, protocol, answerOfReplica(levelFor(families)));
   const found = await differs(commands);

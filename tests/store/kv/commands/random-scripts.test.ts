@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { freePorts } from '../../../helpers/free-ports.js';
 import { testSeed } from '../../../helpers/test-seed.js';
 import { comparable } from '../comparable.js';
+import { levelFor } from '../disagreement.js';
 import { FAMILY_NAMES, randomCommands } from '../random/random-commands.js';
 import { isRedisInstalled, RedisProcess } from '../redis-process.js';
 import { Replica } from '../replica.js';
@@ -31,7 +32,7 @@ if (isRedisInstalled()) {
 
   async function compare(seed: number): Promise<void> {
     for (const family of FAMILY_NAMES) {
-      const replica = new Replica();
+      const replica = new Replica(undefined, levelFor([family]));
       await redis.call(['FLUSHALL']);
       for (const [i, words] of randomCommands(seed, COMMANDS, [family]).entries()) {
         const call = ['eval', SCRIPTS[i % SCRIPTS.length] ?? '', '0', ...words];
