@@ -22,9 +22,20 @@ export const LETTER_WAIT_MS = 480;
 const WORD_GAP_MS = 700;
 /** A held key makes an endless word, of which only the end is kept. */
 const MAX_LETTERS = 30;
+/** Letters that begin no name act as keys when more than this number of them would wait. */
+const MAX_MISSPELLED = 4;
+/** Undo and heal look for a change in the status, so they cannot act in the same moment as that change. */
+const NEEDS_STATUS = /[uH]/;
 
 const NAMES: readonly string[] = [...COMMAND_NAMES, ...LOCAL_NAMES, ...REDIS_NAMES, 'exit'];
-const NO_WORD: TypedWord = { text: '', waiting: '', hasStrayLetter: false, before: {}, lastMs: 0 };
+const NO_WORD: TypedWord = {
+  text: '',
+  waiting: '',
+  awaitsStatus: false,
+  hasStrayLetter: false,
+  before: {},
+  lastMs: 0,
+};
 
 /** Performs the action of a key. */
 type Press = (state: State, key: KeyPress) => Transition;
@@ -46,7 +57,11 @@ const USUAL_PAIR = /^(?:xr|.[hjkl])$/;
 
 /** If more text follows, several waiting letters are an unfinished or misspelled name. */
 const isUnfinishedName = ({ text, waiting }: TypedWord): boolean =>
-  /^[a-z]{2,}$/.test(waiting) && !USUAL_PAIR.test(nameStartIn(text));
+  /^[a-z]{2,}$/.test(waiting) && (waiting.length > 2 || !USUAL_PAIR.test(nameStartIn(text)));
+
+/** As in `ptu 3 2`. A move to another node shows that the letters are keys. */
+const mayMisspell = (word: TypedWord, letter: string): boolean =>
+  isUnfinishedName(word) && word.waiting.length < MAX_MISSPELLED && !/[jkA-Z]/.test(letter);
 
 const changesOnlyView = ({ state, effects }: Transition): boolean =>
   takesWords(state) && effects.every(({ kind }) => kind === 'read-calls' || kind === 'replay');
@@ -77,15 +92,19 @@ function pressAll(state: State, letters: string, press: Press): Transition {
 export function endWait(state: State, press: Press): Transition {
   const { word } = state;
   if (word === null || word.waiting === '') return only(state);
-  // Two letters alone are keys, except in `pu`: an undo cannot act in the same moment as its change.
-  const isPairOfKeys = nameStartIn(word.text).length === 2 && !word.waiting.endsWith('u');
-  if (isUnfinishedName(word) && !isPairOfKeys) return only(openLine(state, word));
-  return pressAll({ ...state, word: { ...word, waiting: '', before: {} } }, word.waiting, press);
+  const later = word.waiting.slice(1).search(NEEDS_STATUS);
+  const due = later === -1 ? word.waiting : word.waiting.slice(0, later + 1);
+  const waiting = word.waiting.slice(due.length);
+  return pressAll(
+    { ...state, word: { ...word, waiting, awaitsStatus: waiting !== '', before: {} } },
+    due,
+    press,
+  );
 }
 
 /** Call this before any input that is no letter. */
 export const endWord = (state: State, press: Press): Transition =>
-  state.word === null ? only(state) : andThen(endWait(state, press), at => only({ ...at, word: null }));
+  state.word === null ? only(state) : pressAll({ ...state, word: null }, state.word.waiting, press);
 
 /** Adds a letter to a word in which no letter waits. */
 function pressOrWait(state: State, word: TypedWord, key: KeyPress, press: Press): Transition {
@@ -109,15 +128,20 @@ function typeLetter(state: State, word: TypedWord, key: KeyPress, press: Press):
   if (NAMES.includes(nameStart) || (hasStrayLetter && new Set(text).size > 1))
     return only(openLine(state, longer));
   if (word.waiting === '') return pressOrWait(state, longer, key, press);
-  if (nameStart.length > word.waiting.length && key.name !== 'K')
+  if ((nameStart.length > word.waiting.length && key.name !== 'K') || mayMisspell(word, key.text))
     return only({ ...state, word: { ...longer, waiting: word.waiting + key.text } });
-  if (isUnfinishedName(word)) return only(openLine(state, longer));
+  // The selection moves at once, while the undo of `pu` still waits.
+  if (/[jk]/.test(key.text) && /^.u$/.test(word.waiting))
+    return andThen(endWait({ ...state, word: longer }, press), at => press(at, key));
+  if (NEEDS_STATUS.test(key.text) && takesWords(asKeys.state))
+    return andThen(asKeys, at => only({ ...at, word: { ...longer, waiting: key.text, before: {} } }));
   return andThen(asKeys, at => pressOrWait(at, { ...longer, before: {} }, key, press));
 }
 
 /** Handles a key from the keyboard. */
 export function typeKey(state: State, key: KeyPress, nowMs: number, press: Press): Transition {
   const known = state.word ?? NO_WORD;
+  if (known.awaitsStatus) return andThen(endWait(state, press), at => typeKey(at, key, nowMs, press));
   const word = known.waiting !== '' || nowMs - known.lastMs < WORD_GAP_MS ? known : NO_WORD;
   if (takesWords(state) && !isTypedAhead(state, key)) {
     if (/^[a-z]$/i.test(key.text)) return typeLetter(state, { ...word, lastMs: nowMs }, key, press);

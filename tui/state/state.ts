@@ -184,6 +184,8 @@ export interface TypedWord {
   readonly text: string;
   /** The last letters of the text, which have not acted as keys yet. */
   readonly waiting: string;
+  /** Whether the waiting letters are certainly keys, which only wait for the status. */
+  readonly awaitsStatus: boolean;
   /** Whether one of the letters is no key. */
   readonly hasStrayLetter: boolean;
   /** The former values of what the other letters have changed in the view. */

@@ -7,7 +7,7 @@ import { LOCAL_NAMES } from '../../../tui/prompt/local-commands.js';
 import { REDIS_NAMES } from '../../../tui/state/prompt/redis-lines.js';
 import { PANELS } from '../../../tui/state/state.js';
 import { NOW_MS, statusOf } from '../fixtures.js';
-import { User } from '../user.js';
+import { User, type UserOptions } from '../user.js';
 
 let nowMs = NOW_MS + 3_600_000;
 
@@ -77,9 +77,35 @@ test('quick keys that spell no name act in their order, each on the node that wa
   assert.equal(sent('xjjx'), ['kill 0', 'kill 2']);
   assert.equal(sent('xr'), ['kill 0', 'revive 0']);
   assert.equal(sent('st'), ['snapshot 0', 'transfer 0']);
+  assert.equal(sent('stjx'), ['snapshot 0', 'transfer 0', 'kill 1']);
+  assert.equal(sent('stx'), ['snapshot 0', 'transfer 0', 'kill 0']);
+  assert.equal(sent('stK'), ['snapshot 0', 'transfer 0', 'kill leader']);
   assert.equal(sent('jjki'), ['isolate 1']);
   assert.equal(new User().press('x', 'down').sent(), ['kill 0']);
   assert.equal(new User().press('e').press('x').sent(), ['kill 0']);
+});
+
+test('a quick undo or heal takes back the key before it', () => {
+  const cases: readonly (readonly [string, UserOptions, readonly string[]])[] = [
+    ['pu', { paused: [0] }, ['pause 0', 'resume 0']],
+    ['puj', { paused: [0] }, ['pause 0', 'resume 0']],
+    ['xu', { down: [0] }, ['kill 0', 'revive 0']],
+    ['iH', { drops: [[0, 1, 1]] }, ['isolate 0', 'heal']],
+  ];
+  for (const [keys, fault, lines] of cases) {
+    const user = typeAt(new User(), 200, keys);
+    if (user.state.jobs.length === 0) user.press();
+    user.answered({ kind: 'done', text: '' }).hears(fault).press();
+    assert.equal([user.sent(), user.state.mode.kind], [lines, 'panels']);
+  }
+});
+
+test('a hesitation before the t of put leaves no node paused', () => {
+  const user = typeAt(new User(), 200, 'pu')
+    .press()
+    .hears({ paused: [0] });
+  user.learns({ kind: 'input', event: { kind: 'key', name: 't', text: 't' }, nowMs: nowMs + 650 });
+  assert.equal([user.sent(), user.state.line.text], [['pause 0', 'resume 0'], 'put']);
 });
 
 test('x and l in turns cut a row of links, although xl begins XLEN', () => {
@@ -107,8 +133,7 @@ test('a misspelled or unfinished name goes to the command line as it is', () => 
     'kkill 1',
     'hello there',
     'pt 3 2',
-    'kil',
-    'pu',
+    'pu 3 2',
   ]) {
     const user = typeAt(new User(), 150, line).press();
     assert.equal([user.sent(), user.state.line.text], [[], line]);
