@@ -21,6 +21,7 @@ const OF_REDIS_CLI: ReadonlyMap<string, string> = new Map([
   ['--pass', 'RAFTKV_PASSWORD'],
   ['--user', 'RAFTKV_USER'],
 ]);
+const TAKE_NUMBERS: readonly string[] = ['--database', '--port'];
 /** With one of these options, the program exits with 0 and executes nothing. */
 const QUESTIONS: ReadonlyMap<string, string> = new Map([
   ['-V', 'version'],
@@ -54,7 +55,7 @@ export async function withOptionsFirst(
     const [name = ''] = word.split('=', 1);
     const option = command.options.find(({ long }) => long === name);
     if (option === undefined && !QUESTIONS.has(word)) {
-      const meant = optionMeant(command, name, rest.length > 0 || name !== word);
+      const meant = optionMeant(command, name, name === word ? rest[0] : word.slice(name.length + 1));
       if (meant !== null) suspects.push({ at: operands.length, name, meant });
       operands.push(word);
     } else if (option?.required !== true || name !== word) options.push(word);
@@ -80,13 +81,19 @@ async function isData(operation: readonly string[], at: number): Promise<boolean
   return operation.length === Math.abs(OWN_ARITIES.get(name) ?? commandNamed(name)?.arity ?? 0);
 }
 
-/** Returns null if the word resembles no option. */
-function optionMeant(command: Command, name: string, hasValue: boolean): string | null {
-  if (hasValue && OF_REDIS_CLI.has(name)) return OF_REDIS_CLI.get(name) ?? null;
+/** Returns null if the word resembles no option. An abbreviation or an option of redis-cli counts only with a value that fits. */
+function optionMeant(command: Command, name: string, value: string | undefined): string | null {
+  const fits = (meant: string): boolean =>
+    value !== undefined && (!TAKE_NUMBERS.includes(meant) || /^\d*$/.test(value));
+  const replacement = OF_REDIS_CLI.get(name);
+  if (replacement !== undefined) return fits(replacement) ? replacement : null;
   const known = command.options.flatMap(({ long }) => long ?? []);
-  if (/^--[a-z]{2}/i.test(name))
-    return closest(name, known) ?? known.find(long => long.startsWith(name)) ?? null;
-  return known.find(long => long === name.replace(/^[-\u2010-\u2015\u2212]/, '--')) ?? null;
+  if (!/^--[a-z]{2}/i.test(name))
+    return known.find(long => long === name.replace(/^[-\u2010-\u2015\u2212]/, '--')) ?? null;
+  const abbreviated = command.options.find(
+    ({ long = '', required }) => long.startsWith(name) && (!required || fits(long)),
+  );
+  return closest(name, known) ?? abbreviated?.long ?? null;
 }
 
 /** `client put --help` and `chaos kill leader --help` ask for the help. `client put KEY --help` must not look like a stored value. */

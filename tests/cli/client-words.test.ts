@@ -29,6 +29,7 @@ test('a word that was probably meant as an option is refused at each place, and 
   for (const words of [
     '--databse 2',
     '--data=2',
+    '--data 2',
     '--DB 2',
     '-db 2',
     '—db 2',
@@ -59,8 +60,15 @@ test('a word like an option is data where the operation needs it', async () => {
     'set k --data ex 9',
   ])
     assert.is(await sorted(`${line} --json`), `--json -- ${line}`);
-  for (const line of ['put k v --data', 'scan --jsno', 'flushdb --db2', 'rpush l a --jsno', 'del -n 2'])
+  for (const line of ['put k v --data 2', 'scan --jsno', 'flushdb --db2', 'rpush l a --jsno', 'del -n 2'])
     await rejects(sorted(line), /put -- before it/, line);
+});
+
+test('a short form of an option is data without a value that fits the option', async () => {
+  for (const words of ['--data', '--data x', '--data=x', '--conn', '-n hello', '-p dir'])
+    assert.is(await sorted(`rpush l a ${words}`), `-- rpush l a ${words}`);
+  for (const words of ['--databse', '--db2', '--conn db1', '--js'])
+    await rejects(sorted(`unlink cart ${words}`), /put -- before it/, words);
 });
 
 const DATA = [
