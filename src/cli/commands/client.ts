@@ -13,7 +13,7 @@ import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
 import { plainCount } from '../../base/text/count.js';
 import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.js';
 import { casRefusal, type KvAction, kvArguments } from '../../cluster/chaos/language/commands/kv.js';
-import { lineOfWords, runLine } from '../remote/command-line.js';
+import { lineOfWords, runLine, withStoppedTimeHint } from '../remote/command-line.js';
 import { askNode, explained, type LocatedCluster } from '../remote/connection.js';
 import { runKeyCommand } from '../remote/key-command.js';
 import {
@@ -87,8 +87,13 @@ const onKeys =
     const action = actionOf(args.map(bytesOfText));
     const words = kvArguments(action);
     const choices = { keepsTypes: true, failsWhenFull: true };
-    const reply = await explained(() => runKeyCommand(config, words, flags.db, choices).catch(asErrorReply));
-    if (reply.kind === 'error') throw new OperationFailed(printedReply(words, reply));
+    const reply = await withStoppedTimeHint(config, async () => {
+      const answer = await explained(() =>
+        runKeyCommand(config, words, flags.db, choices).catch(asErrorReply),
+      );
+      if (answer.kind === 'error') throw new OperationFailed(printedReply(words, answer));
+      return answer;
+    });
     if (action.kind === 'cas' && reply.kind === 'nil') throw new OperationFailed(casRefusal(action));
     printText(printedReply(words, reply), flags);
   };

@@ -69,19 +69,25 @@ export const runLine = async (config: LocatedCluster, line: string): Promise<str
   const isStuck = needsTime && durationOf(action) > 0 && (await isTimeStopped(config));
   const extraMs = isStuck ? 0 : durationOf(action);
   const execute = withRemoteRecordings(text => runOnControl(config, text, extraMs));
-  const sentAtMs = performance.now();
-  const result = await execute(print(action)).catch(async error => {
-    const hasWaited =
-      performance.now() - sentAtMs > config.rpcTimeoutMs || messageOf(error).startsWith('outcome unknown');
-    if (!hasWaited || !needsTime || !(await isTimeStopped(config))) throw error;
-    throw new OperationFailed(
-      `${messageOf(error)}, because time stands still: \`raftkv chaos resume all\` lets it go on`,
-    );
-  });
+  const send = () => execute(print(action));
+  const result = await (needsTime ? withStoppedTimeHint(config, send) : send());
   if (result.kind !== 'done') throw new OperationFailed(result.text);
   const remark = remarkOn(line);
   return remark === null ? result.text : `${result.text}; ${remark}`;
 };
+
+/** Runs a request that needs running time. If the request times out in stopped time, its error names that cause. */
+export function withStoppedTimeHint<T>(config: LocatedCluster, request: () => Promise<T>): Promise<T> {
+  const sentAtMs = performance.now();
+  return request().catch(async error => {
+    const hasWaited =
+      performance.now() - sentAtMs > config.rpcTimeoutMs || messageOf(error).startsWith('outcome unknown');
+    if (!hasWaited || !(await isTimeStopped(config))) throw error;
+    throw new OperationFailed(
+      `${messageOf(error)}, because time stands still: \`raftkv chaos resume all\` lets it go on`,
+    );
+  });
+}
 
 const isTimeStopped = async (config: LocatedCluster): Promise<boolean> =>
   (await runOnControl(config, 'speed').catch(() => null))?.data === 0;

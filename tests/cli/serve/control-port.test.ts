@@ -133,4 +133,12 @@ test('a transfer in stopped time ends, and names the cause', async () => {
   assert.match(failure, /outcome unknown.*because time stands still/);
 });
 
+test('an operation on keys names stopped time as the cause of its failure', async () => {
+  await chaos('wait until converged');
+  await chaos('speed 0');
+  const failure = bad('client', 'incr', 'stopped');
+  await chaos('speed 1');
+  assert.match(failure, 'because time stands still: `raftkv chaos resume all`');
+});
+
 test.run();
