@@ -64,6 +64,8 @@ export class Deadline {
   readonly working: AbortSignal = this.#working.signal;
   /** Whether the store's silence has ended the wait. After Ctrl-C, a missing reply says nothing about the store. */
   hasGivenUp = false;
+  /** The failed tries of a final read since the store last served a call. */
+  failedTries = 0;
   #state: 'idle' | 'patient' | 'ending' | 'closed' = 'idle';
   #patienceMs = 0;
 
@@ -86,6 +88,7 @@ export class Deadline {
 
   /** Call this when the store has served a call. */
   extend(): void {
+    this.failedTries = 0;
     if (this.#state === 'patient') this.#waiting.set(this.#patienceMs);
     if (this.#state === 'ending') this.#working.set(Math.max(this.#working.leftMs, WORK_AFTER_REPLY_MS));
   }

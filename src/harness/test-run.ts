@@ -18,6 +18,7 @@ import type { GuaranteeVerdict } from './guarantees/guarantees.js';
 import { brokenIn } from './guarantees/verdict-text.js';
 import type { Judgement } from './judge.js';
 import { deleteKeys, type LeftKeys } from './load/clean-up.js';
+import { TRIES_OF_A_READ } from './load/final-reads.js';
 import type { LoadThreads } from './load/load.js';
 import { Load, type PhaseOptions } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
@@ -133,6 +134,8 @@ const DEFAULT_CONVERGE_MS = 30_000;
 const PATIENCE_MS = 22_000;
 /** With a long election timeout, a cluster gets this many of them instead. */
 const PATIENCE_TIMEOUTS = 10;
+/** A read whose reply is lost gets at least this time for a second try. */
+const SECOND_TRY_MS = 4_000;
 
 export class TestRun {
   readonly cluster: ClusterUnderTest;
@@ -208,11 +211,10 @@ export class TestRun {
     this.#deadline.interrupt();
   };
 
-  #startDeadline(): void {
+  get #patienceMs(): number {
     const { timeoutMs, convergeMs = 0 } = this.options;
     const electionsMs = PATIENCE_TIMEOUTS * (this.#observer?.timeline.electionTimeoutMs ?? 0);
-    // A read whose reply is lost needs time for a second try.
-    this.#deadline.start(Math.max(PATIENCE_MS, 2 * timeoutMs, convergeMs, electionsMs));
+    return Math.max(PATIENCE_MS, timeoutMs + SECOND_TRY_MS, convergeMs, electionsMs);
   }
 
   /** Notes the faults that the cluster has now. Call this before the first phase. */
@@ -247,7 +249,7 @@ export class TestRun {
 
   /** Starts the deadline, and moves it on during the work for as long as the store serves reads. */
   async #awaitStore<Result>(work: Promise<Result>): Promise<Result> {
-    this.#startDeadline();
+    this.#deadline.start(this.#patienceMs);
     const ended = new AbortController();
     const [result] = await Promise.all([
       work.finally(() => ended.abort()),
@@ -314,7 +316,7 @@ export class TestRun {
   }
 
   async close(): Promise<void> {
-    this.#startDeadline();
+    this.#deadline.start(this.#patienceMs);
     try {
       await this.#observer?.stop();
       await this.load.close();
@@ -340,8 +342,16 @@ export class TestRun {
       );
     const unreadKeys = await this.load.readAll([...this.#workloads], deadline);
     if (unreadKeys.length > 0) this.probes.noteUnread(unreadKeys.length);
-    if (unreadKeys.length > 0 && deadline.hasGivenUp)
-      this.fail(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
+    if (unreadKeys.length > 0 && deadline.hasGivenUp) {
+      const reason = `${plainCount(unreadKeys.length, 'key')} could not be read at the end`;
+      // The deadline can cut the time to converge or the tries of a read short. The store may then be correct.
+      const hadItsChance =
+        hasConverged === null
+          ? this.#patienceMs >= this.#convergeMs
+          : deadline.failedTries >= TRIES_OF_A_READ;
+      if (hadItsChance) this.fail(reason);
+      else this.doubt(`${reason}: the store answered no read for ${Math.round(this.#patienceMs / 1000)} s`);
+    }
     return unreadKeys;
   }
 
@@ -433,8 +443,8 @@ export class TestRun {
     );
     const doubt =
       (this.options.signal.aborted ? 'the test was interrupted' : null) ??
-      (check.verdict === 'undecided' ? 'the history is undecided' : null) ??
       this.#doubt ??
+      (check.verdict === 'undecided' ? 'the history is undecided' : null) ??
       doubtAbout(measurements.ok, measurements.operations) ??
       doubtAboutWrites(measurements.byOperation) ??
       (mayFailMostly ? null : doubtAboutShare(measurements, faults)) ??

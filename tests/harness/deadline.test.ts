@@ -14,6 +14,8 @@ const FAILURES = {
   freezes: () => {},
   'only sends errors': ({ toClient }: Wire) => toClient('-TIMEOUT no majority\r\n'),
 };
+/** The deadline closes no simulated connection, so two of these must fit into 30 s. */
+const LONG_TIMEOUT_MS = 14_000;
 const KIND = { ...CONCURRENT, clients: 2, workloads: ['register', 'transactions'] } as const;
 
 /** While the store is down, its controls do not answer either. */
@@ -41,7 +43,7 @@ function withOutage(
 
 for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
   for (const phase of phasesOf(KIND).filter((_, at) => isLong || at % 3 === turn))
-    test(`a store that ${failure} in the phase ${phase} fails in time, and has lost no write`, () =>
+    test(`a store that ${failure} in the phase ${phase} gets its verdict in time, and has lost no write`, () =>
       withOutage(fail, async (store, state) => {
         let lastPhaseMs = 0;
         const onPhase = (name: string): void => {
@@ -50,7 +52,7 @@ for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
         };
         const result = await runVirtualTest(store, KIND, { experiment: 'dynamic', onPhase });
         assert.ok(performance.now() - lastPhaseMs < 28_000);
-        assert.match(verdictLine(result), /^FAIL: \d+ keys? could not be read at the end/);
+        assert.match(verdictLine(result), /^UNDECIDED: \d+ keys? could not be read at the end: .* for 22 s/);
         assert.equal([result.lost, result.guarantees[1]?.status], [[], 'not-tested']);
         assert.ok(result.leftKeys);
       }));
@@ -80,6 +82,27 @@ for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
       assert.is(await store.ask('DBSIZE'), 0);
     }));
 }
+
+for (const [failure, hasControls, limits, verdict] of [
+  ['dies', false, {}, 'FAIL'],
+  ['freezes', false, {}, 'FAIL'],
+  ['dies', false, { timeoutMs: LONG_TIMEOUT_MS }, 'FAIL'],
+  ['freezes', false, { timeoutMs: LONG_TIMEOUT_MS }, 'UNDECIDED'],
+  ['freezes', true, {}, 'UNDECIDED'],
+  ['freezes', true, { convergeMs: 10_000 }, 'FAIL'],
+] as const)
+  test(`a ${hasControls ? 'cluster' : 'server'} that ${failure} after the load gets ${verdict} in time, with ${JSON.stringify(limits)}`, () =>
+    withOutage(FAILURES[failure], async (store, state) => {
+      let loadEndMs = 0;
+      const onLoadEnd = async (): Promise<void> => {
+        state.isDown = true;
+        loadEndMs = performance.now();
+      };
+      const controls = hasControls ? store.controls : null;
+      const result = await runVirtualTest({ ...store, controls }, SEQUENTIAL, { onLoadEnd, ...limits });
+      assert.ok(performance.now() - loadEndMs < 30_000);
+      assert.match(verdictLine(result), new RegExp(`^${verdict}: \\d+ keys could not be read at the end`));
+    }));
 
 test('a slow store gets more than 30 s for its final reads', () =>
   withProxiedStore(

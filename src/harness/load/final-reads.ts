@@ -14,7 +14,7 @@ export interface KeyToRead {
 }
 
 /** Each read has its own tries, because it may have to try every node if only the leader replies. */
-const TRIES_OF_A_READ = 20;
+export const TRIES_OF_A_READ = 20;
 
 export const writtenKeysOf = (
   sources: readonly { readonly keys: KeySpace; readonly workload: Workload }[],
@@ -32,6 +32,7 @@ async function readKey(
       if (deadline?.waiting.aborted ?? tries === TRIES_OF_A_READ) return false;
       if ((await reader.call(() => read)) === 'ok') break;
       if (!mayRetry) return false;
+      if (deadline !== undefined) deadline.failedTries++;
     }
     deadline?.extend();
   }
