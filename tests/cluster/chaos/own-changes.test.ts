@@ -59,6 +59,10 @@ for (const [name, lines] of Object.entries({
     'transfer 0; wait 1s; kill 1; isolate followers; revive 1; expect unavailable within 3s',
   'a wait under load ends when a slow replica has the earlier entries':
     'transfer 0; workload counter rate 10; disk 1 slow 2s; wait 3s; wait until converged within 10s',
+  'a kill takes a paused follower only if no follower runs':
+    'transfer 0; wait 1s; pause 1; kill follower; expect node 1 is paused; kill follower; expect node 1 is down',
+  'a leader whose followers are paused is no follower':
+    'transfer 0; wait 1s; pause followers; kill follower,follower; expect node 0 is up',
   'a wait outlasts an election': 'pause leader; wait until available via leader',
   'single lines build on each other':
     'let n = follower; workload counter rate 50; kill $n; wait 1s; expect linearizable',
@@ -181,6 +185,20 @@ for (const end of ['ends when its client leaves', 'outlives its node'])
     await chaos('wait 200ms');
     assert.deepEqual(await faults(), ['edit 1 2 1']);
   });
+
+simulated(
+  '`CHAOS --json random` ends even if its client leaves at once',
+  async ({ handle, chaos, faults }) => {
+    const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+    const client = await connect({ host, port, timeoutMs: 60_000 });
+    void client.execute(['CHAOS', '--json', 'random delay every 1s for 9m']);
+    await chaos('wait 50ms');
+    assert.equal((await faults()).length, 6);
+    client.close();
+    await chaos('wait 200ms');
+    assert.deepEqual(await faults(), []);
+  },
+);
 
 simulated(
   'a script inherits no calls, even while a terminal UI keeps their log',

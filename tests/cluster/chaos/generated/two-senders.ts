@@ -200,6 +200,7 @@ class Session {
         return roles.filter(node => (node === leader) === (word === 'leader'));
       return allowed.filter(node => node === (word === '$n' ? sender.variable : Number(word)));
     });
+    if (line.startsWith('kill')) this.#addPausedFollowers(sender, selectors, options);
     const isPossible =
       options.every(({ length }) => length > 0) && new Set(options.flat()).size >= options.length;
     const { kind, text } = await this.#ask(sender, line);
@@ -212,6 +213,20 @@ class Session {
       `the candidates are ${JSON.stringify(options)}`,
     );
     return chosen;
+  }
+
+  /** Lets `follower` mean a paused node if its list leaves no running follower. `random` chooses last. */
+  #addPausedFollowers(sender: Sender, selectors: readonly string[], options: (readonly number[])[]): void {
+    const { leader, nodes } = statusAt(sender.server);
+    const follows = (node: number): boolean => nodes[node]?.raft?.role !== 'leader';
+    const paused = this.#model.inState(PAUSED).filter(node => node !== leader);
+    const first = selectors[0] === 'random' ? [] : (options[0] ?? []).filter(follows);
+    for (const [at, word] of selectors.entries()) {
+      const running = options[at] ?? [];
+      const taken = at > 0 && first.length === 1 ? first : [];
+      if (word === 'follower' && running.filter(follows).every(node => taken.includes(node)))
+        options[at] = [...running, ...paused];
+    }
   }
 
   async #onNodes(sender: Sender): Promise<void> {

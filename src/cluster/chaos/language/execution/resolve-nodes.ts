@@ -27,12 +27,14 @@ interface Candidates {
   readonly roles: readonly NodeState[];
   /** Default: `roles`. */
   readonly followers?: readonly NodeState[];
+  /** What `follower` means if no free follower runs. `random` has no such fallback, so a random fault never ends a pause. */
+  readonly fallback?: readonly NodeState[];
   readonly skipsLeader?: true;
 }
 
 export const CANDIDATES = {
   any: { all: MEMBER, roles: RUNNING },
-  kill: { all: ALIVE, roles: RUNNING, followers: ALIVE },
+  kill: { all: ALIVE, roles: RUNNING, followers: ALIVE, fallback: ['paused'] },
   isolate: { all: MEMBER, roles: RUNNING, followers: MEMBER },
   pause: { all: RUNNING, roles: RUNNING },
   timeout: { all: RUNNING, roles: RUNNING, skipsLeader: true },
@@ -75,7 +77,11 @@ export function resolvePick(
     !taken.includes(node) && (pick.kind === 'random' || node !== leader);
   const preferred = nodes.filter(node => isMember(node) && prefers(node) && isFree(node));
   const free = preferred.length > 0 ? preferred : candidatesOf(command, 'roles', context).filter(isFree);
-  const [drawn] = context.draw(free, 1);
+  // Without a running majority, the status names no leader, although a node may still have that role.
+  const lacksFollower = pick.kind === 'follower' && free.every(({ raft }) => raft?.role === 'leader');
+  const { fallback = [] }: Candidates = CANDIDATES[command];
+  const others = lacksFollower ? nodes.filter(node => fallback.includes(node.state) && isFree(node)) : [];
+  const [drawn] = context.draw(others.length > 0 ? others : free, 1);
   if (drawn === undefined) {
     const wanted = `${taken.length > 0 ? 'further ' : ''}${pick.kind === 'random' ? 'node' : 'follower'}`;
     const states = CANDIDATES[command].roles.join(' or ');
