@@ -16,6 +16,11 @@ import { dispatch } from './subcommands.js';
 type Control = Pick<GatewayServices, 'admin'>;
 
 const NO_CONTROL = error('ERR there is no cluster control behind this gateway');
+/**
+ * TCP shows Ctrl-C and a half-close alike. A client that closes its side this soon, as `nc -N` does, has only ended its input.
+ * The commands of raftkv ask for JSON, and never half-close.
+ */
+const END_OF_INPUT_MS = 250;
 
 async function execute(line: string, { admin }: Control): Promise<CommandResult | null> {
   return admin === null ? null : admin.execute(fromWire(line), 'gateway');
@@ -48,7 +53,10 @@ export async function runChaos(args: readonly string[], gateway: Control): Promi
 async function runAwaited(client: Client, args: readonly string[], { admin }: Control): Promise<Reply> {
   if (admin === null) return NO_CONTROL;
   const { execute, hangUp } = new AwaitedLines(line => admin.execute(line, 'gateway'));
-  const forget = client.onHangUp(hangUp);
+  const startedAtMs = performance.now();
+  const forget = client.onHangUp(() => {
+    if (args[0] === AS_JSON || performance.now() - startedAtMs > END_OF_INPUT_MS) hangUp();
+  });
   return runChaos(args, { admin: { execute, status: () => admin.status() } }).finally(forget);
 }
 
