@@ -95,7 +95,7 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
 
 async function runWithScript(options: TrialOptions): Promise<Trial> {
   const { cluster, script, program } = options;
-  const [before, during] = parted(script.statements);
+  const [before, during] = parted(script.statements.map(inStandardForm));
   const faults = new Map<number, string>();
   const steps: ScriptStep[] = [];
   const set: ClientFault[] = [];
@@ -128,7 +128,7 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     signal?: AbortSignal,
   ): Promise<ScriptReport> =>
     runScript(
-      { ...script, statements: statements.map(inStandardForm) },
+      { ...script, statements },
       {
         execute,
         signal,
@@ -147,7 +147,7 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     throw new ScriptFailed(prepared.failure);
   }
   const beganAtMs = Date.now();
-  const running = run(during, 0, over.signal);
+  const running = run(during.map(withOptionalTarget), 0, over.signal);
   const unwatch = watchForSlowRun(options, faults);
   if (options.body === undefined) options.sources?.arm(set);
   const end = await (options.body?.(set) ?? runs.run()).finally(() => {
@@ -213,6 +213,14 @@ const isTimed = (statement: Statement): boolean =>
 /** The search generates most lines, so findings and saved scripts have one spelling for each fault. */
 const inStandardForm = (statement: Statement): Statement =>
   statement.kind === 'command' ? { ...statement, text: print(statement.action) } : statement;
+
+/** The timing of the program decides whether a connection is open, or a fault is used up. So a line that finds neither fails no run. */
+function withOptionalTarget(statement: Statement): Statement {
+  if (statement.kind === 'repeat') return { ...statement, body: statement.body.map(withOptionalTarget) };
+  const { action } = statement;
+  const isOptional = action.kind === 'clients-break' || action.kind === 'clients-heal';
+  return isOptional ? { ...statement, action: { kind: 'try', action } } : statement;
+}
 
 /** Splits the statements into those that run before the program starts and those that run at the same time as the program. */
 function parted(statements: readonly Statement[]): readonly [readonly Statement[], readonly Statement[]] {

@@ -2,6 +2,7 @@
 import * as assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -104,15 +105,36 @@ test('the library gives the same results line by line', async () => {
   await assert.rejects(cluster.partition([[0], [1]]), { code: 'bad-node' });
 });
 
+test('a client that half-closes after its input gets the whole run of each `CHAOS random`', async () => {
+  const { host, port } = (await cluster.status()).nodes[0] ?? assert.fail();
+  const socket = connect({ host, port }).end('CHAOS random clock every 200ms for 400ms\r\n'.repeat(2));
+  assert.match((await socket.toArray()).join(''), /^(\$\d+\r\n\d.*lifted.*\r\n){2}$/);
+});
+
 test('try names the lines that come too late for its program', () => {
   const { output } = ENTRIES.try([...HEAD, 'put end 1', 'at 9m expect up = 7', 'heal']);
   assert.match(output, /line 5: the program ended before `expect up = 7`[\s\S]*line 6: never ran/);
 });
 
+test('try notes a line that finds no connection or client fault, and runs the later lines', () => {
+  const lines = ['at 1ms clients heal 77', 'repeat 2', 'clients named nobody break', 'end', 'put end 1'];
+  const { isPass, output } = ENTRIES.try([...HEAD, ...lines]);
+  assert.ok(isPass, output);
+  assert.match(output, /note: line 4: .*no fault of clients[\s\S]*note: line 6: .*no client/);
+});
+
 test('a line that fails only in a control run of try hides no finding', () => {
-  // The fault has another number in each run.
-  const lines = ['nodes 1', 'clients break before reply of next get', 'put begun 1', 'at 1ms clients heal 1'];
+  // The program sets the key `again` once it has failed.
+  const lines = [
+    'nodes 1',
+    'clients break before reply of next get',
+    'put begun 1',
+    'at 1ms expect value of again is missing for 9m',
+  ];
   const failing = `${PROGRAM}
+const fs = require('node:fs');
+if (fs.existsSync('failed')) require('node:net').connect(port, hostname).end('SET again 1\\r\\n').resume();
+process.on('exit', code => code === 3 && fs.writeFileSync('failed', ''));
 socket.on('data', reply => reply.includes('0') || setTimeout(() => process.exit(3), 500));`;
   const { output } = program(
     lines,
@@ -126,7 +148,7 @@ socket.on('data', reply => reply.includes('0') || setTimeout(() => process.exit(
     failing,
   );
   assert.match(output, /exit\D*3/);
-  assert.doesNotMatch(output, /no fault of clients/);
+  assert.doesNotMatch(output, /line 4: expect/);
 });
 
 test('an attached script names the lines that describe another cluster', async () => {

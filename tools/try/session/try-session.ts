@@ -472,6 +472,11 @@ export class TrySession {
     const isRedis = this.#flags.target !== undefined || this.#flags.spawn !== undefined;
     return [
       ...Array.from(ignoredLines(script, nodes.length, isRedis), skippedText),
+      ...new Set(
+        trial.steps
+          .filter(({ result }) => result.kind === 'done' && result.hasFailed === true)
+          .map(({ line, command, result }) => `line ${line}: ${command}: ${result.text}`),
+      ),
       ...(failure !== null && isInterrupted(failure.result)
         ? [`line ${failure.line}: the program ended before \`${failure.command}\` had a result`]
         : []),
