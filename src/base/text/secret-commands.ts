@@ -15,8 +15,8 @@ interface SecretCommand {
   readonly before: string;
   /** Pattern that finds the password in a text. The first group that matches is the password. */
   readonly password: string;
-  /** Set if recorded calls need the arguments of the command's other forms. */
-  readonly isMostlyPublic?: true;
+  /** Matches the subcommands whose arguments are public, unless they hold a password. */
+  readonly publicSubcommands?: RegExp;
 }
 
 const SETS_PASSWORD: SecretCommand = {
@@ -42,10 +42,14 @@ const SECRET_COMMANDS: ReadonlyMap<string, SecretCommand> = new Map([
   ],
   [
     'acl',
-    { before: String.raw`\s+setuser`, password: String.raw`(?<=\bsetuser .{1,200})(?<=[ "'])>([^\s"']+)` },
+    {
+      publicSubcommands: /^(?:cat|deluser|genpass|getuser|help|list|load|log|save|users|whoami)$/i,
+      before: String.raw`\s+setuser`,
+      password: String.raw`(?<=\bsetuser .{1,200})(?<=[ "'])>([^\s"']+)`,
+    },
   ],
   ['config', SETS_PASSWORD],
-  ['sentinel', { ...SETS_PASSWORD, isMostlyPublic: true }],
+  ['sentinel', { ...SETS_PASSWORD, publicSubcommands: /.*/ }],
 ]);
 
 /** Commands whose arguments can be another command. */
@@ -80,5 +84,7 @@ export function sendsPassword(args: readonly string[]): boolean {
 /** Whether no output may show the arguments. A mistyped command may have its password at any place, so most names alone decide. */
 export function hasSecretArguments(args: readonly string[]): boolean {
   const command = SECRET_COMMANDS.get((args[0] ?? '').toLowerCase());
-  return (command !== undefined && command.isMostlyPublic !== true) || sendsPassword(args);
+  return (
+    (command !== undefined && command.publicSubcommands?.test(args[1] ?? '') !== true) || sendsPassword(args)
+  );
 }

@@ -42,6 +42,8 @@ test('no output shows a password, also from inside another command, and data sta
         await client.execute((wrapper + line).split(' '));
       await client.execute(['CHAOS', `as worker ${line}`]);
     }
+    for (const line of ['ACL WHOAMI', 'acl getuser ann', 'ACL SETUSR ann >hunter2'])
+      await client.execute(line.split(' '));
     const slow = await client.command(['SLOWLOG', 'GET', '-1']);
     await client.command(['SET', 'auth', 'visible']);
     await until('the last command', () => [record, monitor.received].every(text => text.includes('visible')));
@@ -49,6 +51,7 @@ test('no output shows a password, also from inside another command, and data sta
       /.{0,90}hunter2/.exec(record + monitor.received + inspect(slow, { depth: 9 }))?.[0],
       undefined,
     );
+    assert.match(monitor.received, /"ACL" "WHOAMI".*"acl" "getuser" "ann"/s);
     assert.match(record, /unknown command 'MIGRATE', with args beginning with: \*{3}"/);
   } finally {
     monitor.close();
