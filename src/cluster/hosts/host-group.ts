@@ -158,7 +158,10 @@ export class HostGroup implements OtherHosts {
     this.#certificates = new CertificateHolder(linkUse(this.#tlsFiles, this.#self), tls);
     const { shared } = this.#certificates;
     shared.subscribe(isRenewal => {
-      if (isRenewal) this.#renew(shared.state.material);
+      if (!isRenewal) return;
+      this.#renew(shared.state.material);
+      const date = new Date(shared.state.expiresAtMs).toISOString();
+      this.#say(`certificates of the host links: reloaded, and valid until ${date}`);
     });
     void this.#certificates.watch(this.#say);
   }

@@ -42,7 +42,7 @@ export class CertificateHolder<Material extends TlsMaterial = TlsMaterial> {
    * Tries the first files, and then compares the contents of the files at an interval. That works however they are mounted or replaced.
    * First files that fail only get a warning, because the host's nodes can still vote, and a renewal repairs the host.
    *
-   * @param say receives messages for the operator
+   * @param say receives the problems that the operator should fix
    */
   async watch(say: (text: string) => void, intervalMs = CHECK_INTERVAL_MS): Promise<void> {
     this.#say = text => {
@@ -95,7 +95,6 @@ export class CertificateHolder<Material extends TlsMaterial = TlsMaterial> {
     this.#warnedDays = null;
     this.#reported = null;
     this.shared.set({ ...state, material, expiresAtMs: this.#expiry.atMs, reloads: state.reloads + 1 });
-    this.#say(`reloaded, and valid until ${new Date(this.#expiry.atMs).toISOString()}`);
     await this.#warnOfDoubt(state.material);
     return null;
   }

@@ -77,6 +77,9 @@ check(
       for (const [row, [current, renewed, expected]] of rows.entries()) {
         const said: string[] = [];
         const holder = new CertificateHolder(gatewayUse(install(root, current), HOST));
+        holder.shared.subscribe(isRenewal => {
+          if (isRenewal) said.push('reloaded');
+        });
         await holder.watch(text => said.push(text), 1);
         install(root, renewed);
         await until(`row ${row}`, () => expected.test(said.join())).finally(() => holder.close());
@@ -87,6 +90,17 @@ check(
     }
   },
 );
+
+check('a good renewal reports no problem', async () => {
+  const root = authorityOf('root');
+  const renew = () => ({ ...install(root, pemOf(root.issue('leaf', NAMES, 90))), tlsCaFile: '' });
+  const holder = new CertificateHolder(gatewayUse(renew(), HOST));
+  const said: string[] = [];
+  await holder.watch(text => said.push(text), 1);
+  renew();
+  await until('the renewal', () => holder.shared.state.reloads === 1).finally(() => holder.close());
+  assert.deepEqual(said, []);
+});
 
 check('a start names a certificate that clients refuse, and needs no file of tls_ca', async () => {
   const root = authorityOf('root');
