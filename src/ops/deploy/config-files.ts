@@ -25,6 +25,8 @@ export interface ConfigFiles {
   readonly overriding: readonly string[];
   /** Path of the link secret as the config on the hosts names it, or empty. */
   readonly linkSecretFile: string;
+  /** Hash of that file, if it is among `files`. */
+  readonly linkSecretHash: string;
 }
 
 /** Name of the config on a host, whatever its name is on this machine. */
@@ -59,6 +61,7 @@ export function collectConfig(file: string, mayWrite = true): ConfigFiles {
     outside: pathsIn(config).filter(isOnHost),
     overriding: hasUsers ? ['RAFTKV_USER', 'RAFTKV_PASSWORD', 'RAFTKV_PASSWORD_FILE'] : [],
     linkSecretFile: config.linkSecretFile,
+    linkSecretHash: hashOfFiles(['.'], () => files.get(normalize(config.linkSecretFile)) ?? Buffer.alloc(0)),
   };
 }
 

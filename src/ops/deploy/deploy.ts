@@ -32,7 +32,14 @@ import {
 import { PROGRAM_ARCHIVE, packProgram } from './pack.js';
 import { collectProgram, type ProgramFiles } from './program-files.js';
 import { type Answers, RemoteHost } from './remote-host.js';
-import { LINK_SCRIPT, PREPARE_SCRIPT, PROBE_SCRIPT, START_SCRIPT, WAIT_SCRIPT } from './scripts.js';
+import {
+  INHERITANCE_SCRIPT,
+  LINK_SCRIPT,
+  PREPARE_SCRIPT,
+  PROBE_SCRIPT,
+  START_SCRIPT,
+  WAIT_SCRIPT,
+} from './scripts.js';
 import type { CheckReply, CheckRequest, HealthRequest } from './server-protocol.js';
 
 /** The change that a deployment makes on a host, or would make in a dry run. */
@@ -67,6 +74,7 @@ interface Probe {
   readonly directory: string;
   readonly runningConfig: string;
   readonly hasEditedFiles: boolean;
+  readonly isNew: boolean;
   readonly pid: number | null;
   readonly ready: string | null;
 }
@@ -77,7 +85,7 @@ export async function deploy(
   options: DeployOptions,
 ): Promise<readonly HostResult<HostReport>[]> {
   checkHosts(target);
-  const error = linkSecretRefusal(target);
+  const error = linkSecretRefusal(target, options);
   if (error !== null) {
     const failures = target.installations?.filter(each => !each.ok) ?? [];
     return target.hosts.map(host => failures.find(each => each.host === host) ?? { host, ok: false, error });
@@ -90,13 +98,25 @@ export async function deploy(
   }
 }
 
-/** A link secret is created only if no host has one, and every host of this deployment says so. */
-function linkSecretRefusal({ configFile, hosts, installations = [] }: DeployTarget): DeployError | null {
+/** A link secret is created only if every host says that it has none. Only an installation without a start may precede the other machines. */
+function linkSecretRefusal(
+  { configFile, hosts, installations = [] }: DeployTarget,
+  { isInstallOnly, onProgress }: DeployOptions,
+): DeployError | null {
   const file = missingLinkSecret(configFile);
+  if (file === null) return null;
+  const silent = installations.filter(each => !each.ok);
   const holder =
     installations.find(each => each.ok && each.value.hasLinks) ??
-    installations.find(each => !each.ok && hosts.includes(each.host));
-  if (file === null || holder === undefined) return null;
+    silent.find(({ host }) => !isInstallOnly || hosts.includes(host));
+  if (holder === undefined) {
+    for (const { host } of silent)
+      onProgress(
+        host,
+        `no answer: if this host has config/link.secret, copy that over the new ${file}, and deploy again`,
+      );
+    return null;
+  }
   const reason = holder.ok
     ? 'already has links to other hosts: copy config/link.secret from its installation directory'
     : 'has not told whether it has a link secret: for a new cluster, fill that file with openssl rand -hex 32';
@@ -110,6 +130,8 @@ class Deployment {
   readonly #config: ConfigFiles;
   readonly #folder: string;
   #archive: Promise<string> | null = null;
+  /** Whether the deployed hosts use the link secret of their login, which a new host then needs too. */
+  #peersInherit = false;
   readonly #linkConflicts = new Map<string, string>();
   readonly #failures = new Map<string, DeployError>();
   readonly #probes = new Map<string, Probe>();
@@ -129,6 +151,7 @@ class Deployment {
   async run(): Promise<readonly HostResult<HostReport>[]> {
     const { hosts } = this.#target;
     await this.#step(hosts, host => this.#probe(host));
+    if ([...this.#probes.values()].some(({ isNew }) => isNew)) await this.#askPeersForInheritance();
     await this.#step(this.#hostsTo('install', 'start', 'restart'), host => this.#prepare(host));
     if (this.#isFirstStartRefused()) this.#startNone();
     const needsSurvey = this.#options.isDryRun
@@ -204,9 +227,17 @@ class Deployment {
       directory: answers.get('directory')?.[0] ?? '',
       runningConfig: answers.get('running-config')?.[0] ?? '',
       hasEditedFiles: answers.has('edited'),
+      isNew: !answers.has('release'),
       pid,
       ready: answers.get('ready')?.[0] ?? null,
     });
+  }
+
+  async #askPeersForInheritance(): Promise<void> {
+    const { installations = [] } = this.#target;
+    const peers = installations.filter(each => each.ok && each.value.hasLinks).map(({ host }) => host);
+    const results = await onEachHost(peers, host => this.#run(host, INHERITANCE_SCRIPT));
+    this.#peersInherit = results.some(each => each.ok && each.value.has('inherited'));
   }
 
   /** Copies what is missing, and lets the new release check its start. */
@@ -399,12 +430,14 @@ class Deployment {
 
   #run(host: string, script: string, more: Readonly<Record<string, string>> = {}): Promise<Answers> {
     const { name: release, entry } = this.#program;
-    const { name: config, outside, overriding, linkSecretFile } = this.#config;
+    const { name: config, outside, overriding, linkSecretFile, linkSecretHash } = this.#config;
     const mode = this.#options.isDryRun ? 'look' : 'change';
     const files = {
       outside: JSON.stringify(outside),
       overriding: overriding.join(' '),
       secret_file: linkSecretFile,
+      copied_secret_hash: linkSecretHash,
+      peers_inherit: this.#peersInherit ? 'yes' : '',
     };
     return runOn(this.#target, host, script, { release, entry, config, mode, ...files, ...more });
   }

@@ -134,12 +134,14 @@ set_deadline() {
 has_time() { [ "$(date +%s)" -le "$until_s" ]; }
 
 # Before version 0.12, a server took the link secret of its login. Its peers need that secret until the operator changes the file.
+# A new host follows its peers.
 # A file outside the config has no earlier copy, so this function sets secret_hash, which $inherited keeps.
 inherits_link_secret() {
   secret_hash=
   env | grep -Eq '^RAFTKV_LINK_SECRET(_FILE)?=.' || return 1
   case $(readlink "$dir/current") in
     releases/0.[0-9].* | releases/0.1[01].*) ;;
+    '') [ -n "$peers_inherit" ] || return 1 ;;
     *) [ -f "$inherited" ] || return 1 ;;
   esac
   find_server
@@ -147,17 +149,17 @@ inherits_link_secret() {
   case $secret_file in
     /*) path=$secret_file ;;
     '~/'*) path=$HOME/${'$'}{secret_file#??} ;;
-    *) [ -f "$1/$secret_file" ] && [ "$(cat "$1/$secret_file")" = "$(cat "$dir/config/$secret_file")" ]; return ;;
+    *) [ ! -L "$dir/config" ] || [ "$(hash_of "$dir/config/$secret_file" '["."]')" = "$copied_secret_hash" ]; return ;;
   esac
   [ "$(head -n 1 "$path")" != "${'$'}{RAFTKV_LINK_SECRET:-$(head -n 1 "$RAFTKV_LINK_SECRET_FILE")}" ] || return 1
   secret_hash=$(hash_of "$path" '["."]') || fail "$node has failed"
   [ ! -s "$inherited" ] || [ "$(cat "$inherited")" = "$secret_hash" ]
 }
 
-# Lets the link secret of the config in the folder $1 override that of the login. Returns 1 if the server inherits the latter.
+# Lets the link secret of the config override that of the login. Returns 1 if the server inherits the latter.
 override_link_secret() {
   [ -n "$secret_file" ] || return 0
-  inherits_link_secret "$1" && return 1
+  inherits_link_secret && return 1
   overriding="$overriding RAFTKV_LINK_SECRET RAFTKV_LINK_SECRET_FILE"
 }
 
@@ -177,7 +179,7 @@ quoted() { printf "'%s'" "$(printf '%s' "$1" | sed "s/'/'\\\\''/g")"; }
 link_release() {
   check_directory
   [ "$found" = "$owner" ] || printf '%s\n' "$owner" >"$marker" || no_room
-  if override_link_secret "$dir/configs/$config"; then must rm -f "$inherited"; else echo "$secret_hash" >"$inherited" || no_room; fi
+  if override_link_secret; then must rm -f "$inherited"; else echo "$secret_hash" >"$inherited" || no_room; fi
   must ln -sfn "releases/$release" "$dir/current"
   must ln -sfn "configs/$config" "$dir/config"
   must mkdir -p "$dir/bin"
@@ -259,6 +261,12 @@ main() {
   tell_file cluster "$dir/data/cluster.json"
   tell_file former "$dir/data/start-empty"
   [ ! -f "$dir/config/link.secret" ] || say link-secret present
+}`;
+
+/** Tells whether the server would keep the link secret of its login with the new config. */
+export const INHERITANCE_SCRIPT = `${SHARED}
+main() {
+  override_link_secret || say inherited link-secret
 }`;
 
 /** Prints `file` of the deployed config in hexadecimal. */
@@ -366,7 +374,7 @@ main() {
   if [ -n "$upload" ]; then releases=$root/releases; fill unpack_program "$releases" "$release"; fi
   [ -d "$root/configs/$config" ] || fill write_config "$root/configs" "$config"
   say folder "$root/configs/$config"
-  override_link_secret "$root/configs/$config" || say inherited link-secret
+  override_link_secret || say inherited link-secret
   for name in $overriding; do eval "[ -z \\"\\\${$name:-}\\" ]" || say ignored "$name"; done
   detach=
   said=$(serve "$releases/$release" "$root/configs/$config" --deploy-check "$check" 2>&1) ||

@@ -4,8 +4,10 @@
  *
  * @module
  */
+import { X509Certificate } from 'node:crypto';
 import { createServer } from 'node:net';
 import { dirname } from 'node:path';
+import { checkServerIdentity } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { isLoopback, isWildcard, listenAddresses } from '../../base/addresses/listen-addresses.js';
 import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.js';
@@ -123,9 +125,22 @@ async function checkGatewayCertificate(
   const problem = await certificateProblem(use, material, current);
   if (problem === null) return (await use.doubt?.(material, current)) ?? null;
   if (isDeployed(each => gatewayUse(each, host))) return `${problem}: clients that verify it will refuse it`;
+  for (const alias of current === null ? [] : aliasesIn(current.cert, config)) {
+    if ((await certificateProblem(gatewayUse(config, alias), material, current)) === null)
+      return `tls_cert no longer names ${host}: clients must connect to a name such as ${alias}`;
+  }
   const isValidAlone = (await certificateProblem(use, material)) === null;
   const advice = `. If your clients accept this certificate, run deploy --stop --only ${host} first`;
   throw new OperationFailed(isValidAlone ? problem + advice : problem);
+}
+
+/** Returns the other DNS names under which clients on other machines accept this certificate, such as that of a load balancer. */
+function aliasesIn(cert: string, { servers }: ClusterConfig): readonly string[] {
+  const peer = new X509Certificate(cert).toLegacyObject();
+  const names: readonly string[] = peer.subjectaltname?.match(/(?<=DNS:)[^,]+/g) ?? [];
+  return names.filter(
+    name => !servers.includes(name) && !isLoopback(name) && checkServerIdentity(name, peer) === undefined,
+  );
 }
 
 async function checkedLinks(

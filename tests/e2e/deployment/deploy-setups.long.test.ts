@@ -1,4 +1,5 @@
 /** Unusual setups that version 0.11.0 deploys. The checks of `deploy` must let them pass, and still refuse a real mistake. */
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -48,6 +49,18 @@ check(
   },
 );
 
+check('a new host takes the link secret of its login only while its peers do', [A, B], async site => {
+  site.write({ login: 'export RAFTKV_LINK_SECRET=the-secret-of-the-logins' });
+  site.configure();
+  await upgrade(site, '--no-start', '--only', A);
+  await site.deployed();
+  await site.deployed('--stop');
+  rmSync(site.directoryOf(B), { recursive: true });
+  assert.match(await site.deployed('--dry-run', '--only', B), 'keeps the RAFTKV_LINK_SECRET');
+  site.write({ 'link.secret': 'the-secret-of-the-operator' });
+  assert.not.match(await site.deployed('--dry-run'), 'keeps the RAFTKV_LINK_SECRET');
+});
+
 check('an expired tls_cert prevents a start only if it is new', [A], async site => {
   site.write(pemOf(authority.issue('old', [`IP:${A}`], -1)));
   site.configure({ tls_cert: join(site.root, 'cert'), tls_key: 'key' });
@@ -66,6 +79,16 @@ check('a tls_cert may lose the name of its host after a stop', [A], async site =
   assert.match(await site.refused(), `--stop --only ${A}`);
   await site.deployed('--stop', '--only', A);
   await site.deployed();
+});
+
+check('a tls_cert that keeps the name of a load balancer needs no stop', [A], async site => {
+  site.write(pemOf(authority.issue('all', [`IP:${A}`, 'DNS:localhost', 'DNS:store.invalid'])));
+  site.configure({ tls_cert: 'cert', tls_key: 'key' });
+  await site.deployed();
+  site.write(pemOf(authority.issue('local', ['DNS:localhost'])));
+  assert.match(await site.refused(), 'fails a handshake');
+  site.write(pemOf(authority.issue('balancer', ['DNS:store.invalid'])));
+  assert.match(await site.deployed(), /such as store\.invalid/);
 });
 
 check('self-signed hosts may trust only each other', [A, B], async site => {
@@ -92,7 +115,8 @@ check('--only installs the first host before the others exist', [A, B], async si
   site.write({ login: `case $HOME in */${B}) exit 255 ;; esac` });
   site.configure();
   assert.match(await site.refused('--no-start'), 'has not told whether it has a link secret');
-  assert.match(await site.deployed('--no-start', '--only', A), 'installed');
+  assert.match(await site.refused('--only', A), 'has not told whether it has a link secret');
+  assert.match(await site.deployed('--no-start', '--only', A), /installed.*copy that over the new/s);
 });
 
 test.run();
