@@ -4,7 +4,9 @@
  * @module
  */
 
+import { READER_SCRIPT_COMMANDS } from '../../store/kv/commands/scripts.js';
 import type { Command } from '../../store/kv/execution/command.js';
+import { levelOfOpcode } from '../../store/kv/level.js';
 import { type ErrorReply, error } from '../../store/kv/replies/reply.js';
 import type { ClientState } from './client-state.js';
 import { roleSuffices, type UserRole } from './config/users.js';
@@ -14,6 +16,13 @@ import type { CommandEntry } from './gateway-command.js';
 export function permissionRefusal({ user }: ClientState, needed: UserRole, what: string): ErrorReply | null {
   if (user !== null && roleSuffices(user.role, needed)) return null;
   return error(`NOPERM User ${user?.name ?? 'nobody'} has no permissions to run the '${what}' command`);
+}
+
+/** Returns the variant of a command that tells a script its user's role, or the command itself. */
+export function commandForRole({ user }: ClientState, command: Command, store: { level(): number }): Command {
+  if (user?.role !== 'read-only') return command;
+  const variant = READER_SCRIPT_COMMANDS.find(({ name }) => name === command.name);
+  return variant !== undefined && levelOfOpcode(variant.opcode) <= store.level() ? variant : command;
 }
 
 /** Subcommands that change nothing, although their command goes through the log. */

@@ -46,8 +46,6 @@ export const FULL_MOVE_LEVEL = 12;
 export const LOGGED_LIMIT_LEVEL = 14;
 /** Level from which the data limit counts all parts of the data (`store/memory-bytes.ts`), and no command adds data beyond the reserve. */
 export const DATA_COST_LEVEL = 13;
-/** Level from which `redis.acl_check_cmd` denies writes under EVAL_RO, EVALSHA_RO and FCALL_RO. */
-export const ACL_CHECK_LEVEL = 14;
 /** Level from which the state machine, not the gateway, refuses RAFT.ONCE in a full store. Only the state machine can recognize a retry. */
 export const FULL_ONCE_LEVEL = 13;
 /** Level from which arithmetic does not depend on Node.js, and scripts run in the `revised` edition of Lua (`../lua/machine.ts`). */

@@ -18,7 +18,7 @@ import {
 import { isWellFormed } from './batch/batch-check.js';
 import { PART, partOf } from './batch/batch-parts.js';
 import { predecessorsOf } from './batch/predecessors.js';
-import { commandNamed } from './commands/all-commands.js';
+import { commandOfRead } from './commands/all-commands.js';
 import { OPCODE_RETURN } from './commands/log-commands.js';
 import type { ChannelListener } from './execution/channel-listener.js';
 import type { Context } from './execution/command.js';
@@ -552,7 +552,7 @@ export class StateMachine {
   /** Like `readWords`, but a command that may take long returns steps. Its reply describes the state at the time of this call. */
   beginRead(words: readonly string[], clockMs = 0, database = 0): Reply | PausingReply {
     const [name = '', ...args] = words;
-    const command = commandNamed(name);
+    const command = commandOfRead(name);
     if (command === undefined) return unknownCommand(name, args);
     if (!hasRightArity(command, args.length)) return wrongArity(command.name);
     const context = this.#readingContext(command, clockMs, database);

@@ -72,7 +72,7 @@ export function scriptCost(words: readonly string[], level = RELEASED_LEVEL): st
   const store = { size: KEYS, peek: () => ({ value: { size: ELEMENTS } }) };
   const context = { store, runner: { machine }, commandNamed, isPartial: false, valueLimit: 1e6, level };
   try {
-    const call = { name: 'script', keys: [], args: [], isReadOnly: false };
+    const call = { name: 'script', keys: [], args: [], isReadOnly: false, userMayWrite: true };
     const reply = new ScriptCalls(context as unknown as Context, false, call).run(words);
     return isErrorReply(reply) ? reply.text : 'free';
   } catch (error) {

@@ -111,7 +111,8 @@ for (const [where, drop] of [
       cluster.member(seed % 3 === 0 ? leader : follower).clockOffsetMs = seed % 2 === 0 ? 30_000 : -30_000;
       cluster.link = () => ({ drop, duplicate: 0, jitterMs: 0 });
       cluster.start(follower);
-      const words = seed <= 3 ? ['PTTL', 'k'] : ['eval_ro', "return redis.call('pttl', 'k')", '0'];
+      const evalName = seed % 2 === 0 ? 'eval_ro' : 'eval_ro.reader';
+      const words = seed <= 3 ? ['PTTL', 'k'] : [evalName, "return redis.call('pttl', 'k')", '0'];
       const wrongMs = Number(read(cluster, follower, ...words)) - (deadlineMs - cluster.nowMs);
       assert.ok(Math.abs(wrongMs) < 100, `seed ${seed}: ${wrongMs} ms off`);
     }

@@ -341,7 +341,7 @@ export class Batches {
       }
       submitters.push(submitter);
       bytes += submitter.segment.bytes;
-      for (const args of submitter.segment.args) commands.push(args);
+      submitter.segment.appendReads(commands);
     }
     lane.leave(others, bytes);
     const id = this.#register({ submitters, way, bytes, leftAtMs: lane.leftAtMs });

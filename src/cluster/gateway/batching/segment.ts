@@ -118,6 +118,15 @@ export class Segment {
     this.hasWrite = true;
   }
 
+  /** Appends the commands of a segment without writes, as the engine takes them. */
+  appendReads(reads: CommandArguments[]): void {
+    let position = 0;
+    for (const args of this.args) {
+      const name = this.commands[position++]?.variantName;
+      reads.push(name === undefined ? args : [name, ...args.slice(1)]);
+    }
+  }
+
   addLocal(reply: Reply): void {
     this.locals.push({ after: this.commands.length, reply });
     this.#asked.push(reply);

@@ -22,7 +22,7 @@ import { fullnessOf, memoryLimitOf } from '../config/settings.js';
 import type { Client, CommandEntry, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { NO_REPLY } from '../gateway-command.js';
 import { keySlot } from '../key-slot.js';
-import { permissionRefusal, roleOf, roleOfStoreCommand } from '../permission.js';
+import { commandForRole, permissionRefusal, roleOf, roleOfStoreCommand } from '../permission.js';
 import type { Transaction } from '../transaction.js';
 import { detached } from '../wire-text.js';
 import { executeMixed, runQueued } from './mixed-transaction.js';
@@ -71,7 +71,8 @@ export function admit(
     if (entry.ofNode !== null && isOfNode(entry.ofNode, args)) {
       return admitGatewayCommand(client, segment, entry.ofNode, args, gateway);
     }
-    return admitStoreCommand(client, segment, entry.command, args, gateway);
+    const command = commandForRole(client.state, entry.command, gateway.engine);
+    return admitStoreCommand(client, segment, command, args, gateway);
   }
   if (entry === undefined && isHttp(args[0] ?? '')) {
     client.endAfterReply();

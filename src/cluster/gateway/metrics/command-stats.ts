@@ -61,14 +61,15 @@ export class CommandStats {
 
   /** Statistics of all commands, sorted by name. */
   all(): readonly (readonly [string, CommandStat])[] {
-    const ofStore = Object.values(this.#ofStore).map(stat => [stat.name, stat] as const);
+    const ofStore = [...new Set(Object.values(this.#ofStore))].map(stat => [stat.name, stat] as const);
     return [...ofStore, ...this.#ofGateway].sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
   #of({ opcode, name }: Command): CommandStat {
     let stat = this.#ofStore[opcode];
     if (stat === undefined) {
-      stat = { name, ...newStat() };
+      // The variants of a command have one name and several opcodes.
+      stat = Object.values(this.#ofStore).find(each => each.name === name) ?? { name, ...newStat() };
       this.#ofStore[opcode] = stat;
     }
     return stat;

@@ -5,7 +5,7 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import { commandNamed } from '../../kv/commands/all-commands.js';
+import { commandOfRead } from '../../kv/commands/all-commands.js';
 import { keysOf } from '../../kv/execution/command.js';
 import { KeyRun, type KeyRunOptions } from '../../kv/key-run.js';
 import type { Reply } from '../../kv/replies/reply.js';
@@ -147,7 +147,7 @@ export class Reader {
 
 function askedOf(words: CommandArguments): Asked {
   const [name = '', ...args] = words;
-  const command = commandNamed(name);
+  const command = commandOfRead(name);
   const why = command === undefined ? null : refusalOfCommand({ command, args });
   return {
     words,

@@ -10,7 +10,7 @@
 
 import type { BatchBuilder } from '../../kv/batch/batch-builder.js';
 import { type BatchRecord, batchOf, recordsOf } from '../../kv/batch-records.js';
-import { commandNamed } from '../../kv/commands/all-commands.js';
+import { commandOfRead } from '../../kv/commands/all-commands.js';
 import { keysOf } from '../../kv/execution/command.js';
 import { type FetchedKey, type KeyChange, KeyRun } from '../../kv/key-run.js';
 import { NEWEST_LEVEL } from '../../kv/level.js';
@@ -132,7 +132,7 @@ export class LinKvEngine implements Engine {
   }
 
   async #read([name = '', ...args]: CommandArguments): Promise<readonly Reply[]> {
-    const command = commandNamed(name);
+    const command = commandOfRead(name);
     const keys = command === undefined ? [] : keysOf(command, args);
     const [key] = keys;
     if (key === undefined || new Set(keys).size > 1) throw aboutOneKey(name);

@@ -22,7 +22,7 @@ import { LIST_COMMANDS } from './lists/lists.js';
 import { LOG_COMMANDS } from './log-commands.js';
 import { RAFT_COMMANDS } from './raft-commands.js';
 import { SCAN_COMMANDS } from './scan.js';
-import { SCRIPT_COMMANDS } from './scripts.js';
+import { READER_SCRIPT_COMMANDS, SCRIPT_COMMANDS } from './scripts.js';
 import { SERVER_COMMANDS } from './server.js';
 import { SET_ALGEBRA_COMMANDS } from './sets/set-algebra.js';
 import { SET_COMMANDS } from './sets/sets.js';
@@ -96,11 +96,17 @@ export const COMMANDS: readonly Command[] = [
 
 const byName = new Map(COMMANDS.map(command => [command.name, command]));
 const byOpcode: (Command | undefined)[] = [];
-for (const command of [...COMMANDS, ...LOG_COMMANDS]) byOpcode[command.opcode] = command;
+for (const command of [...COMMANDS, ...LOG_COMMANDS, ...READER_SCRIPT_COMMANDS])
+  byOpcode[command.opcode] = command;
 
 /** Finds a command that clients may send, by its name in upper or lower case. */
 export function commandNamed(name: string): Command | undefined {
   return byName.get(name) ?? byName.get(name.toLowerCase());
+}
+
+/** Finds the command for the first word of a read, which the gateway may have replaced. */
+export function commandOfRead(name: string): Command | undefined {
+  return commandNamed(name) ?? READER_SCRIPT_COMMANDS.find(({ variantName }) => variantName === name);
 }
 
 export function commandOfOpcode(opcode: number): Command | undefined {

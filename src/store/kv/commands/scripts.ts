@@ -50,7 +50,12 @@ function split(args: readonly string[], notANumber: ErrorReply): Split | ErrorRe
   return { keys: args.slice(2, 2 + count), args: args.slice(2 + count) };
 }
 
-function evaluate(context: Context, args: readonly string[], isReadOnly: boolean): Reply {
+function evaluate(
+  context: Context,
+  args: readonly string[],
+  isReadOnly: boolean,
+  userMayWrite = true,
+): Reply {
   const words = split(args, NOT_AN_INTEGER);
   if ('kind' in words) return words;
   const text = args[0] ?? '';
@@ -61,21 +66,40 @@ function evaluate(context: Context, args: readonly string[], isReadOnly: boolean
     keys: words.keys,
     args: words.args,
     isReadOnly,
+    userMayWrite,
     isNew: !isReadOnly,
   });
 }
 
-function evaluateLoaded(context: Context, args: readonly string[], isReadOnly: boolean): Reply {
+function evaluateLoaded(
+  context: Context,
+  args: readonly string[],
+  isReadOnly: boolean,
+  userMayWrite = true,
+): Reply {
   const words = split(args, NOT_AN_INTEGER);
   if ('kind' in words) return words;
   const name = (args[0] ?? '').toLowerCase();
   const text = context.scripts.text(name);
   if (text === undefined) return NO_SCRIPT;
-  return runScript(context, { name, text, keys: words.keys, args: words.args, isReadOnly, isNew: false });
+  return runScript(context, {
+    name,
+    text,
+    keys: words.keys,
+    args: words.args,
+    isReadOnly,
+    userMayWrite,
+    isNew: false,
+  });
 }
 
-function callFunction(context: Context, args: readonly string[], isReadOnly: boolean): Reply {
-  return runFunction(context, args[0] ?? '', () => split(args, BAD_NUMBER_OF_KEYS), isReadOnly);
+function callFunction(
+  context: Context,
+  args: readonly string[],
+  isReadOnly: boolean,
+  userMayWrite = true,
+): Reply {
+  return runFunction(context, args[0] ?? '', () => split(args, BAD_NUMBER_OF_KEYS), isReadOnly, userMayWrite);
 }
 
 function script(context: Context, [subcommand = '', ...args]: readonly string[]): Reply {
@@ -203,3 +227,18 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
     execute: (context, args) => callFunction(context, args, true),
   },
 ];
+
+const READER_VARIANTS = new Map([
+  ['eval_ro', { opcode: 926, run: evaluate }],
+  ['evalsha_ro', { opcode: 927, run: evaluateLoaded }],
+  ['fcall_ro', { opcode: 928, run: callFunction }],
+]);
+
+/** The commands that run the scripts of a read-only user. The store knows no users, so the variant tells `redis.acl_check_cmd` the role. */
+export const READER_SCRIPT_COMMANDS: readonly Command[] = SCRIPT_COMMANDS.flatMap((command): Command[] => {
+  const variant = READER_VARIANTS.get(command.name);
+  if (variant === undefined) return [];
+  const { opcode, run } = variant;
+  const variantName = `${command.name}.reader`;
+  return [{ ...command, opcode, variantName, execute: (context, args) => run(context, args, true, false) }];
+});

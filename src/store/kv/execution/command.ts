@@ -71,6 +71,8 @@ export interface Command extends Usage {
   readonly name: string;
   /** Number that identifies the command in stored log entries. Never change an opcode or reuse it for another command. */
   readonly opcode: number;
+  /** Replaces the first word of a read, which has no opcode. Only a variant that shares its `name` with another command needs it. */
+  readonly variantName?: string;
   /** Number of words including the command name, as in Redis. A negative arity is a minimum: -3 means three words or more. */
   readonly arity: number;
   readonly access: CommandAccess;

@@ -36,7 +36,7 @@ const CLOCK_DRIFT_FACTOR = 0.8;
 /** Id of the read with which a node learns that it has caught up after its start. It has no client and no deadline. */
 const LOADING_READ = -1;
 /** Commands whose reply can contain a remaining time or an idle time. */
-const SHOWS_TIME = /^(?:h?p?ttl|xpending|xinfo|(?:eval|evalsha|fcall)(?:_ro)?)$/i;
+const SHOWS_TIME = /^(?:h?p?ttl|xpending|xinfo|(?:eval|evalsha|fcall)(?:_ro(?:\.reader)?)?)$/i;
 
 const UNLOGGED_EXPIRY = error('CLUSTERDOWN a key has expired, but the cluster cannot write that to its log');
 

@@ -273,4 +273,39 @@ test('redis.acl_check_cmd allows a writer to write, also in a script with the fl
     assert.is(await ask(['EVAL', "#!lua flags=no-writes\nreturn redis.acl_check_cmd('del', 'k')", '0']), '1');
   }));
 
+test('redis.acl_check_cmd follows the role under each read-only command, also in a transaction', async () => {
+  const open = (username: string, password: string) =>
+    connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS, username, password });
+  const admin = await open('default', 'root-secret');
+  const writer = await open('writer', 'writer-secret');
+  const reader = await open('reader', 'reader-secret');
+  const ask = async (client: typeof admin, ...words: string[]): Promise<string> => {
+    const outcome = await client.execute(words);
+    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
+  };
+  try {
+    const script = "return tostring(redis.acl_check_cmd('del', 'k'))";
+    const library = `#!lua name=rights
+      redis.register_function{function_name='check', callback=function() ${script} end, flags={'no-writes'}}`;
+    await ask(admin, 'FUNCTION', 'LOAD', library);
+    const calls = {
+      EVAL_RO: script,
+      EVALSHA_RO: await ask(admin, 'SCRIPT', 'LOAD', script),
+      FCALL_RO: 'check',
+    };
+    for (const client of [admin, writer, reader]) {
+      for (const call of Object.entries(calls)) {
+        assert.is(await ask(client, ...call, '0'), String(client !== reader), call[0]);
+        await ask(client, 'MULTI');
+        await ask(client, ...call, '0');
+        assert.is(await ask(client, 'EXEC'), String(client !== reader), call[0]);
+      }
+    }
+    const stats = await ask(admin, 'INFO', 'commandstats');
+    assert.is(stats.match(/cmdstat_fcall_ro:/g)?.length, 1);
+  } finally {
+    for (const client of [admin, writer, reader]) client.close();
+  }
+});
+
 test.run();

@@ -10,7 +10,7 @@ import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { executeAlive } from '../../execution/execute-alive.js';
 import { belowCeiling, growthCeiling } from '../../execution/growth-ceiling.js';
-import { ACL_CHECK_LEVEL, FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
+import { FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
 import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
 import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
 import { isLimitError } from '../../replies/limit-errors.js';
@@ -86,13 +86,14 @@ export interface ScriptInvocation {
   readonly args: readonly string[];
   /** Whether the command is EVAL_RO, EVALSHA_RO or FCALL_RO. */
   readonly isReadOnly: boolean;
+  /** Decides only what `redis.acl_check_cmd` returns. */
+  readonly userMayWrite: boolean;
 }
 
 /** Runs the commands that one run of a script calls. */
 export class ScriptCalls implements ScriptCommands {
   readonly #context: Context;
   readonly #isReadOnly: boolean;
-  /** The log has no users. But only a user who may write can send EVAL, EVALSHA or FCALL. */
   readonly #userMayWrite: boolean;
   /** Keys that the call of the script names. */
   readonly #keys: readonly string[];
@@ -104,7 +105,7 @@ export class ScriptCalls implements ScriptCommands {
     this.#args = call.args;
     this.#context = context;
     this.#isReadOnly = isReadOnly;
-    this.#userMayWrite = !call.isReadOnly;
+    this.#userMayWrite = call.userMayWrite;
     this.#keys = call.keys;
   }
 
@@ -194,7 +195,7 @@ export class ScriptCalls implements ScriptCommands {
     const command = this.#context.commandNamed(name);
     if (command === undefined && OWN[name] === undefined) return null;
     const isWrite = PUBLISHING.has(name) || (command?.access === 'write' && name !== 'select');
-    if (!this.#userMayWrite && isWrite && this.#context.level >= ACL_CHECK_LEVEL) return false;
+    if (!this.#userMayWrite && isWrite) return false;
     return !NOT_FROM_SCRIPTS.has(name);
   }
 

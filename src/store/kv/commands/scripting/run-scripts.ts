@@ -53,6 +53,7 @@ export function runFunction(
   name: string,
   words: () => Pick<ScriptInvocation, 'keys' | 'args'> | ErrorReply,
   isReadOnly: boolean,
+  userMayWrite: boolean,
 ): Reply {
   const library = context.scripts.ownerOf(name);
   if (library === undefined) return NO_FUNCTION;
@@ -65,7 +66,11 @@ export function runFunction(
   if (called === undefined) return NO_FUNCTION;
   const isReader = called.flags.includes('no-writes');
   if (isReadOnly && !isReader) return MAY_WRITE;
-  const run = runOf(context, { name, keys: found.keys, args: found.args, isReadOnly }, isReader);
+  const run = runOf(
+    context,
+    { name, keys: found.keys, args: found.args, isReadOnly, userMayWrite },
+    isReader,
+  );
   const reply = context.runner.runFunction(called.callback, run);
   context.countScript();
   return reply;
