@@ -56,6 +56,8 @@ export interface Cost {
   readonly revisedWeight?: number;
   /** Steps that a script pays once for each call, from level 14 on. */
   readonly setupSteps?: number;
+  /** Steps that a script pays after a call for building its result, from level 14 on. */
+  readonly resultSteps?: (reply: Reply, ...call: Parameters<Estimate>) => number;
   /** Set if a call can add much more data than its arguments contain. Each replica then checks the data limit. */
   readonly amplifies?: true;
   /** Set if a write can reply with the same stored value many times. It is then tracked, so that a reply that is too large can undo it. */

@@ -7,6 +7,7 @@
  */
 import { ATOMIC_LEVEL, BOUNDED_LEVEL } from '../level.js';
 import { LONG_DUMP, LONG_ELEMENTS } from '../pausing.js';
+import type { Reply } from '../replies/reply.js';
 import type { Value } from '../values/value-types.js';
 import { BYTES_A_UNIT, KEYS_A_UNIT, sizeOfKeys, valueAt } from './charging.js';
 import { type Command, type Context, type Cost, type Estimate, keysOf } from './command.js';
@@ -120,6 +121,35 @@ const combining = (work: Combination, reach: Reach | null = ALL_ELEMENTS): Cost 
 export const UNION = combining(unionWork);
 export const INTERSECTION = combining(intersectionWork);
 export const DIFFERENCE = combining(differenceWork);
+
+/** Steps to place a member in the order of a result. That takes much longer than to look the member up. */
+const ORDERING_STEPS = 6;
+
+function membersIn(reply: Reply): number {
+  if (typeof reply === 'number') return reply;
+  if (typeof reply !== 'object' || reply === null) return 0;
+  if (!('kind' in reply)) return reply.length;
+  return reply.kind === 'pairs' ? reply.items.length / 2 : 0;
+}
+
+/** For a combination of sorted sets whose result may be much smaller than its sources. */
+export const ordering = (cost: Cost): Cost => ({
+  ...cost,
+  resultSteps: reply => ORDERING_STEPS * membersIn(reply),
+});
+
+/** Without weights, the result shares its largest source if that is a sorted set. Each other member may have to move in the order. */
+export const STORED_SORTED_UNION: Cost = {
+  ...UNION,
+  resultSteps: (reply, context, args, command) => {
+    if (typeof reply !== 'number') return 0;
+    const sources = sourcesOf(context, args, command);
+    const largest = sources.reduce((one, other) => (sizeOf(other) < sizeOf(one) ? one : other), sources[0]);
+    const isShared = typeof largest === 'object' && largest.type === 'zset' && !hasWord(args, 'weights');
+    const members = sources.reduce((sum: number, source) => sum + sizeOf(source), 0);
+    return ORDERING_STEPS * (isShared ? members - sizeOf(largest) : members);
+  },
+};
 
 export const BIT_OPERATION = combining(
   sources =>

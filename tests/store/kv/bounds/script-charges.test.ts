@@ -176,4 +176,31 @@ for (const [call, count] of [
   });
 }
 
+for (const [line, count, isSlow] of [
+  ['zinter 2 a b', 50, false],
+  ['zinterstore d 2 a b', 50, false],
+  ['zdiff 2 a a', 45, false],
+  ['zdiffstore d 2 a a', 45, false],
+  ['zunionstore a 2 a small', 80, false],
+  ['bitop or d bits bits', 70, false],
+  ['zinter 2 a a withscores', 35, true],
+  ['zinterstore d 2 a a', 50, true],
+  ['zdiff 2 a b', 45, true],
+  ['zunionstore d 2 a b', 45, true],
+  ['zunionstore d 1 a weights 2', 50, true],
+] as const) {
+  test(`${count} calls of ${line} fit the steps at level 13, ${isSlow ? 'but not' : 'and'} at level 14`, () => {
+    const limits = { keyBytes: 1024, valueBytes: 2 ** 20, script: { ...LIMITS, steps: 60_000 } };
+    const fill = `for i = 1, 200 do redis.call('zadd', 'a', i, i) redis.call('zadd', 'b', i, -i) end
+      redis.call('zadd', 'small', 1, 1) redis.call('setbit', 'bits', 300000, 1)`;
+    const loop = `for i = 1, ${count} do redis.call(unpack(ARGV)) end`;
+    for (const level of [13, 14]) {
+      const replica = new Replica(limits, level);
+      assert.is(replica.run('eval', fill, '0'), null);
+      const reply = JSON.stringify(replica.run('eval', loop, '0', ...line.split(' ')));
+      assert.match(reply, isSlow && level === 14 ? 'took more than' : /^null$/, `level ${level}`);
+    }
+  });
+}
+
 test.run();

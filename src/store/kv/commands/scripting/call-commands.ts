@@ -156,6 +156,7 @@ export class ScriptCalls implements ScriptCommands {
       shared.observer?.scriptRead?.(keysOf(command, args), this.#keys, this.#args);
     // The time to search a value, to match a pattern or to create a value is known only afterwards.
     machine.chargeSteps(weight * (meter.work - measured));
+    if (machine.isRevised) machine.takeSteps(command.cost.resultSteps?.(reply, context, args, command) ?? 0);
     if (mayAdd)
       machine.takeSteps(growthSteps(context, Math.max(context.store.byteSize - bytesBefore, 0), args.length));
     return isErrorReply(reply) ? asCalled(reply) : reply;

@@ -173,7 +173,7 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
     name: 'bitop',
     opcode: 400,
     arity: -4,
-    cost: withSetup(60, reweighted(4, BIT_OPERATION)),
+    cost: withSetup(60, reweighted(2, BIT_OPERATION)),
     keyFlags: 'OW update|RO access',
     events: ['set'],
     access: 'write',
