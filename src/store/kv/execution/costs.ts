@@ -132,22 +132,33 @@ function membersIn(reply: Reply): number {
   return reply.kind === 'pairs' ? reply.items.length / 2 : 0;
 }
 
-/** For a combination of sorted sets whose result may be much smaller than its sources. */
+/** Returns the size of the largest source if a stored result can share that source: it is a sorted set with the weight 1. Otherwise returns 0. */
+function sharedMembers(sources: readonly Source[], args: readonly string[]): number {
+  const largest = sources.reduce((one, other) => (sizeOf(other) < sizeOf(one) ? one : other), sources[0]);
+  const options = args.slice(2 + sources.length);
+  const weightsAt = options.findLastIndex(word => isWord(word, 'weights'));
+  const weight = weightsAt < 0 ? 1 : Number(options[weightsAt + 1 + sources.lastIndexOf(largest)]);
+  return typeof largest === 'object' && largest.type === 'zset' && weight === 1 ? largest.size : 0;
+}
+
+/** For a combination of sorted sets whose result may be much smaller than its sources. A stored result can share only a single source. */
 export const ordering = (cost: Cost): Cost => ({
   ...cost,
-  resultSteps: reply => ORDERING_STEPS * membersIn(reply),
+  resultSteps: (reply, context, args, command) => {
+    const sources = sourcesOf(context, args, command);
+    const isCopy = command.access === 'write' && sources.length === 1 && sharedMembers(sources, args) > 0;
+    return isCopy ? 0 : ORDERING_STEPS * membersIn(reply);
+  },
 });
 
-/** Without weights, the result shares its largest source if that is a sorted set. Each other member may have to move in the order. */
+/** Each member that the result does not share may have to move in the order. */
 export const STORED_SORTED_UNION: Cost = {
   ...UNION,
   resultSteps: (reply, context, args, command) => {
     if (typeof reply !== 'number') return 0;
     const sources = sourcesOf(context, args, command);
-    const largest = sources.reduce((one, other) => (sizeOf(other) < sizeOf(one) ? one : other), sources[0]);
-    const isShared = typeof largest === 'object' && largest.type === 'zset' && !hasWord(args, 'weights');
     const members = sources.reduce((sum: number, source) => sum + sizeOf(source), 0);
-    return ORDERING_STEPS * (isShared ? members - sizeOf(largest) : members);
+    return ORDERING_STEPS * (members - sharedMembers(sources, args));
   },
 };
 
@@ -324,6 +335,16 @@ export const STREAM_GROUP: Cost = { ...STREAM, amplifies: true };
 export const STREAM_CLAIM: Cost = { ...STREAM, repeats: true };
 /** Counts its work while it searches the pending entries. */
 export const PENDING_SEARCH = timed(STREAM);
+/** Steps to claim or to drop a pending entry that the search has found. */
+const CLAIM_STEPS = 8;
+/** The reply has a cursor, the claimed entries and the dropped ids. */
+export const PENDING_CLAIM: Cost = {
+  ...PENDING_SEARCH,
+  resultSteps: reply => {
+    const [, claimed = null, dropped = null]: readonly Reply[] = Array.isArray(reply) ? reply : [];
+    return CLAIM_STEPS * (membersIn(claimed) + membersIn(dropped));
+  },
+};
 export const STREAM_DELETION = sizedBelowLevel4({
   ...STREAM,
   estimate: (context, args, command) => (args.length + 1) * workOfGroups(context, args, command),

@@ -182,9 +182,14 @@ for (const [line, count, isSlow] of [
   ['zdiff 2 a a', 45, false],
   ['zdiffstore d 2 a a', 45, false],
   ['zunionstore a 2 a small', 80, false],
+  ['zunionstore a 2 small a weights 2 1', 80, false],
+  ['zinterstore d 1 a', 80, false],
+  ['xautoclaim s g c 60000 0', 60, false],
   ['bitop or d bits bits', 70, false],
   ['zinter 2 a a withscores', 35, true],
   ['zinterstore d 2 a a', 50, true],
+  ['zinterstore d 1 a weights 2', 80, true],
+  ['zunionstore d 2 small a weights 1 2', 50, true],
   ['zdiff 2 a b', 45, true],
   ['zunionstore d 2 a b', 45, true],
   ['zunionstore d 1 a weights 2', 50, true],
@@ -192,7 +197,9 @@ for (const [line, count, isSlow] of [
   test(`${count} calls of ${line} fit the steps at level 13, ${isSlow ? 'but not' : 'and'} at level 14`, () => {
     const limits = { keyBytes: 1024, valueBytes: 2 ** 20, script: { ...LIMITS, steps: 60_000 } };
     const fill = `for i = 1, 200 do redis.call('zadd', 'a', i, i) redis.call('zadd', 'b', i, -i) end
-      redis.call('zadd', 'small', 1, 1) redis.call('setbit', 'bits', 300000, 1)`;
+      redis.call('zadd', 'small', 1, 1) redis.call('setbit', 'bits', 300000, 1)
+      for i = 1, 200 do redis.call('xadd', 's', i, 'f', 'v') end
+      redis.call('xgroup', 'create', 's', 'g', 0) redis.call('xreadgroup', 'group', 'g', 'c', 'streams', 's', '>')`;
     const loop = `for i = 1, ${count} do redis.call(unpack(ARGV)) end`;
     for (const level of [13, 14]) {
       const replica = new Replica(limits, level);

@@ -7,7 +7,7 @@
 import { violated } from '../../assert.js';
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
-import { PENDING_SEARCH, reweighted, STREAM_CLAIM } from '../../execution/costs.js';
+import { PENDING_CLAIM, reweighted, STREAM_CLAIM, withSetup } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
 import type { WorkMeter } from '../../execution/work-meter.js';
@@ -265,7 +265,7 @@ export const STREAM_CLAIM_COMMANDS: readonly Command[] = [
     ...writes,
     name: 'xautoclaim',
     opcode: 313,
-    cost: reweighted(12, PENDING_SEARCH),
+    cost: withSetup(60, reweighted(4, PENDING_CLAIM)),
     keyFlags: 'RW delete',
     growth: 'incidental',
     events: [],
