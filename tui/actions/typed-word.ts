@@ -22,8 +22,6 @@ export const LETTER_WAIT_MS = 480;
 const WORD_GAP_MS = 700;
 /** A held key makes an endless word, of which only the end is kept. */
 const MAX_LETTERS = 30;
-/** Letters that begin no name act as keys when more than this number of them would wait. */
-const MAX_MISSPELLED = 4;
 /** Undo and heal look for a change in the status, so they cannot act in the same moment as that change. */
 const NEEDS_STATUS = /[uH]/;
 
@@ -61,7 +59,13 @@ const isUnfinishedName = ({ text, waiting }: TypedWord): boolean =>
 
 /** As in `ptu 3 2`. A move to another node shows that the letters are keys. */
 const mayMisspell = (word: TypedWord, letter: string): boolean =>
-  isUnfinishedName(word) && word.waiting.length < MAX_MISSPELLED && !/[jkA-Z]/.test(letter);
+  isUnfinishedName(word) && word.waiting.length < MAX_LETTERS && !/[jkA-Z]/.test(letter);
+
+/** As in `pt 3 2`, or `iso` and Tab. Two letters before Tab or Enter are keys. */
+function endsName(word: TypedWord, { name, text }: KeyPress): boolean {
+  const isLong = word.waiting.length > 2 || nameStartIn(word.text).length > 2;
+  return isUnfinishedName(word) && (text === ' ' || (isLong && (name === 'tab' || name === 'enter')));
+}
 
 const changesOnlyView = ({ state, effects }: Transition): boolean =>
   takesWords(state) && effects.every(({ kind }) => kind === 'read-calls' || kind === 'replay');
@@ -145,8 +149,8 @@ export function typeKey(state: State, key: KeyPress, nowMs: number, press: Press
   const word = known.waiting !== '' || nowMs - known.lastMs < WORD_GAP_MS ? known : NO_WORD;
   if (takesWords(state) && !isTypedAhead(state, key)) {
     if (/^[a-z]$/i.test(key.text)) return typeLetter(state, { ...word, lastMs: nowMs }, key, press);
-    // As in `n2> get a` and `pt 3 2`.
-    const isText = word.hasStrayLetter ? /^[^:?]/.test(key.text) : key.text === ' ' && isUnfinishedName(word);
+    // As in `n2> get a`.
+    const isText = word.hasStrayLetter ? /^[^:?]/.test(key.text) : endsName(word, key);
     if (isText) return press(openLine(state, word), key);
   }
   return andThen(endWord(state, press), at => press(at, key));

@@ -128,6 +128,8 @@ test('a misspelled or unfinished name goes to the command line as it is', () => 
     'ptu 3 2',
     'kil 1',
     'isloate 1',
+    'isolte 1',
+    'timout 1',
     'stauts',
     'gset a 1',
     'kkill 1',
@@ -138,6 +140,20 @@ test('a misspelled or unfinished name goes to the command line as it is', () => 
     const user = typeAt(new User(), 150, line).press();
     assert.equal([user.sent(), user.state.line.text], [[], line]);
   }
+});
+
+test('Tab completes an unfinished name, and Enter presses none of its letters', () => {
+  const user = new User().press(...'iso', 'tab');
+  assert.equal([user.sent(), user.state.line.text.trim()], [[], 'isolate']);
+  for (const name of ['sttus', 'kil'])
+    assert.ok(
+      new User()
+        .press(...name, 'enter')
+        .sent()
+        .every(line => line === name),
+      name,
+    );
+  assert.equal(new User().press(...'st', 'tab').sent(), ['snapshot 0', 'transfer 0']);
 });
 
 test('a slow typist gets the command line too, if the first letter is harmless', () => {
