@@ -65,8 +65,9 @@ export const PASSWORD_FORMS: readonly RegExp[] = [...SECRET_COMMANDS.values()].m
 export const LOGIN_COMMAND = String.raw`["']?(?:${[...SECRET_COMMANDS].map(([name, { before }]) => name + before).join('|')})["']?\s`;
 
 const LOGIN = new RegExp(String.raw`(?:^|[\s;>])${LOGIN_COMMAND}\s*\S`, 'i');
-/** The search takes quadratic time, so a longer command counts as one with a password. */
+/** The search takes quadratic time, so in a longer line the name of such a command counts as a password. */
 const MAX_SEARCHED_CHARACTERS = 4096;
+const SECRET_NAME = new RegExp(String.raw`\b(?:${[...SECRET_COMMANDS.keys()].join('|')})["']?\s`, 'i');
 
 /** Whether a line has such a command at any place. */
 export const holdsLogin = (line: string): boolean => LOGIN.test(line);
@@ -78,7 +79,7 @@ export function sendsPassword(args: readonly string[]): boolean {
   // The keys and values of a store command are data.
   if (name === 'raft.once') return SECRET_COMMANDS.has((args[3] ?? '').toLowerCase());
   const line = args.join(' ');
-  return line.length > MAX_SEARCHED_CHARACTERS || holdsLogin(line);
+  return line.length > MAX_SEARCHED_CHARACTERS ? SECRET_NAME.test(line) : holdsLogin(line);
 }
 
 /** Whether no output may show the arguments. A mistyped command may have its password at any place, so most names alone decide. */

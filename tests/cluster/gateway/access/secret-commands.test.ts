@@ -41,7 +41,9 @@ test('no output shows a password, also from inside another command, and data sta
       for (const wrapper of ['', 'CHAOS as worker redis ', 'RAFT.ONCE 1 1 ', 'COMMAND GETKEYS '])
         await client.execute((wrapper + line).split(' '));
       await client.execute(['CHAOS', `as worker ${line}`]);
+      await client.execute(['CHAOS', `${line} ${'x'.repeat(5_000)}`]);
     }
+    await client.execute(['CHAOS', 'put', 'author', 'x'.repeat(5_000)]);
     for (const line of ['ACL WHOAMI', 'acl getuser ann', 'ACL SETUSR ann >hunter2'])
       await client.execute(line.split(' '));
     const slow = await client.command(['SLOWLOG', 'GET', '-1']);
@@ -52,6 +54,7 @@ test('no output shows a password, also from inside another command, and data sta
       undefined,
     );
     assert.match(monitor.received, /"ACL" "WHOAMI".*"acl" "getuser" "ann"/s);
+    assert.match(monitor.received, /"CHAOS" "put" "author"/);
     assert.match(record, /unknown command 'MIGRATE', with args beginning with: \*{3}"/);
   } finally {
     monitor.close();
