@@ -21,6 +21,7 @@ import {
   certificateProblem,
   gatewayUse,
   linkUse,
+  trustingItself,
 } from '../../cluster/common/certificates/certificate-uses.js';
 import { handshakeProblem } from '../../cluster/common/certificates/trial-handshake.js';
 import { demandRoom } from '../../cluster/common/threads/memory-plan.js';
@@ -154,9 +155,7 @@ async function checkedLinks(
     const files = linkTlsOf(config);
     return files && linkUse(files, self);
   });
-  // A host with a self-signed certificate may list only its peers in `link_tls_ca`.
-  const ca = isKept ? `${links.tls.ca}\n${links.tls.cert}` : links.tls.ca;
-  refuse(await certificateProblem(linkUse(tls, self), { ...links.tls, ca }));
+  refuse(await certificateProblem(linkUse(tls, self), isKept ? trustingItself(links.tls) : links.tls));
   return links;
 }
 

@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../../base/text/errors.js';
 import { type Expiry, expiryOf } from './certificate-files.js';
-import { type CertificateUse, certificateProblem } from './certificate-uses.js';
+import { type CertificateUse, certificateProblem, trustingItself } from './certificate-uses.js';
 import { SharedCertificates, type TlsMaterial } from './shared-certificates.js';
 
 const DAY_MS = 86_400_000;
@@ -48,7 +48,9 @@ export class CertificateHolder<Material extends TlsMaterial = TlsMaterial> {
     this.#say = text => {
       if (!this.#isClosed) say(`certificates of the ${this.#use.kind}: ${text}`);
     };
-    const problem = await certificateProblem(this.#use, this.shared.state.material);
+    const { material } = this.shared.state;
+    const tried = this.#use.kind === 'host links' ? trustingItself(material) : material;
+    const problem = await certificateProblem(this.#use, tried);
     if (problem === null) await this.#warnOfDoubt(null);
     else this.#say(`${problem}: ${this.#peers} will refuse it`);
     this.#checkLater(intervalMs);

@@ -61,6 +61,12 @@ export const linkUse = (files: CertificateFiles, host: string): CertificateUse<R
   tryOut: tls => handshakeProblem({ ...tls, requestCert: true }, { ...tls, host }),
 });
 
+/** For the trial of link certificates that are in use. A host with a self-signed certificate may list only its peers in `link_tls_ca`. */
+export const trustingItself = <Material extends TlsMaterial>(material: Material): Material => ({
+  ...material,
+  ca: `${material.ca ?? ''}\n${material.cert}`,
+});
+
 type TlsConfig = Pick<ClusterConfig, 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' | 'tlsClients'>;
 
 /** @param config must have `tls_cert` */
