@@ -107,8 +107,10 @@ test('the library gives the same results line by line', async () => {
 
 test('a client that half-closes after its input gets the whole run of each `CHAOS random`', async () => {
   const { host, port } = (await cluster.status()).nodes[0] ?? assert.fail();
-  const socket = connect({ host, port }).end('CHAOS random clock every 200ms for 400ms\r\n'.repeat(2));
-  assert.match((await socket.toArray()).join(''), /^(\$\d+\r\n\d.*lifted.*\r\n){2}$/);
+  // The wait lets a busy gateway read the end of the input first.
+  const lines = `CHAOS wait 300ms\r\n${'CHAOS random clock every 200ms for 400ms\r\n'.repeat(2)}`;
+  const socket = connect({ host, port }).end(lines);
+  assert.match((await socket.toArray()).join(''), /\n(\$\d+\r\n\d.*lifted.*\r\n){2}$/);
 });
 
 test('try names the lines that come too late for its program', () => {

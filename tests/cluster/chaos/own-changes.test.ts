@@ -186,19 +186,20 @@ for (const end of ['ends when its client leaves', 'outlives its node'])
     assert.deepEqual(await faults(), ['edit 1 2 1']);
   });
 
-simulated(
-  '`CHAOS --json random` ends even if its client leaves at once',
-  async ({ handle, chaos, faults }) => {
-    const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
-    const client = await connect({ host, port, timeoutMs: 60_000 });
-    void client.execute(['CHAOS', '--json', 'random delay every 1s for 9m']);
-    await chaos('wait 50ms');
-    assert.equal((await faults()).length, 6);
-    client.close();
-    await chaos('wait 200ms');
-    assert.deepEqual(await faults(), []);
-  },
-);
+for (const flags of [[], ['--json']])
+  simulated(
+    `an immediate end of the input ends only \`CHAOS --json random\`: flags [${flags.join()}]`,
+    async ({ handle, chaos, faults }) => {
+      const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+      const client = await connect({ host, port, timeoutMs: 60_000 });
+      void client.execute(['CHAOS', ...flags, 'random delay every 1s for 9m']);
+      await chaos('wait 50ms');
+      assert.equal((await faults()).length, 6);
+      client.close();
+      await chaos('wait 200ms');
+      assert.equal((await faults()).length, flags.length > 0 ? 0 : 6);
+    },
+  );
 
 simulated(
   'a script inherits no calls, even while a terminal UI keeps their log',
