@@ -36,10 +36,21 @@ async function fewest(
   return left;
 }
 
-/** In Redis, SORT gives a sorted set a hash table, which ZSCAN then reads in a random order. */
-function withoutScansAfterSort(commands: readonly Words[]): readonly Words[] {
-  const sortAt = commands.findIndex(([name = '']) => name.startsWith('sort'));
-  return sortAt < 0 ? commands : commands.filter(([name], at) => at < sortAt || name !== 'zscan');
+/** Replaces a command whose result in Redis would be arbitrary, or make later results arbitrary, on the data of another family. */
+function forMixedData(words: Words): readonly Words[] {
+  const [name = '', key = '', ...rest] = words;
+  // SORT changes the encoding of a sorted set, and so the results of ZSCAN, of lexical ranges and of a score of -0.
+  if (name.startsWith('sort'))
+    return [
+      ['copy', key, 'to sort'],
+      [name, 'to sort', ...rest],
+      ['del', 'to sort'],
+    ];
+  // Redis caches the count of a single key in its string.
+  if (name === 'pfcount') return [[...words, key]];
+  // These commands convert any score to a position. C does not define that conversion for a negative or infinite score.
+  const locatesMember = /^geo(pos|hash|dist|radiusbymember)/.test(name) || rest.includes('frommember');
+  return locatesMember ? [] : [words];
 }
 
 need(isRedisInstalled(), 'Redis 7');
@@ -50,7 +61,8 @@ export async function run(seed: number): Promise<void> {
   // Half of the seeds draw from only one family.
   const only = FAMILY_NAMES[(seed >> 1) % (2 * FAMILY_NAMES.length)];
   const families = only === undefined ? FAMILY_NAMES : [only];
-  const commands = withoutScansAfterSort(randomCommands(seed, COMMANDS, families));
+  const drawn = randomCommands(seed, COMMANDS, families);
+  const commands = only === undefined ? drawn.flatMap(forMixedData) : drawn;
   const differs = (some: readonly Words[]) =>
     firstDisagreement(redis, some, protocol, answerOfReplica(levelFor(families)));
   const found = await differs(commands);

@@ -8,13 +8,14 @@ import * as assert from 'uvu/assert';
 import { freePorts } from '../../../helpers/free-ports.js';
 import { testSeed } from '../../../helpers/test-seed.js';
 import { comparable } from '../comparable.js';
-import { levelFor } from '../disagreement.js';
 import { FAMILY_NAMES, randomCommands } from '../random/random-commands.js';
 import { isRedisInstalled, RedisProcess } from '../redis-process.js';
 import { Replica } from '../replica.js';
 
 const PORT = await freePorts(10);
 const COMMANDS = 60;
+/** Some replies of these commands differ from Redis 7.0 on purpose. The conversations compare them, also in scripts. */
+const AS_IN_REDIS_8 = /^(bitcount|bitpos|xinfo|xsetid)$/;
 
 const SCRIPTS = [
   'return redis.call(unpack(ARGV))',
@@ -32,9 +33,10 @@ if (isRedisInstalled()) {
 
   async function compare(seed: number): Promise<void> {
     for (const family of FAMILY_NAMES) {
-      const replica = new Replica(undefined, levelFor([family]));
+      const replica = new Replica();
       await redis.call(['FLUSHALL']);
       for (const [i, words] of randomCommands(seed, COMMANDS, [family]).entries()) {
+        if (AS_IN_REDIS_8.test(words[0] ?? '')) continue;
         const call = ['eval', SCRIPTS[i % SCRIPTS.length] ?? '', '0', ...words];
         const expected = comparable(words, await redis.call(call));
         assert.equal(comparable(words, replica.run(...call)), expected, `seed ${seed}: ${words.join(' ')}`);
