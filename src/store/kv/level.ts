@@ -50,6 +50,10 @@ export const DATA_COST_LEVEL = 13;
 export const FULL_ONCE_LEVEL = 13;
 /** Level from which arithmetic does not depend on Node.js, and scripts run in the `revised` edition of Lua (`../lua/machine.ts`). */
 export const PORTABLE_MATH_LEVEL = 14;
+/** Level from which a key keeps its version if SETBIT, XTRIM, XDELEX or XACKDEL changes nothing. */
+export const NO_OP_LEVEL = 14;
+/** Level from which WITHHASH drops the fraction of a score that ZADD has stored. An integer reply cannot have one. */
+export const WHOLE_GEOHASH_LEVEL = 14;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

@@ -29,6 +29,9 @@ function play(replica: Replica, lines: string): void {
   }
 }
 
+const STREAM = 'xadd k 1-1 f v; xadd k 2-1 f v; xgroup create k g 0';
+const PENDING = `${STREAM}; xreadgroup group g ann count 1 streams k >`;
+
 /** What happens before WATCH of `k`, and what happens after it. */
 const CHANGES = [
   ['', 'set k 1; del k'],
@@ -49,8 +52,31 @@ const CHANGES = [
   ['set k 1', 'swapdb 0 1; swapdb 0 1'],
   ['set k 1', 'del k; set k 1'],
   ['set k 1 px 5', '10'],
+  ['', 'setbit k 0 0'],
+  ['setbit k 0 1', 'setbit k 0 0'],
+  ['setbit k 0 1', 'setbit k 8 0'],
+  [STREAM, 'xtrim k maxlen 1'],
+  [STREAM, 'xtrim k maxlen ~ 0'],
+  [STREAM, 'xtrim k minid 2 delref'],
+  [STREAM, 'xdelex k ids 2 9-1 1-1'],
+  [STREAM, 'xdelex k delref ids 1 1-1'],
+  [PENDING, 'xackdel k g ids 2 2-1 1-1'],
+  [`${PENDING}; xack k g 1-1`, 'xdelex k acked ids 2 2-1 1-1'],
+] as const;
+/** Writes that leave the key as it is. */
+const NO_OPS = [
+  ['setbit k 0 1', 'setbit k 0 1'],
+  ['setbit k 0 1', 'setbit k 7 0'],
+  [STREAM, 'xtrim k maxlen 2'],
+  [STREAM, 'xtrim k maxlen ~ 1'],
+  [STREAM, 'xtrim k minid 1'],
+  [STREAM, 'xtrim k maxlen 0 acked'],
+  [STREAM, 'xdelex k acked ids 1 1-1'],
+  [PENDING, 'xackdel k g ids 1 2-1'],
+  [`${PENDING}; xdel k 1-1`, 'xdelex k ids 1 1-1'],
 ] as const;
 const NO_CHANGES = [
+  ...NO_OPS,
   ['', 'del k; expire k 5; lpop k'],
   ['', 'set a 1; del a; set b 1; flushall'],
   ['', 'select 1; set k 1; del k'],
@@ -80,6 +106,16 @@ for (const [cases, expected] of [
       }
   });
 }
+
+test('an entry of level 13 keeps its result: these writes abort a transaction', () => {
+  for (const [before, after] of NO_OPS) {
+    const replica = new Replica(undefined, 13);
+    play(replica, before);
+    const watched = watch(replica, 'k');
+    play(replica, after);
+    assert.equal(commits(replica, watched), false, after);
+  }
+});
 
 test('a key that has expired but is not removed yet counts as missing', () => {
   const replica = new Replica();

@@ -152,16 +152,17 @@ const DIFFERENCES: readonly Difference[] = [
     diverges: (redis, here, situation) =>
       Array.isArray(redis) &&
       isNil(here) &&
-      hasRunOnWatchedKey(situation, /^x(group|readgroup|ack|claim|autoclaim|setid)| [ep]xat 1(000)? /),
+      hasRunOnWatchedKey(
+        situation,
+        /^x(group|readgroup|ack|claim|autoclaim|setid|delex .* delref)| [ep]xat 1(000)? /,
+      ),
   },
   {
     whyHarmless:
-      'Only this store counts a SETBIT that changes no bit, or a BITFIELD whose writes all overflow, as a change.',
+      'A BITFIELD whose writes all overflow can still extend the string. Only this store counts that as a change.',
     commands: /^exec $/,
     diverges: (redis, here, situation) =>
-      Array.isArray(redis) &&
-      isNil(here) &&
-      hasRunOnWatchedKey(situation, /^setbit |^bitfield .* overflow fail /),
+      Array.isArray(redis) && isNil(here) && hasRunOnWatchedKey(situation, /^bitfield .* overflow fail /),
   },
   {
     whyHarmless: 'Both stores reject a malformed write in a read-only script. Each names another reason.',

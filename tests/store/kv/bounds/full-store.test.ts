@@ -143,4 +143,15 @@ test('any other command that a full store accepts adds at most a TTL', () => {
   }
 });
 
+test('a script goes on in a full store after a cleanup of a stream that removes nothing', () => {
+  const script = "redis.call(unpack(ARGV)) return redis.call('incr', 'runs')";
+  for (const line of [
+    'xtrim stream maxlen ~ 1000000',
+    'xdelex stream ids 1 9-9',
+    'xackdel stream g ids 1 9-9',
+  ])
+    assert.is(filled(3).run('eval', script, '0', ...line.split(' ')), 1, line);
+  assert.is(filled(3).run('eval', script, '0', 'xlen', 'stream'), DATA_FULL);
+});
+
 test.run();

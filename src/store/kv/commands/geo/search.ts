@@ -9,6 +9,7 @@ import { BYTES_A_UNIT } from '../../execution/charging.js';
 import type { Begin, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { firstStep } from '../../execution/steps.js';
+import { WHOLE_GEOHASH_LEVEL } from '../../level.js';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
 import { WRONG_TYPE } from '../../replies/error-replies.js';
 import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.js';
@@ -108,7 +109,7 @@ function answer(
 }
 
 function* answerAround(
-  { store, meter, math }: Context,
+  { store, meter, math, level }: Context,
   set: SortedSetValue,
   centre: Position,
   area: MeasuredShape,
@@ -128,7 +129,8 @@ function* answerAround(
     const row = order?.[at] ?? at;
     const [member, score, distance] = [members[row], scores[row], distances[row]];
     assert(member !== undefined && score !== undefined && distance !== undefined, 'a sorted row was found');
-    if (storeAt === null) replies.push(describe(member, score, distance / area.unit, options));
+    const geohash = level >= WHOLE_GEOHASH_LEVEL ? Math.trunc(score) : score;
+    if (storeAt === null) replies.push(describe(member, geohash, distance / area.unit, options));
     else result.set(member, options.storesDistance ? distance / area.unit : score);
   }
   meter.work += result.size + Math.floor(result.byteSize / BYTES_A_UNIT);

@@ -10,7 +10,7 @@ import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { executeAlive } from '../../execution/execute-alive.js';
 import { belowCeiling, growthCeiling } from '../../execution/growth-ceiling.js';
-import { FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
+import { FULL_MOVE_LEVEL, NO_OP_LEVEL, PUBSUB_LEVEL } from '../../level.js';
 import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
 import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
 import { isLimitError } from '../../replies/limit-errors.js';
@@ -37,6 +37,9 @@ const NOT_FROM_SCRIPTS = new Set(
     'raft reset save script shutdown slowlog subscribe unsubscribe unwatch wait watch'
   ).split(' '),
 );
+
+/** As in Redis, a script has written after one of these commands, even if the command has removed nothing. */
+const STREAM_CLEANUPS: ReadonlySet<string> = new Set(['xtrim', 'xdelex', 'xackdel']);
 
 /** Older format levels ignored surplus arguments. */
 const hasSurplus = (context: Context, args: readonly string[], max: number): boolean =>
@@ -151,6 +154,7 @@ export class ScriptCalls implements ScriptCommands {
     const reply = belowCeiling(context, ceiling, result);
     // A script also counts as having written if its command has only removed an expired key. All replicas agree on that.
     this.#hasWritten ||= shared.changeCount !== changeCount;
+    this.#hasWritten ||= context.level >= NO_OP_LEVEL && STREAM_CLEANUPS.has(name);
     this.#report(words);
     if (command.access === 'read')
       shared.observer?.scriptRead?.(keysOf(command, args), this.#keys, this.#args);

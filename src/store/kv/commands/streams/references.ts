@@ -32,13 +32,20 @@ export function forgetReferences(stream: StreamValue, id: StreamId): void {
 }
 
 /** Trims the stream and returns the number of removed entries. */
-export function trimBy(stream: StreamValue, trim: Trim, policy: ReferencePolicy, meter: WorkMeter): number {
-  if (policy === 'KEEPREF') return stream.trim(trim);
+export function trimBy(
+  stream: StreamValue,
+  trim: Trim,
+  policy: ReferencePolicy,
+  meter: WorkMeter,
+  beforeRemoval?: () => void,
+): number {
+  if (policy === 'KEEPREF') return stream.trim(trim, beforeRemoval);
   const mayGo = policy === 'ACKED' ? isAcknowledged(stream) : () => true;
-  const removed = stream.trimChosen(trim, id => {
+  const isChosen = (id: StreamId): boolean => {
     meter.work += 1 + stream.groupCount;
     return mayGo(id);
-  });
+  };
+  const removed = stream.trimChosen(trim, isChosen, beforeRemoval);
   if (policy === 'DELREF') for (const id of removed) forgetReferences(stream, id);
   return removed.length;
 }

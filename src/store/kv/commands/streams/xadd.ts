@@ -8,6 +8,7 @@ import type { Command, Context } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { STREAM, STREAM_WRITE, sizedBelowLevel4 } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
+import { NO_OP_LEVEL } from '../../level.js';
 import { parsePosition } from '../../numbers/integer.js';
 import {
   NO_SUCH_KEY,
@@ -167,9 +168,14 @@ function xtrim(context: Context, args: readonly string[]): Reply {
   const stream = held(context, args[0] ?? '', 'stream');
   if (stream === WRONG) return WRONG_TYPE;
   if (stream === undefined || options.trim === null) return 0;
-  context.store.beforeChange(stream.entry);
-  const removed = trimBy(stream.value, options.trim, options.policy, context.meter);
-  context.store.afterChange(stream.entry);
+  let isChanged = false;
+  const beginChange = (): void => {
+    if (!isChanged) context.store.beforeChange(stream.entry);
+    isChanged = true;
+  };
+  if (context.level < NO_OP_LEVEL) beginChange();
+  const removed = trimBy(stream.value, options.trim, options.policy, context.meter, beginChange);
+  if (isChanged) context.store.afterChange(stream.entry);
   if (removed > 0) context.store.notify(stream.entry.key, 'xtrim');
   return removed;
 }

@@ -8,6 +8,7 @@ import type { Command, Context } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { STREAM_DELETION } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
+import { NO_OP_LEVEL } from '../../level.js';
 import { parsePosition } from '../../numbers/integer.js';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
 import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
@@ -77,6 +78,22 @@ function remove(
   return { replies, hasDeleted };
 }
 
+const isKnown = (stream: StreamValue, id: StreamId): boolean =>
+  stream.entry(id) !== undefined || stream.groups().some(([, { pending }]) => pending.get(id) !== undefined);
+
+/** Returns whether `remove` would change the stream or one of its groups. */
+function removesAny(
+  stream: StreamValue,
+  group: ConsumerGroup | undefined,
+  ids: readonly StreamId[],
+  policy: ReferencePolicy,
+): boolean {
+  if (group !== undefined) return ids.some(id => group.pending.get(id) !== undefined);
+  if (policy === 'DELREF') return ids.some(id => isKnown(stream, id));
+  const present = ids.filter(id => stream.entry(id) !== undefined);
+  return policy === 'ACKED' ? present.some(isAcknowledged(stream)) : present.length > 0;
+}
+
 function execute(context: Context, key: string, name: string | null, words: readonly string[]): Reply {
   const stream = held(context, key, 'stream');
   if (stream === WRONG) return WRONG_TYPE;
@@ -93,9 +110,9 @@ function execute(context: Context, key: string, name: string | null, words: read
   }
   const { store } = context;
   const { entry, value } = stream;
-  const isKnown = (id: StreamId): boolean =>
-    value.entry(id) !== undefined || value.groups().some(([, { pending }]) => pending.get(id) !== undefined);
-  if (!ids.some(isKnown)) return remove(value, group, ids, policy).replies;
+  const isChange =
+    context.level >= NO_OP_LEVEL ? removesAny(value, group, ids, policy) : ids.some(id => isKnown(value, id));
+  if (!isChange) return remove(value, group, ids, policy).replies;
   store.beforeChange(entry);
   const { replies, hasDeleted } = remove(value, group, ids, policy);
   store.afterChange(entry);

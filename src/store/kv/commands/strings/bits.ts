@@ -8,7 +8,7 @@ import type { Command, Context } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { BY_ARGUMENTS, PATCH, searching } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
-import { FIRST_LEVEL } from '../../level.js';
+import { FIRST_LEVEL, NO_OP_LEVEL } from '../../level.js';
 import { parsePosition } from '../../numbers/integer.js';
 import {
   BIT_OFFSET_INVALID,
@@ -52,7 +52,8 @@ function setbit(context: Context, args: readonly string[]): Reply {
     entry !== undefined && at < value.length ? context.store.partsOf(entry, value).charCodeAt(at) : 0;
   const mask = maskOf(offset);
   const after = bit === '1' ? before | mask : before & ~mask;
-  context.store.patchValue(key, entry, value, [{ at, bytes: String.fromCharCode(after) }]);
+  const isNoOp = context.level >= NO_OP_LEVEL && at < value.length && after === before;
+  if (!isNoOp) context.store.patchValue(key, entry, value, [{ at, bytes: String.fromCharCode(after) }]);
   return (before & mask) === 0 ? 0 : 1;
 }
 

@@ -181,7 +181,7 @@ export class StreamValue implements Collection {
   }
 
   /** Removes entries from the start of the stream. Returns how many were removed. */
-  trim({ to, isWhole, limit }: Trim): number {
+  trim({ to, isWhole, limit }: Trim, beforeRemoval?: () => void): number {
     let removed = 0;
     const isEnough = () => 'length' in to && this.#size <= to.length;
     for (;;) {
@@ -190,6 +190,7 @@ export class StreamValue implements Collection {
       if (limit > 0 && removed + node.liveCount > limit) break;
       const goesWhole = 'length' in to ? this.#size - node.liveCount >= to.length : node.lastId < to.id;
       if (goesWhole) {
+        beforeRemoval?.();
         removed += node.liveCount;
         this.#removeNode(node);
         continue;
@@ -198,6 +199,7 @@ export class StreamValue implements Collection {
       for (const entry of [...node.entries]) {
         if (isEnough() || ('id' in to && entry.id >= to.id)) break;
         if (entry.isDeleted) continue;
+        beforeRemoval?.();
         // Mark the entry even if it is the last live one of its node. Redis keeps such a node until the next trim.
         this.#mark(node.firstId, entry);
         removed++;
@@ -209,7 +211,11 @@ export class StreamValue implements Collection {
   }
 
   /** Like `trim`, but removes only entries for which `mayGo` returns true. Returns their ids. */
-  trimChosen({ to, limit }: Trim, mayGo: (id: StreamId) => boolean): readonly StreamId[] {
+  trimChosen(
+    { to, limit }: Trim,
+    mayGo: (id: StreamId) => boolean,
+    beforeRemoval?: () => void,
+  ): readonly StreamId[] {
     const ids: StreamId[] = [];
     const max = 'length' in to ? this.#size - to.length : Number.POSITIVE_INFINITY;
     for (const [, { entries, liveCount, firstId }] of this.nodes.from(FIRST_ID)) {
@@ -220,6 +226,7 @@ export class StreamValue implements Collection {
         if (!isDeleted && mayGo(id)) ids.push(id);
       }
     }
+    if (ids.length > 0) beforeRemoval?.();
     for (const id of ids) this.#take(id);
     return ids;
   }
