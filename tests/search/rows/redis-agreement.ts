@@ -5,10 +5,12 @@
  * @module
  */
 
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import {
   answerOfReplica,
   type Disagreement,
+  differsFromRedis7,
   firstDisagreement,
   levelFor,
 } from '../../store/kv/disagreement.js';
@@ -60,11 +62,15 @@ export async function run(seed: number): Promise<void> {
   const protocol = seed % 2 === 0 ? 2 : 3;
   // Half of the seeds draw from only one family.
   const only = FAMILY_NAMES[(seed >> 1) % (2 * FAMILY_NAMES.length)];
-  const families = only === undefined ? FAMILY_NAMES : [only];
-  const drawn = randomCommands(seed, COMMANDS, families);
-  const commands = only === undefined ? drawn.flatMap(forMixedData) : drawn;
+  const commands =
+    only === undefined
+      ? randomCommands(seed, COMMANDS)
+          .filter(words => !differsFromRedis7(words))
+          .flatMap(forMixedData)
+      : randomCommands(seed, COMMANDS, [only]);
+  const level = only === undefined ? NEWEST_LEVEL : levelFor([only]);
   const differs = (some: readonly Words[]) =>
-    firstDisagreement(redis, some, protocol, answerOfReplica(levelFor(families)));
+    firstDisagreement(redis, some, protocol, answerOfReplica(level));
   const found = await differs(commands);
   if (found === null) return;
   const needed = await fewest(commands.slice(0, found.at + 1), differs);

@@ -53,6 +53,10 @@ export async function firstDisagreement(
 export const levelFor = (families: readonly string[]): number =>
   families.some(family => ['streams', 'bits'].includes(family)) ? 2 : NEWEST_LEVEL;
 
+/** Whether the command can show such a difference at the newest level. The conversations compare these commands with Redis 8. */
+export const differsFromRedis7 = (words: Words): boolean =>
+  /^(bitcount|bitpos|xinfo|xsetid|xgroup createconsumer) /.test(words.join(' '));
+
 export function answerOfReplica(level: number): (words: Words) => Reply {
   const replica = new Replica(undefined, level);
   let count = 0;

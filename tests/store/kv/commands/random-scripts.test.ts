@@ -8,14 +8,13 @@ import * as assert from 'uvu/assert';
 import { freePorts } from '../../../helpers/free-ports.js';
 import { testSeed } from '../../../helpers/test-seed.js';
 import { comparable } from '../comparable.js';
+import { differsFromRedis7 } from '../disagreement.js';
 import { FAMILY_NAMES, randomCommands } from '../random/random-commands.js';
 import { isRedisInstalled, RedisProcess } from '../redis-process.js';
 import { Replica } from '../replica.js';
 
 const PORT = await freePorts(10);
 const COMMANDS = 60;
-/** Some replies of these commands differ from Redis 7.0 on purpose. The conversations compare them, also in scripts. */
-const AS_IN_REDIS_8 = /^(bitcount|bitpos|xinfo|xsetid)$/;
 
 const SCRIPTS = [
   'return redis.call(unpack(ARGV))',
@@ -36,7 +35,7 @@ if (isRedisInstalled()) {
       const replica = new Replica();
       await redis.call(['FLUSHALL']);
       for (const [i, words] of randomCommands(seed, COMMANDS, [family]).entries()) {
-        if (AS_IN_REDIS_8.test(words[0] ?? '')) continue;
+        if (differsFromRedis7(words)) continue;
         const call = ['eval', SCRIPTS[i % SCRIPTS.length] ?? '', '0', ...words];
         const expected = comparable(words, await redis.call(call));
         assert.equal(comparable(words, replica.run(...call)), expected, `seed ${seed}: ${words.join(' ')}`);
