@@ -144,10 +144,17 @@ const CHANGE = />2\r\n\$10\r\ninvalidate\r\n\*1\r\n\$1\r\n\w\r\n/g;
 /** Removes invalidation messages and replaces stream IDs, which contain the time of the server. */
 const withoutChanges = (text: string): string => text.replace(CHANGE, '').replace(/\b\d{13}-\d+/g, 'ID');
 
-/** Redis 7.0 has its own error for a consumer whose stream is gone. This store replies as Redis 8 does. */
-const STREAM_GONE = '-UNBLOCKED the stream key no longer exists';
-const asRedis7 = (here: string, redis: string): string =>
-  redis.includes(STREAM_GONE) ? here.replace(/-(?:WRONGTYPE|NOGROUP No such key) .*/, STREAM_GONE) : here;
+/** Redis 7.0 has its own errors for a consumer whose stream or group is gone. This store replies as Redis 8 does. */
+const GONE_ERRORS = [
+  ['-UNBLOCKED the stream key no longer exists', /-(?:WRONGTYPE|NOGROUP No such key) .*/],
+  ['-NOGROUP the consumer group this client was blocked on no longer exists', /-NOGROUP No such key .*/],
+] as const;
+
+function asRedis7(here: string, redis: string): string {
+  for (const [ofRedis7, ofRedis8] of GONE_ERRORS)
+    if (redis.includes(ofRedis7)) return here.replace(ofRedis8, ofRedis7);
+  return here;
+}
 
 /**
  * Compares the messages of both servers. A client may receive invalidations earlier or more often than from Redis, but never fewer. A

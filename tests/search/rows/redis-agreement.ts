@@ -45,6 +45,8 @@ function forMixedData(words: Words): readonly Words[] {
   if (name.startsWith('sort'))
     return [
       ['copy', key, 'to sort'],
+      // Parsing a score resets `errno`. Otherwise SORT of Redis 7.0 reports the overflow of an earlier command.
+      ['zadd', 'no key', 'xx', '0', 'member'],
       [name, 'to sort', ...rest],
       ['del', 'to sort'],
     ];
@@ -52,7 +54,9 @@ function forMixedData(words: Words): readonly Words[] {
   if (name === 'pfcount') return [[...words, key]];
   // These commands convert any score to a position. C does not define that conversion for a negative or infinite score.
   const locatesMember = /^geo(pos|hash|dist|radiusbymember)/.test(name) || rest.includes('frommember');
-  return locatesMember ? [] : [words];
+  // Equal scores have equal distances, among which COUNT picks at will.
+  const picksAmongTies = name.startsWith('geo') && rest.includes('count');
+  return locatesMember || picksAmongTies ? [] : [words];
 }
 
 need(isRedisInstalled(), 'Redis 7');
