@@ -54,6 +54,8 @@ export const PORTABLE_MATH_LEVEL = 14;
 export const NO_OP_LEVEL = 14;
 /** Level from which WITHHASH drops the fraction of a score that ZADD has stored. An integer reply cannot have one. */
 export const WHOLE_GEOHASH_LEVEL = 14;
+/** Level from which a stream stays sorted if XADD uses an id at or below that of a deleted entry. */
+export const REUSED_ID_LEVEL = 14;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

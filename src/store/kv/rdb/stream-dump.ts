@@ -68,7 +68,7 @@ export function readStream(reader: RdbReader, kind: number, hasGivenTimes: boole
   for (let left = reader.count(); left > 0; left--) {
     const id = reader.text();
     const node = id.length === ID_BYTES ? nodeFromListpack(asStreamId(id), reader.text()) : undefined;
-    if (node === undefined || stream.nodes.get(node.firstId) !== undefined)
+    if (node === undefined || !node.isSorted || stream.nodes.get(node.firstId) !== undefined)
       throw new RangeError('no node of a stream');
     stream.addNode(node);
   }

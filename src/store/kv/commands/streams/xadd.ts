@@ -8,7 +8,7 @@ import type { Command, Context } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { STREAM, STREAM_WRITE, sizedBelowLevel4 } from '../../execution/costs.js';
 import { ONE_KEY } from '../../execution/key-places.js';
-import { NO_OP_LEVEL } from '../../level.js';
+import { NO_OP_LEVEL, REUSED_ID_LEVEL } from '../../level.js';
 import { parsePosition } from '../../numbers/integer.js';
 import {
   NO_SUCH_KEY,
@@ -154,6 +154,7 @@ function xadd(context: Context, args: readonly string[]): Reply {
   if (id === null || id <= last) return ID_TOO_LOW;
   const value = stream?.value ?? new StreamValue();
   if (stream !== undefined) context.store.beforeChange(stream.entry);
+  if (context.level >= REUSED_ID_LEVEL) value.releaseIdsFrom(id);
   value.append(id, fields);
   const trimmed = trim === null ? 0 : trimBy(value, trim, policy, context.meter);
   if (stream === undefined) context.store.put(key, value);

@@ -61,7 +61,6 @@ export function nodeFromListpack(firstId: StreamId, listpack: string): StreamNod
     const count = isSame ? names.length : reader.count();
     const texts = reader.texts(isSame ? count : 2 * count);
     if (reader.isBroken || reader.at - start !== reader.count()) return undefined;
-    if (node.entries.length > 0 && id <= node.lastId) return undefined;
     const ownNames = isSame ? names : texts.filter((_, at) => at % 2 === 0);
     node.add(id, ownNames, isSame ? texts : texts.filter((_, at) => at % 2 === 1), (flags & DELETED) !== 0);
   }

@@ -78,6 +78,11 @@ export class StreamNode {
     return this.entries.at(-1)?.id ?? this.firstId;
   }
 
+  /** Whether the ids increase. Below `REUSED_ID_LEVEL`, XADD can append an entry behind a deleted one with a higher id. */
+  get isSorted(): boolean {
+    return this.entries.every(({ id }, at) => id > (this.entries[at - 1]?.id ?? ''));
+  }
+
   /** Whether an entry with `bytes` bytes of names and values fits into this node. */
   hasRoomFor(bytes: number): boolean {
     const counts = elementBytes(this.#liveCount) + elementBytes(this.deletedCount);

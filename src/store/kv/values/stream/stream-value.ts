@@ -131,6 +131,22 @@ export class StreamValue implements Collection {
     this.entriesAdded++;
   }
 
+  /** Drops the deleted entries of the last nodes if one has `id` or a higher id. XSETID lets XADD use such ids again. */
+  releaseIdsFrom(id: StreamId): void {
+    for (;;) {
+      const node = this.nodes.last()?.[1];
+      if (node === undefined || node.lastId < id) return;
+      this.#removeNode(node);
+      const live = node.entries.filter(isLive);
+      const [first] = live;
+      if (first === undefined) continue;
+      this.#change(this.#newNode(first.id, first.names), own => {
+        for (const entry of live) own.add(entry.id, entry.names, entry.values);
+      });
+      return;
+    }
+  }
+
   entry(id: StreamId): StreamEntry | undefined {
     return this.nodes.floor(id)?.[1].find(id);
   }
