@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
 import { isErrorReply, OK } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../replica.js';
+import { Replica, takeChunks } from '../replica.js';
 
 const adds = (ids: readonly number[]): string[] => ids.map(id => `xadd s ${id} f v`);
 const setBackTo = (id: number): string[] => ['xsetid s 900 maxdeletedid 0-1', `xsetid s ${id}`];
@@ -55,5 +55,16 @@ for (const [name, [lines, ids]] of Object.entries(HISTORIES)) {
     }
   });
 }
+
+test('after an upgrade, a new node does not replace an unsorted node with the same first id', () => {
+  const old = after([...adds([5, 900]), 'xdel s 900', 'xtrim s minid 6', ...setBackTo(1), ...adds([2])], 13);
+  const replica = new Replica();
+  replica.restore(takeChunks(old.machine, 4096));
+  replica.epoch++;
+  const long = 'x'.repeat(5000);
+  replica.run('xadd', 's', '5', 'f', long);
+  replica.restart();
+  assert.equal(replica.run('xrange', 's', '-', '+'), [...entriesOf([2]), ['5-0', ['f', long]]]);
+});
 
 test.run();

@@ -135,7 +135,8 @@ export class StreamValue implements Collection {
   releaseIdsFrom(id: StreamId): void {
     for (;;) {
       const node = this.nodes.last()?.[1];
-      if (node === undefined || node.lastId < id) return;
+      // A node of an older level may be unsorted, so its first id can be above its last.
+      if (node === undefined || (node.lastId < id && node.firstId < id)) return;
       this.#removeNode(node);
       const live = node.entries.filter(isLive);
       const [first] = live;
