@@ -41,12 +41,14 @@ export function endAll(): void {
  * each file as soon as it has finished.
  *
  * @param next returns the next file; undefined if this process gets no more
+ * @param hasOwnGroup false if the caller's process group is killed from outside
  */
 export function runInProcess(
   root: string,
   next: () => string | undefined,
   timeoutMs: number,
   tell: (result: Result) => void,
+  hasOwnGroup = true,
 ): Promise<void> {
   return new Promise(resolve => {
     const child = spawn(process.execPath, [RUN_FILES], {
@@ -62,7 +64,7 @@ export function runInProcess(
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       // Creates a separate process group. Windows has none, and would open a console window for each program that a test starts. There,
       // Node.js ends the children of a process together with that process.
-      detached: !isWindows(),
+      detached: hasOwnGroup && !isWindows(),
     });
     running.add(child);
     const files = child.stdio[FILES_FD] as Writable;

@@ -15,7 +15,8 @@ const ROOT = join(import.meta.dirname, '..');
 async function runFile(path: string, seed: number): Promise<void> {
   process.env.TEST_SEED = String(seed);
   const { verdict, skipped, output } = await new Promise<Result>(resolve => {
-    void runInProcess(ROOT, oneAfterTheOther([`${path}.test.js`]), 3 * HANG_MS, resolve);
+    // A cut kills the row's process group. Outside that group, Redis would survive, because it overwrites its environment.
+    void runInProcess(ROOT, oneAfterTheOther([`${path}.test.js`]), 3 * HANG_MS, resolve, false);
   });
   if (verdict !== '') throw new Error(`${path}: ${verdict}\n${output}`);
   // The tests that did run may not be the ones that use the seed.
