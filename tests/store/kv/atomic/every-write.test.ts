@@ -34,6 +34,7 @@ const DATA: readonly Words[] = [
 const CHANGING: Readonly<Record<string, string>> = {
   setnx: 'setnx new v',
   msetnx: 'msetnx a 1 b 2',
+  setbit: 'setbit string3 0 1',
   getex: 'getex string ex 100',
   delex: 'delex string3 ifeq abc',
   pfadd: 'pfadd hll new',
