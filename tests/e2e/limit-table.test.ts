@@ -180,8 +180,14 @@ const EVENTS: Readonly<Record<string, (hosts: Hosts) => Promise<void>>> = {
     await hosts.ask(0, 'CHAOS transfer 0');
     await hosts.stop(SMALL);
     await hosts.fill();
-    for (let entry = 0; entry < 450; entry++) await hosts.ask(0, 'DEL missing');
-    for (const node of [0, 1]) await hosts.ask(0, `CHAOS snapshot ${node}`);
+    const missed = (await hosts.status()).nodes[0]?.raft?.lastIndex ?? 0;
+    // For some seconds, the leader keeps its log for a node that has forwarded writes.
+    await until('a log that the small host cannot continue', async () => {
+      for (let entry = 0; entry < 450; entry++) await hosts.ask(0, 'DEL missing');
+      for (const node of [0, 1]) await hosts.ask(0, `CHAOS snapshot ${node}`);
+      const running = (await hosts.status()).nodes.slice(0, SMALL);
+      return running.every(({ raft }) => (raft?.firstIndex ?? 0) > missed + 100);
+    });
     await hosts.start(SMALL);
     await until('the snapshot', async () =>
       (await hosts.status()).events.some(
@@ -268,6 +274,8 @@ for (const { shape, script, setting, version } of isLong ? ROWS : ROWS.slice(0, 
       await hosts.ask(0, 'XGROUP CREATE stream g 0 MKSTREAM');
       await hosts.ask(0, 'RPUSH ring', ...JOBS);
       for (const [name, event] of Object.entries(EVENTS)) {
+        // The runner kills a silent file, which would hide the step that hangs.
+        process.stdout.write(`${name}\n`);
         try {
           for (const step of [addJobs, event, checkOneLimit, emptyQueues, checkReplicas]) await step(hosts);
           await hosts.free(0.4);
