@@ -192,7 +192,7 @@ function checkChoices({ threads, encoding, restartPolicy }: ClusterOptions): voi
     const problem = value === undefined ? null : choiceProblem(name, value, choices);
     if (problem !== null) throw new RangeError(problem);
   };
-  if (encoding !== undefined) encodingNamed(encoding);
+  encodingNamed(encoding);
   demand('threads', threads, THREADS);
   demand('restartPolicy.type', restartPolicy?.type, ['permanent', 'transient', 'temporary']);
 }

@@ -48,7 +48,7 @@ export class Cluster extends ClusterActions implements ClusterHandle {
     runtime: Runtime,
     subscriptions: Subscriptions,
     lock: DirectoryLock | null,
-    encoding: TextEncoding = 'latin1',
+    encoding?: TextEncoding,
   ) {
     super();
     this.#encoding = encodingNamed(encoding);

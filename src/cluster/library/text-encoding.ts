@@ -12,8 +12,9 @@ import { ControlError } from '../common/rpc/control-error.js';
 /** `latin1`: one character per byte, so only characters up to U+00FF are supported. `utf8`: any text. */
 export type TextEncoding = 'latin1' | 'utf8' | 'utf-8';
 
-/** Accepts the names that Node.js has for both encodings. @throws RangeError */
-export function encodingNamed(name: string): TextEncoding {
+/** Accepts the names that Node.js has for both encodings. The default is `latin1`. @throws RangeError */
+export function encodingNamed(name: string | null | undefined): TextEncoding {
+  if (name === null || name === undefined) return 'latin1';
   if (/^utf-?8$/i.test(name)) return 'utf8';
   if (/^(?:latin1|binary|ascii)$/i.test(name)) return 'latin1';
   throw new RangeError(`encoding: expected utf8 or latin1, found ${name}`);

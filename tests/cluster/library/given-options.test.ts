@@ -67,6 +67,17 @@ test('an unknown value is rejected', async () => {
     assert.match(await failureOf(options), /^RangeError: .* found hex$/);
 });
 
+test('an encoding of null means the default', async () => {
+  const cluster = await start({ encoding: null });
+  try {
+    await cluster.put('k', 'café');
+    assert.is((await cluster.get('k')).value, 'café');
+    assert.is((await cluster.command(['GETRANGE', 'k', '3', '3'])).value, 'é');
+  } finally {
+    await cluster.stop();
+  }
+});
+
 test('utf-8 keeps text, also in a long array', async () => {
   const cluster = await start({ encoding: 'utf-8' });
   try {
