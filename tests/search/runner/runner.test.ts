@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import { processInfo } from '../../../src/base/system/process-table.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { eventually } from '../../helpers/serve.js';
 import { summaryText } from './report.js';
 import { ROWS } from './sample-table.js';
 import { type Plan, shareTime } from './share-time.js';
@@ -67,6 +68,12 @@ test('a cut run neither passes nor fails, and leaves no process or file', async 
   assert.match(summary, /no run finished in time\ncut after .* --seed \d+\n0 passed, 0 failed, 1 skipped$/);
   const [, pid, folder = ''] = /blocks (\d+) (.+)/.exec(output) ?? assert.fail(output);
   assert.deepEqual([processInfo(Number(pid)), existsSync(folder)], [null, false]);
+});
+
+test('a cut test file leaves no server running', async () => {
+  const { output, summary } = await search('blocks-in-file');
+  const [, pid] = /blocks (\d+)/.exec(output) ?? assert.fail(summary);
+  await eventually('the end of the server', async () => processInfo(Number(pid)) === null || undefined);
 });
 
 test('a run that hangs before the deadline fails', async () => {

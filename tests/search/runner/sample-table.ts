@@ -5,8 +5,10 @@
  */
 import * as assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { writeSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { need, type Row, type Search, sweepOf } from '../search.js';
 import { testFile } from '../test-file.js';
 
@@ -19,6 +21,24 @@ function blockForEver(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 }
 
+/** Runs a test file that starts a server. Like Redis, the server has none of its parent's environment. */
+async function blockInTestFile(seed: number): Promise<void> {
+  const path = join(tmpdir(), 'server');
+  const pidFile = `${path}.pid`;
+  writeFileSync(
+    `${path}.test.js`,
+    `const { pid } = require('node:child_process').spawn('sleep', ['600'], { env: { PATH: process.env.PATH } });
+     require('node:fs').writeFileSync(${JSON.stringify(pidFile)}, String(pid));
+     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`,
+  );
+  const search = await testFile(relative(join(import.meta.dirname, '../..'), path))();
+  const run = search.run(seed, 0);
+  const serverPid = (): string => (existsSync(pidFile) ? readFileSync(pidFile, 'utf8') : '');
+  while (serverPid() === '') await Promise.race([run, sleep(10)]);
+  say(`blocks ${serverPid()} ${tmpdir()}`);
+  await run;
+}
+
 export const ROWS: readonly Row[] = [
   row('passes', seed => say(`seed ${seed}`)),
   row('throws', seed => assert.fail(`bug at ${seed}.`)),
@@ -26,6 +46,7 @@ export const ROWS: readonly Row[] = [
   row('rejects', () => void Promise.reject(new Error('unhandled'))),
   row('lacks', () => need(false, 'a program')),
   row('blocks', blockForEver),
+  row('blocks-in-file', blockInTestFile),
   { name: 'broken', load: () => Promise.reject(new Error('does not load')) },
   { name: 'missing-file', load: testFile('no/such-file') },
   {
