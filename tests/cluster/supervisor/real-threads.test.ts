@@ -163,7 +163,9 @@ async function assertLevelsOff(
   await assertReturned(before, { memoryMb: 100 });
 }
 
-const withProc = existsSync('/proc/self/fd') ? test : test.skip;
+const hasProc = existsSync('/proc/self/fd');
+if (!hasProc) process.stdout.write('skipped: needs /proc\n');
+const withProc = hasProc ? test : test.skip;
 
 withProc('a series frees the disks of its stopped clusters', () =>
   inKeptThreads(threads =>

@@ -15,7 +15,9 @@ const PROGRAMS = 60;
 const FIRST_SEED = testSeed();
 const SHOWN_DIFFERENCES = 10;
 
-const withRedis = isRedisInstalled(8) ? test : test.skip;
+const hasRedis = isRedisInstalled(8);
+if (!hasRedis) process.stdout.write('skipped: needs redis-server 8\n');
+const withRedis = hasRedis ? test : test.skip;
 
 withRedis(`${PROGRAMS} random programs get the same replies as from Redis`, async () => {
   const port = await freePorts(1);

@@ -41,8 +41,8 @@ async function search(names: string, plan: Partial<Plan> = {}, until = /blocks/)
   return { output, summary: summaryText(tallies), failure: tallies[0]?.failure?.text ?? '' };
 }
 
-const main = (...args: string[]) =>
-  spawnSync(process.execPath, [join(import.meta.dirname, '../main.js'), ...args], { encoding: 'utf8' });
+const MAIN = join(import.meta.dirname, '../main.js');
+const main = (...args: string[]) => spawnSync(process.execPath, [MAIN, ...args], { encoding: 'utf8' });
 
 test('each row gets a turn, and each run a new seed', async () => {
   const { output, summary } = await search('passes lacks', { turnMs: 1 }, /(seed \d+\n){3}/);
@@ -102,6 +102,21 @@ test('the command exits with 0 only if a row has passed', () => {
   assert.equal(status, 1);
   assert.match(stdout, /the time ended before its turn.*\n0 passed, 0 failed, 2 skipped\n$/s);
   for (const args of [['smi'], ['--minutes', 'ten']]) assert.equal(main(...args).status, 2);
+});
+
+test('a row names the program that it lacks', () => {
+  const programs = {
+    'blocked-clients': 'redis-server 8',
+    'redis-scripts': 'redis-server 7',
+    'lua-agreement': 'lua5.1',
+    'etcd-engine': 'etcd',
+  };
+  const { stdout } = spawnSync(process.execPath, [MAIN, ...Object.keys(programs), '--seed', '1'], {
+    encoding: 'utf8',
+    env: { ...process.env, PATH: cursorFolder },
+  });
+  for (const [row, program] of Object.entries(programs))
+    assert.match(stdout, new RegExp(`^not run ${row} .* needs ${program}$`, 'm'));
 });
 
 test.run();

@@ -11,6 +11,7 @@ if (hasEtcd) {
   await import('./etcd-gateway-suites.js');
 } else {
   const test = suite('the gateway tests on etcd');
+  process.stdout.write('skipped: needs etcd\n');
   test.skip('there is no etcd on this machine', () => undefined);
   test.run();
 }

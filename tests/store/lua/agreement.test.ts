@@ -54,6 +54,7 @@ if (isLuaInstalled()) {
     assert.is(runLua(program).output, runReference([program])[0]);
   });
 } else {
+  process.stdout.write('skipped: needs lua5.1\n');
   test.skip('random programs against lua5.1: it is not installed', () => undefined);
 }
 

@@ -45,6 +45,7 @@ if (isRedisInstalled()) {
 
   test('commands in scripts answer as in Redis', () => compare(testSeed()));
 } else {
+  process.stdout.write('skipped: needs redis-server 7\n');
   test.skip('comparison with an installed redis-server 7: there is none', () => undefined);
 }
 

@@ -284,6 +284,7 @@ if (isRedisInstalled()) {
   });
 } else {
   process.stdout.write('skipped: a test that needs redis-server 7\n');
+  process.stdout.write('skipped: needs redis-server 7\n');
   test.skip('both ways with an installed redis-server 7: there is none', () => undefined);
 }
 

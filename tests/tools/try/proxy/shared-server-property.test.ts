@@ -91,7 +91,9 @@ const scenario = fc.record({
 for (const version of casesOf([7, 8], 1)) {
   const test = suite(`a shared Redis ${version}`);
   keepCopiesApart(test);
-  (isRedisInstalled(version) ? test : test.skip)('keeps its data under random programs', async () => {
+  const isInstalled = isRedisInstalled(version);
+  if (!isInstalled) process.stdout.write(`skipped: needs redis-server ${version}\n`);
+  (isInstalled ? test : test.skip)('keeps its data under random programs', async () => {
     const address = { host: '127.0.0.1', port: await freePort() };
     const folder = mkdtempSync(join(tmpdir(), 'raftkv-shared-'));
     const files = [
