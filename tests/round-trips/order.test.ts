@@ -181,6 +181,8 @@ test('a read sees an earlier write, although a write between them has failed fir
       outcomes.push(connection.execute(words));
       await sleep(50);
     }
+    // `disk ok` ends a running fsync, so the timeout of INCR must pass first.
+    await sleep(1000);
     for (const follower of links.followers) await links.chaos(`disk ${follower} ok`);
     assert.equal(
       (await Promise.all(outcomes)).map(each => (each.kind === 'ok' ? plain(each.reply) : each.kind)),
