@@ -235,6 +235,20 @@ for (const [line, reply, writes] of BUDGETS) {
   });
 }
 
+for (const bytes of [1, 20_000]) {
+  withEtcd(`a field that has expired before WATCH does not abort EXEC: hash of ${bytes} bytes`, async () => {
+    const engine = openEngine();
+    const store = new EngineClient(engine);
+    const value = 'v'.repeat(bytes);
+    repliesOf(await store.write(`HSET h due 1 lasting ${value}`, `HPEXPIRE h ${TTL_MS} FIELDS 1 due`));
+    aheadMs += TTL_MS;
+    const versions = await engine.watchVersions(['h']);
+    assert.ok(Array.isArray(versions));
+    const watched = [{ key: 'h', version: Number(versions[0]) }];
+    assert.equal(repliesOf(await store.transaction(watched, 'HSET h new 1')), [[1]]);
+  });
+}
+
 /** What another client does to one expired key before each removal, the reply of EXISTS, the removals, and the keys that stay in etcd. */
 const RIVALS: readonly (readonly [string, (key: string) => Promise<unknown>, number, number, number])[] = [
   ['deletes', key => etcd.delete().key(key).exec(), 0, 1, 0],

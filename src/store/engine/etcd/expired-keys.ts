@@ -24,15 +24,19 @@ export interface Expiry {
 /** Size of keys and values above which the next expiry starts another transaction. */
 const TRANSACTION_BYTES = 256 * 1024;
 
-/** etcd stores a whole new copy of a hash that loses a field. So a larger hash keeps its expired fields until a client writes to it. */
+/** etcd stores a whole new copy of a hash that loses a field. So a larger hash keeps its expired fields until a client writes or watches it. */
 const MAX_REWRITTEN_BYTES = 16 * 1024;
 
 /** Returns the expiries among these keys that a read may make final. */
-export function expiriesIn({ keys }: FetchedKeys, nowMs: number): ReadonlyMap<string, Expiry> {
+export function expiriesIn(
+  { keys }: FetchedKeys,
+  nowMs: number,
+  isWatch: boolean,
+): ReadonlyMap<string, Expiry> {
   const expiries = new Map<string, Expiry>();
   for (const stored of keys.values()) {
     const expiry = expiryOf(stored, nowMs);
-    if (expiry !== null && (expiry.rest?.length ?? 0) <= MAX_REWRITTEN_BYTES)
+    if (expiry !== null && (isWatch || (expiry.rest?.length ?? 0) <= MAX_REWRITTEN_BYTES))
       expiries.set(stored.key, expiry);
   }
   return expiries;

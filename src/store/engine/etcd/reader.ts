@@ -71,7 +71,7 @@ export class Reader {
     const needsNoFetch = asked.length === 1 && asked.every(each => each.usesKeyspace);
     const { replies, revision, nowMs } = needsNoFetch
       ? { replies: [null], revision: 0, nowMs: Date.now() }
-      : await this.#withFinalExpiries(keys, round => this.#run(asked, round), serializable);
+      : await this.#withFinalExpiries(keys, round => this.#run(asked, round), { serializable });
     // A later serializable request may reach a member that lacks this revision.
     const point = { revision: serializable ? 0 : revision, serializable, untilMs, nowMs };
     for (const [at, { words, usesKeyspace }] of asked.entries()) {
@@ -81,12 +81,13 @@ export class Reader {
     return replies;
   }
 
-  /** Returns the versions that WATCH remembers. WATCH removes expired fields too, or the client's next read would abort the transaction. */
+  /** Returns the versions that WATCH remembers. WATCH removes expired fields too, because a later removal would abort the transaction. */
   versionsOf(keys: readonly string[]): Promise<readonly number[]> {
-    return this.#withFinalExpiries(keys, ({ fetched, nowMs }) => ({
+    const answer = ({ fetched, nowMs }: Round): Answer<readonly number[]> => ({
       result: keys.map(key => versionToWatch(fetched, key, nowMs)),
       revealed: [keys],
-    }));
+    });
+    return this.#withFinalExpiries(keys, answer, { isWatch: true });
   }
 
   /** Removes those of the keys that have expired. */
@@ -126,7 +127,7 @@ export class Reader {
   async #withFinalExpiries<T>(
     keys: readonly string[],
     answer: (round: Round) => Answer<T>,
-    serializable = false,
+    { serializable = false, isWatch = false } = {},
   ): Promise<T> {
     const { range, fetcher, expiredKeys, timeoutMs } = this.#parts;
     const untilMs = performance.now() + timeoutMs;
@@ -137,7 +138,7 @@ export class Reader {
       nowMs = Math.min(nowMs, fetched.nowMs);
       if (serializable || expiredKeys === null || removals === MAX_REMOVALS)
         return answer({ fetched, nowMs, expiries: new Map() }).result;
-      const expiries = expiriesIn(fetched, nowMs);
+      const expiries = expiriesIn(fetched, nowMs, isWatch);
       const { result, revealed } = answer({ fetched, nowMs, expiries });
       const removed = expiriesToRemove(expiries, revealed);
       if (removed.size === 0 || !(await expiredKeys.remove(removed, untilMs))) return result;
