@@ -257,6 +257,38 @@ test('libraries of functions come along; one with another text is replaced only 
 
 const withEtcd = hasEtcd ? test : test.skip;
 
+test('a rerun that reaches another node of the source does not take that for a restart', async () => {
+  const cluster = await startCluster({ nodes: 2, seed: 3 });
+  const { nodes } = await cluster.status();
+  const opened = nodes.map(({ host, port }) => openRedis({ host, port }));
+  const [first, second] = (await Promise.all(opened)) as [StoreEnd, StoreEnd];
+  const to = new MemoryStore('to');
+  const interrupted: StoreEnd = {
+    name: to.name,
+    read: commands => to.read(commands),
+    write: async commands => {
+      await to.write(commands);
+      throw new OperationFailed('the connection was closed');
+    },
+    close: () => undefined,
+  };
+  const moveFrom = (from: StoreEnd, target: StoreEnd): Promise<MigrationResult> => {
+    const checkpoint = new MigrationCheckpoint(fileFor('other-node'), 'one address', to.name);
+    return migrate({ from, to: target, checkpoint, progress: SILENT, overwrite: false });
+  };
+  try {
+    await first.write([['SET', 'n', '1']]);
+    await failureOf(moveFrom(first, interrupted));
+    await first.write([['SET', 'n', '2']]);
+    await moveFrom(second, to);
+    assert.equal(await to.read([['GET', 'n']]), ['2']);
+  } finally {
+    first.close();
+    second.close();
+    await cluster.stop();
+  }
+});
+
 withEtcd(
   'from the embedded cluster to etcd and back, every key, value and deadline is the same',
   async () => {

@@ -181,7 +181,8 @@ class RedisEnd implements StoreEnd {
 
   constructor(name: string, database: number, connection: ClientConnection, survey: ServerSurvey) {
     this.name = name;
-    this.runId = survey.facts.run_id;
+    // The `run_id` of this project names a node, and a restart keeps it. One address may lead to any node.
+    this.runId = survey.isRaftkv ? undefined : survey.facts.run_id;
     this.#survey = survey;
     this.#database = database;
     this.#connection = connection;
