@@ -1,6 +1,6 @@
 /**
  * The faults that a test has not injected itself: those at its start, and those that anybody sets while it runs. The test runs under
- * them, reports them, and leaves them in place.
+ * them, reports them, and leaves them in place. It never sets a fault of the command `random` again, because nobody would take that back.
  *
  * The test sends its own commands through `controls`. Every other change of the cluster's faults is the user's.
  *
@@ -59,7 +59,9 @@ export class UserFaults {
   readonly #nowMs: () => number;
   /** The faults in the last status; null before `begin`. */
   #seen: ActiveFaults | null = null;
-  /** The user's faults. They include those that the test hides or has removed for a while. */
+  /** The same without the faults of `random`. */
+  #lasting: ActiveFaults = new Map();
+  /** The user's lasting faults. They include those that the test hides or has removed for a while. */
   readonly #wanted = new Map<string, ActiveFault>();
   readonly #periods: Period[] = [];
   /** The nodes whose disks the test makes fail. They stop without a command. */
@@ -103,7 +105,8 @@ export class UserFaults {
     this.#seen = activeFaultsOf(status);
     this.#nodes = status.nodes.length;
     this.#lastEvent = status.events.at(-1)?.sequence ?? 0;
-    for (const [key, fault] of this.#seen) this.#wanted.set(key, fault);
+    this.#lasting = this.#lastingIn(status);
+    for (const [key, fault] of this.#lasting) this.#wanted.set(key, fault);
     this.#starting = faultNames([...this.#seen.values()], this.#nodes);
   }
 
@@ -213,7 +216,14 @@ export class UserFaults {
     this.#seen = now;
     this.#nodes = status.nodes.length;
     this.#lastEvent = newestEvent;
-    for (const [key] of removed) this.#close(key);
+    const lasting = this.#lastingIn(status);
+    for (const [key, fault] of changedIn(this.#lasting, lasting))
+      if (isUsers(fault)) this.#wanted.delete(key);
+    for (const [key, fault] of changedIn(lasting, this.#lasting))
+      if (isUsers(fault)) this.#wanted.set(key, fault);
+    this.#lasting = lasting;
+    for (const [key, fault] of changedIn(before, now))
+      if (isUsers(fault) || !this.#wanted.has(key)) this.#close(key);
     this.#open(added, events);
     // A host that stops ends its nodes first.
     for (const [key, fault] of now)
@@ -225,8 +235,24 @@ export class UserFaults {
       );
   }
 
+  #lastingIn(status: ClusterStatus): ActiveFaults {
+    const links = status.links.map(link => ({ ...link, faults: link.lastingFaults ?? link.faults }));
+    const faults = [...activeFaultsOf({ ...status, links })];
+    return new Map(faults.filter(([, fault]) => fault.domain !== 'nodes' || !this.#isDrawn(fault, status)));
+  }
+
+  /** Whether `random` has killed or paused the node since it last ran. */
+  #isDrawn({ name, target }: ActiveFault, { events }: ClusterStatus): boolean {
+    const last = events.findLast(({ node, detail }) => {
+      if (detail?.code !== 'random-fault')
+        return node === Number(target) && (detail?.code === 'started' || detail?.code === 'resumed');
+      const change = this.#cluster.changeOf(detail.message);
+      return change.of === 'nodes' && change.fault === name && change.nodes?.includes(Number(target));
+    });
+    return last?.detail?.code === 'random-fault';
+  }
+
   #close(key: string): void {
-    this.#wanted.delete(key);
     for (const period of this.#periods) {
       if (period.keys.delete(key) && period.keys.size === 0) period.toMs = this.#nowMs();
     }
@@ -241,7 +267,6 @@ export class UserFaults {
       const faults = group.map(([, fault]) => fault);
       const [first] = faults;
       if (first === undefined) continue;
-      for (const [key, fault] of group) this.#wanted.set(key, fault);
       const isNamed = group === ofLinks && commands.length > 0;
       for (const line of isNamed ? commands : faultNames(faults, this.#nodes)) {
         const keys = new Set(group.map(([key]) => key));

@@ -75,6 +75,33 @@ test('`dynamic` injects every kind, and takes no stopped node or faulty disk for
     assert.equal(await activeLines(cluster), USER_FAULTS);
   }));
 
+for (const kind of ['isolate', 'drop', 'kill', 'pause'])
+  for (const isFirst of [true, false])
+    test(`a test leaves no fault of \`random ${kind}\` that began ${isFirst ? 'before' : 'after'} it`, () =>
+      withVirtualCluster({}, async cluster => {
+        for (const line of USER_FAULTS) await cluster.execute(line);
+        const user = new UserFaults(controlsOf(cluster), () => performance.now());
+        if (!isFirst) await user.begin();
+        const random = outcomeOf(cluster, `random ${kind} every 10s for 10s`);
+        await cluster.execute('wait 1s');
+        if (isFirst) await user.begin();
+        for (const line of ['heal', 'try resume all', 'try revive all']) await user.controls.execute(line);
+        assert.equal(await user.restore(), []);
+        await random;
+        assert.equal(await activeLines(cluster), USER_FAULTS);
+        assert.is(user.periods.length > 0, !isFirst);
+      }));
+
+test('a test restores a kill that follows a random one', () =>
+  withVirtualCluster({ nodes: 1 }, async cluster => {
+    for (const line of ['random kill every 1s for 1s', 'kill 0']) await outcomeOf(cluster, line);
+    const user = new UserFaults(controlsOf(cluster), () => performance.now());
+    await user.begin();
+    await user.controls.execute('revive all');
+    await user.restore();
+    assert.equal(await activeLines(cluster), ['kill 0']);
+  }));
+
 test('an expired lease repairs the disks and clocks of a test that was killed', () =>
   withVirtualCluster({}, async cluster => {
     for (const line of [

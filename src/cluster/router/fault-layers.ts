@@ -137,6 +137,15 @@ export class FaultLayers {
     this.#updateAll();
   }
 
+  /** Adds the base to the status of a link that has a random fault. */
+  describe(link: LinkStatus): LinkStatus {
+    for (const layer of this.#layers.values()) {
+      if (!isPerfect(layer.get(link.from, link.to)))
+        return { ...link, lastingFaults: this.#base.get(link.from, link.to) };
+    }
+    return link;
+  }
+
   get saved(): SavedLayers {
     const listOf = (tables: ReadonlyMap<string, LinkTable>): NamedLinks =>
       Array.from(tables, ([name, { links }]) => [name, links]);

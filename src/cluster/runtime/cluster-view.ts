@@ -151,13 +151,15 @@ export class ClusterView {
   }
 
   #links(nodes: readonly number[]): readonly LinkStatus[] {
+    const { router } = this.#cluster;
     return nodes.flatMap(from => {
       const others = this.#cluster.roster.isLocal(from) ? null : this.#cluster.others();
       return nodes.map(to => {
         // Every router has all faults. The rest must come from the sender's host, whose report may be half a second old.
         const reported = others?.link(from, to) ?? null;
-        if (reported === null) return this.localLink(from, to);
-        return { ...reported, faults: this.#cluster.router.faults(from, to) };
+        return router.layers.describe(
+          reported === null ? this.localLink(from, to) : { ...reported, faults: router.faults(from, to) },
+        );
       });
     });
   }

@@ -119,6 +119,8 @@ export interface LinkStatus {
   readonly from: number;
   readonly to: number;
   readonly faults: LinkFaults;
+  /** Present while `random` has a fault on the link: the faults that remain when it ends. */
+  readonly lastingFaults?: LinkFaults;
   readonly counters: LinkCounters;
   /** Present while the sender's host has no connection to the receiver's host. */
   readonly isDown?: true;

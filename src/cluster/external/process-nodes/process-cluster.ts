@@ -186,12 +186,14 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
       };
     });
     const links = nodes.flatMap(({ node: from }) =>
-      nodes.map(({ node: to }) => ({
-        from,
-        to,
-        faults: router.faults(from, to),
-        counters: router.counters(from, to),
-      })),
+      nodes.map(({ node: to }) =>
+        router.layers.describe({
+          from,
+          to,
+          faults: router.faults(from, to),
+          counters: router.counters(from, to),
+        }),
+      ),
     );
     const { messages, dropped } = router.totals;
     board.routed(messages, dropped);
