@@ -73,7 +73,7 @@ export async function checkStart(
   if (links === null || running === null || before === null) return { linkConflict: null, warning };
   if (linkPortOf(config) !== linkPortOf(before)) return { linkConflict: 'link_port differs', warning };
   const old = ifReadable(() => runningLinks(before, running.pid));
-  return { linkConflict: old === null ? null : await linkConflictOf(links, old, host), warning };
+  return { linkConflict: old === null ? null : await linkConflictOf(links, old), warning };
 }
 
 /** The files of the running server may be gone, and must not block their own repair. */
@@ -173,13 +173,17 @@ function runningLinks(config: ClusterConfig, pid: number): LinkSecurity {
 }
 
 /** Either side of a link may dial, so each must accept the other. */
-async function linkConflictOf(next: LinkSecurity, old: LinkSecurity, host: string): Promise<string | null> {
+async function linkConflictOf(next: LinkSecurity, old: LinkSecurity): Promise<string | null> {
   const accepts = ({ secret, acceptedSecrets = [] }: LinkSecurity, dialer: LinkSecurity): boolean =>
     [secret, ...acceptedSecrets].some(each => each.equals(dialer.secret));
   if (!accepts(next, old) || !accepts(old, next)) return 'the running server has another link secret';
   if (isDeepStrictEqual(next.tls, old.tls)) return null;
   if (next.tls === null || old.tls === null) return 'only one of the two configs has link_tls_cert';
-  const refusal = await handshakeProblem({ ...old.tls, requestCert: true }, { ...next.tls, host });
+  // The running certificate stands for those of the peers. It lacks the name of a host that gets a new address.
+  const refusal = await handshakeProblem(
+    { ...old.tls, requestCert: true },
+    { ...next.tls, checkServerIdentity: () => undefined },
+  );
   return refusal && `the new and the running link certificates fail a handshake (${refusal})`;
 }
 

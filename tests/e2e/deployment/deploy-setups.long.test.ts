@@ -1,5 +1,5 @@
 /** Unusual setups that version 0.11.0 deploys. The checks of `deploy` must let them pass, and still refuse a real mistake. */
-import { rmSync } from 'node:fs';
+import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { RELEASES } from '../../helpers/releases.js';
 import { RAFTKV } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
 
-const [A, B] = ['127.0.13.1', '127.0.13.2'];
+const [A, B, C, D] = ['127.0.13.1', '127.0.13.2', '127.0.13.3', '127.0.13.4'];
 const released = deployableBuild(RELEASES.find(({ version }) => version === '0.11.0')?.commit ?? '');
 if (released === null) process.stdout.write('skipped: needs the git history\n');
 const authority = new Authority();
@@ -101,6 +101,19 @@ check('self-signed hosts may trust only each other', [A, B], async site => {
   const home = '/proc/self/fd/9';
   site.configure({ link_tls_cert: `${home}/cert`, link_tls_key: `${home}/key`, link_tls_ca: `${home}/peer` });
   assert.match(await upgrade(site), 'restarted');
+});
+
+check('a running host may get a new address and a link certificate for it', [A, B, C], async site => {
+  const links = { link_tls_cert: 'cert', link_tls_key: 'key', link_tls_ca: authority.caFile };
+  site.write(pemOf(authority.issue('before', [`IP:${A}`, `IP:${B}`, `IP:${C}`])));
+  site.configure(links);
+  await site.deployed();
+  symlinkSync(join(site.root, C), join(site.root, D));
+  site.configure({ ...links, servers: `${A} ${B} ${D}` });
+  const flags = ['--renamed', `${C}=${D}`, '--only', D];
+  assert.match(await site.refused(...flags), 'cert fails a handshake');
+  site.write(pemOf(authority.issue('after', [`IP:${A}`, `IP:${B}`, `IP:${D}`])));
+  assert.match(await site.deployed(...flags), 'restarted');
 });
 
 check('--no-start installs before the host has its own files', [A], async site => {
