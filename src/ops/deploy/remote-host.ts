@@ -36,16 +36,21 @@ export type Answers = ReadonlyMap<string, readonly string[]>;
 const SSH_FAILED = 255;
 const ANSWER_LINE = /^raftkv:([a-z-]+)=(.*)$/s;
 
-/** `say NAME TEXT` gives one answer for each line of the text. The first `echo` ends a line that the login shell has left open. */
+/**
+ * `say NAME TEXT` gives one answer for each line of the text. A shell needs quadratic time to cut off a line, so the last one is not cut.
+ * The first `echo` ends a line that the login shell has left open.
+ */
 const ANSWER_FUNCTIONS = `echo
 answers=0 newline='
 '
 say() {
-  rest=$2$newline
-  while [ -n "$rest" ]; do
+  rest=$2
+  while answers=$((answers + 1)); do
+    case $rest in *"$newline"*) ;; *) break ;; esac
     printf 'raftkv:%s=%s\\n' "$1" "\${rest%%"$newline"*}"
-    rest=\${rest#*"$newline"} answers=$((answers + 1))
+    rest=\${rest#*"$newline"}
   done
+  printf 'raftkv:%s=%s\\n' "$1" "$rest"
 }
 fail() { say error "$1"; exit 3; }
 `;
