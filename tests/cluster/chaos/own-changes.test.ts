@@ -63,6 +63,8 @@ for (const [name, lines] of Object.entries({
     'transfer 0; wait 1s; pause 1; kill follower; expect node 1 is paused; kill follower; expect node 1 is down',
   'a leader whose followers are paused is no follower':
     'transfer 0; wait 1s; pause followers; kill follower,follower; expect node 0 is up',
+  'a leader whose followers are paused is not isolated as a follower':
+    'transfer 0; wait 1s; pause followers; isolate follower; resume all; wait 3s; expect leader is 0',
   'a wait outlasts an election': 'pause leader; wait until available via leader',
   'single lines build on each other':
     'let n = follower; workload counter rate 50; kill $n; wait 1s; expect linearizable',

@@ -200,7 +200,7 @@ class Session {
         return roles.filter(node => (node === leader) === (word === 'leader'));
       return allowed.filter(node => node === (word === '$n' ? sender.variable : Number(word)));
     });
-    if (line.startsWith('kill')) this.#addPausedFollowers(sender, selectors, options);
+    if (/^(kill|isolate) /.test(line)) this.#addPausedFollowers(sender, selectors, options);
     const isPossible =
       options.every(({ length }) => length > 0) && new Set(options.flat()).size >= options.length;
     const { kind, text } = await this.#ask(sender, line);

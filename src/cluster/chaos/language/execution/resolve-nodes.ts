@@ -35,7 +35,7 @@ interface Candidates {
 export const CANDIDATES = {
   any: { all: MEMBER, roles: RUNNING },
   kill: { all: ALIVE, roles: RUNNING, followers: ALIVE, fallback: ['paused'] },
-  isolate: { all: MEMBER, roles: RUNNING, followers: MEMBER },
+  isolate: { all: MEMBER, roles: RUNNING, followers: MEMBER, fallback: ['paused'] },
   pause: { all: RUNNING, roles: RUNNING },
   timeout: { all: RUNNING, roles: RUNNING, skipsLeader: true },
   revive: { all: DEAD, roles: DEAD },
