@@ -15,6 +15,7 @@ import type { ClientAccess } from '../src/base/config/client-access.js';
 import { AttachedControls } from '../src/cluster/chaos/remote/attached-controls.js';
 import { executeRemotely } from '../src/cluster/chaos/remote/remote-command.js';
 import { withRemoteRecordings } from '../src/cluster/chaos/remote-recordings.js';
+import { LONGEST_TIMER_MS } from '../src/cluster/common/time/real-time.js';
 import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
 import { HeldClients } from './held-clients.js';
@@ -71,7 +72,7 @@ class AttachedCluster implements ClusterHandle {
   #hosts: readonly NodeAddress[];
   readonly #heldSpeed: HeldSpeed | null;
   readonly #heldClients = new HeldClients(
-    line => this.#ask(line),
+    (line, plannedMs) => this.#ask(line, plannedMs),
     line => this.#tellNodes(line),
   );
   #isStopping = false;
@@ -100,9 +101,15 @@ class AttachedCluster implements ClusterHandle {
     return new ClusterClient({ ...this.#access, nodes: this.#nodes, timeoutMs: STATUS_TIMEOUT_MS });
   }
 
-  #newControl(): ClusterClient {
-    const times = { timeoutMs: COMMAND_TIMEOUT_MS, deadlineMs: STATUS_TIMEOUT_MS };
+  #newControl(extraMs = 0): ClusterClient {
+    const timeoutMs = Math.min(LONGEST_TIMER_MS, COMMAND_TIMEOUT_MS + extraMs);
+    const times = { timeoutMs, deadlineMs: STATUS_TIMEOUT_MS };
     return new ClusterClient({ ...this.#access, nodes: this.#nodes, ...times });
+  }
+
+  #close(control: ClusterClient): void {
+    control.close();
+    this.#controls.delete(control);
   }
 
   execute(typed: string, sender?: Sender): Promise<CommandResult> {
@@ -123,20 +130,22 @@ class AttachedCluster implements ClusterHandle {
     for (const node of this.#nodes) {
       const times = { timeoutMs: STATUS_TIMEOUT_MS, deadlineMs: STATUS_TIMEOUT_MS };
       const client = new ClusterClient({ ...this.#access, nodes: [node], ...times });
-      const close = (): void => {
-        client.close();
-        this.#controls.delete(client);
-      };
+      const close = (): void => this.#close(client);
       this.#controls.add(client);
       executeRemotely(client, line).then(close, close);
     }
   }
 
-  async #ask(line: string): Promise<CommandResult> {
+  async #ask(line: string, plannedMs = 0): Promise<CommandResult> {
     if (this.#isStopped) return NOT_SENT;
-    const control = this.#idle.pop() ?? this.#newControl();
+    // A timeout closes the connection, which ends `random`. So a long command gets a connection with a longer timeout.
+    const isLong = plannedMs > COMMAND_TIMEOUT_MS / 2;
+    const control = isLong ? this.#newControl(plannedMs) : (this.#idle.pop() ?? this.#newControl());
     this.#controls.add(control);
-    const outcome = await executeRemotely(control, line).finally(() => this.#idle.push(control));
+    const outcome = await executeRemotely(control, line).finally(() => {
+      if (isLong) this.#close(control);
+      else this.#idle.push(control);
+    });
     if (outcome.kind === 'result') return outcome.result;
     const text = outcome.error.message.replace(/^ERR /, '');
     const { code } = outcome.error;
@@ -160,10 +169,7 @@ class AttachedCluster implements ClusterHandle {
     this.#hosts = control;
     this.#watch.close();
     this.#watch = this.#newWatch();
-    for (const idle of this.#idle.splice(0)) {
-      idle.close();
-      this.#controls.delete(idle);
-    }
+    for (const idle of this.#idle.splice(0)) this.#close(idle);
   }
 
   subscribe(listener: (status: ClusterStatus) => void, intervalMs: number): () => void {

@@ -8,13 +8,14 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { END_REQUEST, withOwner } from '../src/cluster/chaos/owner-requests.js';
 import type { CommandResult, OwnedSource, Sender } from '../src/cluster/control/handle.js';
-import { actionOf } from './state/jobs.js';
+import { actionOf, plannedMs } from './state/jobs.js';
 
 const RENEW_EVERY_MS = 1_000;
 /** Longest wait for the server at the end. The leases then run out by themselves. */
 const RELEASE_MS = 2_000;
 
-type Ask = (line: string) => Promise<CommandResult>;
+/** @param plannedMs the time that the command is meant to take */
+type Ask = (line: string, plannedMs?: number) => Promise<CommandResult>;
 
 export class HeldClients {
   readonly #program = randomUUID();
@@ -48,7 +49,8 @@ export class HeldClients {
     else this.#keepRenewing(owned);
     const action = actionOf(line);
     const client = action?.kind === 'call' && action.client !== null ? `${owner} ${action.client}` : '';
-    const result = await this.#ask(withOwner({ ...owned, isClientOld: this.#clients.has(client) }, line));
+    const request = withOwner({ ...owned, isClientOld: this.#clients.has(client) }, line);
+    const result = await this.#ask(request, plannedMs(action) ?? 0);
     if (client !== '' && result.kind === 'done') this.#clients.add(client);
     // Only an older server refuses a blank line.
     if (result.kind !== 'invalid' || (await this.#ask(withOwner(owned, ''))).kind !== 'invalid')

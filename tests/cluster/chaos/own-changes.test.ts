@@ -244,6 +244,17 @@ simulated(
   },
 );
 
+simulated('`random` in an attached program lasts as long as it says', async ({ handle }) => {
+  const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
+  const attached = await attach({ host, port }, {}, false);
+  try {
+    const { kind, text } = await attached.execute('random delay every 1m for 11m');
+    assert.equal(kind, 'done', text);
+  } finally {
+    await attached.stop();
+  }
+});
+
 simulated('the clients of a workload reach every member', async ({ handle, chaos }) => {
   await chaos('workload counter rate 50; add 3; remove 0; add 4; wait 2s');
   const { nodes } = await handle.status();
