@@ -61,6 +61,8 @@ export class UserFaults {
   #seen: ActiveFaults | null = null;
   /** The same without the faults of `random`. */
   #lasting: ActiveFaults = new Map();
+  /** The keys of the node faults that `random` has set. Their events may leave the status. */
+  #drawn: ReadonlySet<string> = new Set();
   /** The user's lasting faults. They include those that the test hides or has removed for a while. */
   readonly #wanted = new Map<string, ActiveFault>();
   readonly #periods: Period[] = [];
@@ -105,7 +107,7 @@ export class UserFaults {
     this.#seen = activeFaultsOf(status);
     this.#nodes = status.nodes.length;
     this.#lastEvent = status.events.at(-1)?.sequence ?? 0;
-    this.#lasting = this.#lastingIn(status);
+    this.#noteLasting(status);
     for (const [key, fault] of this.#lasting) this.#wanted.set(key, fault);
     this.#starting = faultNames([...this.#seen.values()], this.#nodes);
   }
@@ -216,14 +218,16 @@ export class UserFaults {
     this.#seen = now;
     this.#nodes = status.nodes.length;
     this.#lastEvent = newestEvent;
-    const lasting = this.#lastingIn(status);
-    for (const [key, fault] of changedIn(this.#lasting, lasting))
+    const wasLasting = this.#lasting;
+    this.#noteLasting(status);
+    for (const [key, fault] of changedIn(wasLasting, this.#lasting))
       if (isUsers(fault)) this.#wanted.delete(key);
-    for (const [key, fault] of changedIn(lasting, this.#lasting))
+    for (const [key, fault] of changedIn(this.#lasting, wasLasting))
       if (isUsers(fault)) this.#wanted.set(key, fault);
-    this.#lasting = lasting;
-    for (const [key, fault] of changedIn(before, now))
-      if (isUsers(fault) || !this.#wanted.has(key)) this.#close(key);
+    for (const [key, fault] of changedIn(before, now)) {
+      const willReturn = this.#wanted.has(key) && wasLasting.get(key)?.value === fault.value;
+      if (isUsers(fault) || !willReturn) this.#close(key);
+    }
     this.#open(added, events);
     // A host that stops ends its nodes first.
     for (const [key, fault] of now)
@@ -235,21 +239,31 @@ export class UserFaults {
       );
   }
 
-  #lastingIn(status: ClusterStatus): ActiveFaults {
+  #noteLasting(status: ClusterStatus): void {
     const links = status.links.map(link => ({ ...link, faults: link.lastingFaults ?? link.faults }));
     const faults = [...activeFaultsOf({ ...status, links })];
-    return new Map(faults.filter(([, fault]) => fault.domain !== 'nodes' || !this.#isDrawn(fault, status)));
+    const drawn = faults.filter(
+      ([key, fault]) => fault.domain === 'nodes' && (this.#isDrawn(fault, status) ?? this.#drawn.has(key)),
+    );
+    this.#drawn = new Set(drawn.map(([key]) => key));
+    this.#lasting = new Map(faults.filter(([key]) => !this.#drawn.has(key)));
   }
 
-  /** Whether `random` has killed or paused the node since it last ran. */
-  #isDrawn({ name, target }: ActiveFault, { events }: ClusterStatus): boolean {
-    const last = events.findLast(({ node, detail }) => {
-      if (detail?.code !== 'random-fault')
-        return node === Number(target) && (detail?.code === 'started' || detail?.code === 'resumed');
-      const change = this.#cluster.changeOf(detail.message);
-      return change.of === 'nodes' && change.fault === name && change.nodes?.includes(Number(target));
-    });
-    return last?.detail?.code === 'random-fault';
+  /** Whether `random` has killed, paused or crashed the node since it last ran. Null if the events of the status do not tell. */
+  #isDrawn({ name, target }: ActiveFault, { events, nodes }: ClusterStatus): boolean | null {
+    const id = Number(target);
+    const drawnIn = ({ detail }: ClusterEvent): FaultChange =>
+      detail?.code === 'random-fault' ? this.#cluster.changeOf(detail.message) : { of: 'nothing' };
+    const { hasCrashed, diskFault } = nodes.find(({ node }) => node === id) ?? {};
+    if (name === 'kill' && hasCrashed === true && diskFault === 'eio')
+      return events.map(drawnIn).some(one => one.of === 'device' && one.isFatal && one.node === id) || null;
+    for (const event of events.toReversed()) {
+      const change = drawnIn(event);
+      if (change.of === 'nodes' && change.fault === name && change.nodes?.includes(id) === true) return true;
+      const code = event.detail?.code;
+      if (event.node === id && (code === 'started' || code === 'resumed')) return false;
+    }
+    return null;
   }
 
   #close(key: string): void {

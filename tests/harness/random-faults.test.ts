@@ -92,6 +92,43 @@ for (const kind of ['isolate', 'drop', 'kill', 'pause'])
         assert.is(user.periods.length > 0, !isFirst);
       }));
 
+for (const [name, kind, writes] of [
+  ['a node that `random disk-error` has crashed', 'disk-error', 1],
+  ['a random kill whose event has left the status', 'kill', 250],
+] as const)
+  test(`a test does not leave ${name} down`, () =>
+    withVirtualCluster({}, async cluster => {
+      const user = new UserFaults(controlsOf(cluster), () => performance.now());
+      await user.begin();
+      const random = outcomeOf(cluster, `random ${kind} every 30s for 30s`);
+      await cluster.execute('wait 2s');
+      await user.controls.status();
+      for (let count = 0; count < writes; count++) await cluster.execute(`try put a ${count}`);
+      await cluster.execute('wait 2s');
+      await user.controls.execute('try revive all');
+      await user.restore();
+      await random;
+      await cluster.execute('wait 3s');
+      assert.equal(await activeLines(cluster), []);
+    }));
+
+test('the period of a random fault ends when the test lifts it, also on a link with a plain fault', () =>
+  withVirtualCluster({}, async cluster => {
+    await cluster.execute('edit * * 0.1');
+    const user = new UserFaults(controlsOf(cluster), () => performance.now());
+    await user.begin();
+    const random = outcomeOf(cluster, 'random isolate every 10s for 10s');
+    await cluster.execute('wait 1s');
+    await user.restoreLinks();
+    const liftedAtMs = performance.now();
+    await random;
+    await user.controls.status();
+    assert.equal(
+      user.periods.map(({ toMs }) => toMs <= liftedAtMs),
+      [true],
+    );
+  }));
+
 test('a test restores a kill that follows a random one', () =>
   withVirtualCluster({ nodes: 1 }, async cluster => {
     for (const line of ['random kill every 1s for 1s', 'kill 0']) await outcomeOf(cluster, line);
