@@ -39,8 +39,8 @@ interface Period {
   readonly line: string;
   readonly fromMs: number;
   toMs: number | null;
-  /** The faults of the period that are still active. */
-  readonly keys: Set<string>;
+  /** The values of the period's faults that are still active, by key. */
+  readonly values: Map<string, string>;
 }
 
 /** Decides whether a change comes from the test. */
@@ -224,11 +224,10 @@ export class UserFaults {
       if (isUsers(fault)) this.#wanted.delete(key);
     for (const [key, fault] of changedIn(this.#lasting, wasLasting))
       if (isUsers(fault)) this.#wanted.set(key, fault);
-    for (const [key, fault] of changedIn(before, now)) {
-      const willReturn = this.#wanted.has(key) && wasLasting.get(key)?.value === fault.value;
-      if (isUsers(fault) || !willReturn) this.#close(key);
-    }
-    this.#open(added, events);
+    for (const [key] of changedIn(before, now)) this.#close(key);
+    // The end of a random fault uncovers a fault that is not new.
+    const begun = added.filter(([key, { value }]) => wasLasting.get(key)?.value !== value);
+    this.#open(begun, events);
     // A host that stops ends its nodes first.
     for (const [key, fault] of now)
       if (fault.isOutage === true && this.#wanted.has(key)) this.#wanted.set(key, fault);
@@ -252,23 +251,32 @@ export class UserFaults {
   /** Whether `random` has killed, paused or crashed the node since it last ran. Null if the events of the status do not tell. */
   #isDrawn({ name, target }: ActiveFault, { events, nodes }: ClusterStatus): boolean | null {
     const id = Number(target);
-    const drawnIn = ({ detail }: ClusterEvent): FaultChange =>
-      detail?.code === 'random-fault' ? this.#cluster.changeOf(detail.message) : { of: 'nothing' };
     const { hasCrashed, diskFault } = nodes.find(({ node }) => node === id) ?? {};
     if (name === 'kill' && hasCrashed === true && diskFault === 'eio')
-      return events.map(drawnIn).some(one => one.of === 'device' && one.isFatal && one.node === id) || null;
-    for (const event of events.toReversed()) {
-      const change = drawnIn(event);
+      return this.#isDiskErrorDrawn(id, events);
+    for (const { node, detail } of events.toReversed()) {
+      if (node === id && (detail?.code === 'started' || detail?.code === 'resumed')) return false;
+      if (detail?.code !== 'random-fault') continue;
+      const change = this.#cluster.changeOf(detail.message);
       if (change.of === 'nodes' && change.fault === name && change.nodes?.includes(id) === true) return true;
-      const code = event.detail?.code;
-      if (event.node === id && (code === 'started' || code === 'resumed')) return false;
     }
     return null;
   }
 
+  #isDiskErrorDrawn(node: number, events: readonly ClusterEvent[]): boolean | null {
+    for (const { detail } of events.toReversed()) {
+      if (detail?.code !== 'random-fault' && detail?.code !== 'command') continue;
+      const change = this.#cluster.changeOf(detail.code === 'command' ? detail.line : detail.message);
+      if (change.of === 'device' && change.isFatal && change.node === node) return detail.code !== 'command';
+    }
+    return null;
+  }
+
+  /** A period goes on while its fault is only hidden. */
   #close(key: string): void {
     for (const period of this.#periods) {
-      if (period.keys.delete(key) && period.keys.size === 0) period.toMs = this.#nowMs();
+      if (period.values.get(key) === this.#wanted.get(key)?.value) continue;
+      if (period.values.delete(key) && period.values.size === 0) period.toMs = this.#nowMs();
     }
   }
 
@@ -283,8 +291,8 @@ export class UserFaults {
       if (first === undefined) continue;
       const isNamed = group === ofLinks && commands.length > 0;
       for (const line of isNamed ? commands : faultNames(faults, this.#nodes)) {
-        const keys = new Set(group.map(([key]) => key));
-        this.#periods.push({ kind: kindOf(first), line, fromMs: this.#nowMs(), toMs: null, keys });
+        const values = new Map(group.map(([key, { value }]) => [key, value]));
+        this.#periods.push({ kind: kindOf(first), line, fromMs: this.#nowMs(), toMs: null, values });
       }
     }
   }
@@ -292,7 +300,7 @@ export class UserFaults {
   /** A fault that began and ended between two statuses has left only an event. */
   #noteShortFaults(events: readonly ClusterEvent[], changed: readonly ActiveFault[]): void {
     const note = (kind: string, line: string): void =>
-      void this.#periods.push({ kind, line, fromMs: this.#nowMs(), toMs: this.#nowMs(), keys: new Set() });
+      void this.#periods.push({ kind, line, fromMs: this.#nowMs(), toMs: this.#nowMs(), values: new Map() });
     if (changed.every(({ domain }) => domain !== 'links'))
       for (const line of linkCommandsIn(events)) note('drop', line);
     for (const { node, detail } of events) {

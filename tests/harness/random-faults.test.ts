@@ -129,6 +129,39 @@ test('the period of a random fault ends when the test lifts it, also on a link w
     );
   }));
 
+for (const isUsers of [true, false])
+  test(`a random fault changes no period of the ${isUsers ? 'user' : 'test'}'s fault that it covers`, () =>
+    withVirtualCluster({}, async cluster => {
+      const user = new UserFaults(controlsOf(cluster), () => performance.now());
+      await user.begin();
+      await (isUsers ? cluster : user.controls).execute('edit * * 0.1');
+      await user.controls.status();
+      const random = outcomeOf(cluster, 'random isolate every 4s for 4s');
+      await cluster.execute('wait 1s');
+      await user.controls.status();
+      await random;
+      await user.controls.status();
+      await cluster.execute('wait 1s');
+      const nowMs = performance.now();
+      assert.equal(
+        user.periods.map(({ kind, toMs }) => [kind, toMs >= nowMs]),
+        [...(isUsers ? [['drop', true]] : []), ['partition', false]],
+      );
+    }));
+
+test('a node stays down if a plain disk error follows a random one', () =>
+  withVirtualCluster({ nodes: 1 }, async cluster => {
+    await outcomeOf(cluster, 'random disk-error every 1s for 1s');
+    for (const line of ['wait until available', 'disk 0 eio', 'try put a 1', 'wait 1s'])
+      await cluster.execute(line);
+    const user = new UserFaults(controlsOf(cluster), () => performance.now());
+    await user.begin();
+    const [crashed] = (await cluster.status()).nodes;
+    assert.is(crashed?.hasCrashed, true);
+    await user.restoreNodes();
+    assert.is((await cluster.status()).nodes[0]?.sinceMs, crashed?.sinceMs);
+  }));
+
 test('a test restores a kill that follows a random one', () =>
   withVirtualCluster({ nodes: 1 }, async cluster => {
     for (const line of ['random kill every 1s for 1s', 'kill 0']) await outcomeOf(cluster, line);
