@@ -76,7 +76,6 @@ interface MessageDetail {
     | 'control-port'
     | 'node-output'
     | 'client-fault'
-    | 'random-fault'
     | 'host-problem'
     | 'no-direct-link'
     | 'host-removed'
@@ -92,6 +91,12 @@ interface MessageDetail {
 }
 
 type ClusterDetail =
+  /** `message` is the drawn line. `held` identifies the faults of nodes that `random` will take back; 0.11.0 does not send it. */
+  | {
+      readonly code: 'random-fault';
+      readonly message: string;
+      readonly held?: readonly { readonly line: string; readonly stamp: number | undefined }[];
+    }
   | { readonly code: 'hosts-changed'; readonly hosts: readonly string[]; readonly self: string }
   | { readonly code: 'host-linked' | 'host-unreached'; readonly host: string; readonly self: string }
   | {

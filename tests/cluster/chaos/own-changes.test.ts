@@ -283,4 +283,23 @@ test('client faults that three hosts set at the same time exist once each', () =
     }
   }));
 
+for (const [kind, replace] of [
+  ['pause', (node: string) => `kill ${node}`],
+  ['slow-disk', (node: string) => `disk ${node} slow 3ms`],
+  ['clock', (node: string) => `clock ${node} 7ms`],
+] as const)
+  test(`an expired lease does not set the \`random ${kind}\` of another host again`, () =>
+    withThreeHosts({}, async ({ room, a, b }) => {
+      const faults = () => [...activeFaultsOf(a.status).values()].map(lineOf);
+      const random = b.server.execute(`random ${kind} every 9s for 9s`);
+      await room.run(1_000);
+      const [, node = ''] = (faults()[0] ?? assert.fail('no fault')).split(' ');
+      for (const line of ['lease t 9s', replace(node)]) await a.run(line);
+      await room.run(1_000);
+      await a.run('lease t expire');
+      await room.time.finish(random);
+      await room.run(1_000);
+      assert.deepEqual(faults(), []);
+    }));
+
 test.run();

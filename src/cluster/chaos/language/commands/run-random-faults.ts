@@ -151,15 +151,16 @@ class RandomRun implements RunningRandom {
     const { data } = await whereReached(layered.runUnlogged(drawnLine), { text: '' });
     const { line = drawnLine, groups = [] } = (data ?? {}) as Partial<FaultTargets>;
     const nodes = groups.flat();
-    control.note({ code: 'random-fault', message: line }, nodes.length === 1 ? nodes[0] : undefined);
     const { changes } = FAULT_TABLE[fault.kind];
+    const own = nodeFaultsOf(control.status()).filter(({ node, part, repair }) =>
+      part === 'process' ? changes === 'nodes' && nodes.includes(node) : fault.repair?.includes(repair),
+    );
+    const held = own.map(({ line, stamp }) => ({ line, stamp }));
+    control.note({ code: 'random-fault', message: line, held }, nodes.length === 1 ? nodes[0] : undefined);
     if (changes === 'links') {
       const keeps = keptLines(fault.kind, links, control.status().links);
       return { line, ...(keeps.length > 0 && { keeps }), lift: () => changeLayers(control, 'remove', layer) };
     }
-    const own = nodeFaultsOf(control.status()).filter(({ node, part, repair }) =>
-      part === 'process' ? changes === 'nodes' && nodes.includes(node) : fault.repair?.includes(repair),
-    );
     for (const each of own) this.held.add(each);
     return { line, lift: async () => (await Promise.all(own.map(each => this.#lift(each)))).flat() };
   }

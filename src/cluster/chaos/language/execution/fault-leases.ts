@@ -64,6 +64,8 @@ export class FaultLeases {
   readonly #leases = new Map<string, Lease>();
   /** The faults that an undo is taking back. It revives a node before it pauses the node again, and that is no repair. */
   readonly #undoing = new Set<NodeFault>();
+  /** The earlier faults that `random` at another host has set. No lease sets them again, because nobody would take them back. */
+  readonly #drawn = new WeakSet<NodeFault>();
 
   constructor(cluster: LeasedCluster) {
     this.#cluster = cluster;
@@ -82,6 +84,11 @@ export class FaultLeases {
       durationMs,
       endsAtMs: null,
     };
+    const held = this.#cluster.control
+      .status()
+      .events.flatMap(({ detail }) => (detail?.code === 'random-fault' ? (detail.held ?? []) : []));
+    for (const fault of lease.earlier)
+      if (held.some(other => isSameFault(fault, other))) this.#drawn.add(fault);
     this.#leases.set(name, lease);
     if (OLDER_TEST.test(name)) this.announceLift(name);
     const saved = this.#changeLinks('save', lease);
@@ -165,7 +172,7 @@ export class FaultLeases {
     for (const line of await this.#changeLinks('rollback', lease)) log(line);
     const { earlier, lifted } = lease;
     for (const fault of this.#plainFaults().filter(({ line }) => !lifted.includes(line))) {
-      const replaced = earlier.find(old => isSamePart(old, fault));
+      const replaced = earlier.find(old => (this.#drawn.has(old) ? isSameFault : isSamePart)(old, fault));
       this.#undoing.add(fault);
       for (const line of linesBack(fault, replaced)) await execute(`try ${line}`);
       this.#undoing.delete(fault);

@@ -52,7 +52,7 @@ export const nodeFaultsOf = ({ nodes }: ClusterStatus): readonly NodeFault[] =>
 export const isSamePart = (one: NodeFault, other: NodeFault): boolean =>
   one.node === other.node && one.part === other.part;
 
-export const isSameFault = (one: NodeFault, other: NodeFault): boolean =>
+export const isSameFault = (one: NodeFault, other: Pick<NodeFault, 'line' | 'stamp'>): boolean =>
   one.line === other.line && one.stamp === other.stamp;
 
 /** Returns the commands that take back one fault: none if somebody has repaired or replaced it. */
