@@ -17,7 +17,7 @@ import type { ControlAnswer, FaultChange, TestControls } from '../contract/fault
 import type { FaultPeriod } from '../contract/faults/fault-period.js';
 import { restoreLinks, restoreNodes } from '../contract/faults/restore-faults.js';
 import { LINK_FAULT_NAMES } from '../contract/link-faults.js';
-import type { ClusterEvent, ClusterStatus } from '../contract/status/status.js';
+import type { ClusterEvent, ClusterStatus, NodeStatus } from '../contract/status/status.js';
 import { commandName, faultNames } from './fault-names.js';
 import { pause } from './pause.js';
 
@@ -61,8 +61,8 @@ export class UserFaults {
   #seen: ActiveFaults | null = null;
   /** The same without the faults of `random`. */
   #lasting: ActiveFaults = new Map();
-  /** The keys of the node faults that `random` has set. Their events may leave the status. */
-  #drawn: ReadonlySet<string> = new Set();
+  /** The faults with which `random` keeps nodes stopped. Their events may leave the status. */
+  #drawn: readonly string[] = [];
   /** The user's lasting faults. They include those that the test hides or has removed for a while. */
   readonly #wanted = new Map<string, ActiveFault>();
   readonly #periods: Period[] = [];
@@ -239,37 +239,16 @@ export class UserFaults {
   }
 
   #noteLasting(status: ClusterStatus): void {
-    const links = status.links.map(link => ({ ...link, faults: link.lastingFaults ?? link.faults }));
-    const faults = [...activeFaultsOf({ ...status, links })];
-    const drawn = faults.filter(
-      ([key, fault]) => fault.domain === 'nodes' && (this.#isDrawn(fault, status) ?? this.#drawn.has(key)),
+    const held = status.events.flatMap(({ detail }) =>
+      detail?.code === 'random-fault' ? (detail.held ?? []) : [],
     );
-    this.#drawn = new Set(drawn.map(([key]) => key));
-    this.#lasting = new Map(faults.filter(([key]) => !this.#drawn.has(key)));
-  }
-
-  /** Whether `random` has killed, paused or crashed the node since it last ran. Null if the events of the status do not tell. */
-  #isDrawn({ name, target }: ActiveFault, { events, nodes }: ClusterStatus): boolean | null {
-    const id = Number(target);
-    const { hasCrashed, diskFault } = nodes.find(({ node }) => node === id) ?? {};
-    if (name === 'kill' && hasCrashed === true && diskFault === 'eio')
-      return this.#isDiskErrorDrawn(id, events);
-    for (const { node, detail } of events.toReversed()) {
-      if (node === id && (detail?.code === 'started' || detail?.code === 'resumed')) return false;
-      if (detail?.code !== 'random-fault') continue;
-      const change = this.#cluster.changeOf(detail.message);
-      if (change.of === 'nodes' && change.fault === name && change.nodes?.includes(id) === true) return true;
-    }
-    return null;
-  }
-
-  #isDiskErrorDrawn(node: number, events: readonly ClusterEvent[]): boolean | null {
-    for (const { detail } of events.toReversed()) {
-      if (detail?.code !== 'random-fault' && detail?.code !== 'command') continue;
-      const change = this.#cluster.changeOf(detail.code === 'command' ? detail.line : detail.message);
-      if (change.of === 'device' && change.isFatal && change.node === node) return detail.code !== 'command';
-    }
-    return null;
+    const known = new Set([...this.#drawn, ...held.map(({ line, stamp }) => `${line} at ${stamp}`)]);
+    this.#drawn = status.nodes.flatMap(causesOfStop).filter(cause => known.has(cause));
+    const nodes = status.nodes.map(node =>
+      causesOfStop(node).some(cause => known.has(cause)) ? { ...node, state: 'up' as const } : node,
+    );
+    const links = status.links.map(link => ({ ...link, faults: link.lastingFaults ?? link.faults }));
+    this.#lasting = activeFaultsOf({ ...status, nodes, links });
   }
 
   /** A period goes on while its fault is only hidden. */
@@ -310,6 +289,13 @@ export class UserFaults {
       if (name !== undefined && !isKnown) note(name, line);
     }
   }
+}
+
+/** Returns the fault that keeps a node from running, with its stamp. */
+function causesOfStop({ node, state, sinceMs, hasCrashed, diskFault, deviceChanges }: NodeStatus): string[] {
+  if (state === 'paused') return [`pause ${node} at ${sinceMs}`];
+  if (hasCrashed === true) return [`disk ${node} ${diskFault} at ${deviceChanges?.disk}`];
+  return state === 'down' ? [`kill ${node} at ${sinceMs}`] : [];
 }
 
 const NODE_FAULT_EVENTS: Readonly<Record<string, string>> = { killed: 'kill', paused: 'pause' };

@@ -152,7 +152,7 @@ for (const isUsers of [true, false])
 test('a node stays down if a plain disk error follows a random one', () =>
   withVirtualCluster({ nodes: 1 }, async cluster => {
     await outcomeOf(cluster, 'random disk-error every 1s for 1s');
-    for (const line of ['wait until available', 'disk 0 eio', 'try put a 1', 'wait 1s'])
+    for (const line of ['wait until available', 'disk leader eio', 'try put a 1', 'wait 1s'])
       await cluster.execute(line);
     const user = new UserFaults(controlsOf(cluster), () => performance.now());
     await user.begin();
