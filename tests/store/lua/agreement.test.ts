@@ -14,18 +14,21 @@ import { runLua } from './run-lua.js';
 
 const PROGRAMS = triesOf(200);
 
+/** Keeps addresses out of the strings of a program, which could measure or cut them. */
+const WITHOUT_ADDRESSES = `local tostring = function(...) return (tostring(...):gsub('^(%a+): [%xx]+$', '%1: @')) end `;
+
 /** Removes acceptable differences: addresses, the sign of NaN, and the names of some operands, which Lua finds in its bytecode. */
 function comparable(output: string): string {
   return output
     .replace(/(table|function|thread|userdata): (?:0x)?[0-9a-f]+/g, '$1: @')
-    .replace(/\b[\da-f]+x0 :(?:elbat|noitcnuf)/g, '@ :elbat')
     .replace(/-nan/g, 'nan')
     .replace(/(?:local|upvalue|global|field) '[^']*' \((a \w+ value)\)/g, '$1');
 }
 
 function compare(firstSeed: number): void {
-  const programs = Array.from({ length: PROGRAMS }, (_, i) =>
-    new RandomProgram(seededDraw(firstSeed + i)).text(),
+  const programs = Array.from(
+    { length: PROGRAMS },
+    (_, i) => WITHOUT_ADDRESSES + new RandomProgram(seededDraw(firstSeed + i)).text(),
   );
   for (const [i, expected] of runReference(programs).entries()) {
     const { output, error } = runLua(programs[i] ?? '');
@@ -36,6 +39,8 @@ function compare(firstSeed: number): void {
 
 if (isLuaInstalled()) {
   test('random programs print what lua5.1 prints', () => compare(testSeed()));
+
+  test('a program that measures the name of a table agrees too', () => compare(637_050_565));
 
   test('sorts with ties, mixed constructors and long numerals have the results of lua5.1', () => {
     const program = `local seed = 1
