@@ -173,12 +173,14 @@ function peerName(text: string): PeerName {
   return name;
 }
 
-/** Measures everything that has a performance target. */
+/** Checks the main goals. The section "Goals" of the README lists these modes. */
 async function benchTargets(all: BenchFlags): Promise<void> {
   const ofServers = [
     benchStores,
     benchPeers,
     benchFresh,
+    benchCalls,
+    benchPubSub,
     benchFailover,
     benchPromisedSeries,
     benchDrops,

@@ -45,10 +45,13 @@ export class Targets {
     return [...rows.map(({ measure }) => measure), ...this.#failedChecks];
   }
 
-  /** Returns the table without the targets, which do not concern users. */
+  /** Returns the table for the manual. Its goal is the bound that decides whether the benchmark fails. */
   figures(): string {
-    const rows = this.#rows.map(({ measure, shown }) => `| ${measure} | ${shown} |`);
-    return ['| measure | value |', '|---|---|', ...rows].join('\n');
+    const rows = this.#rows.map(
+      ({ measure, shown, value, better, floor, goal }) =>
+        `| ${measure} | ${shown} | ${boundCell(value, better, floor ?? goal)} |`,
+    );
+    return ['| measure | value | goal |', '|---|---|---|', ...rows].join('\n');
   }
 
   table(): string {
@@ -61,11 +64,13 @@ function reaches(value: number, better: Target['better'], bound: number): boolea
   return better === 'higher' ? value >= bound : value <= bound;
 }
 
+/** Returns a floor or goal with its result, such as `≥ 3 ✓`. */
+export function boundCell(value: number, better: Target['better'], bound: number | null): string {
+  if (bound === null) return '';
+  const text = Number.isInteger(bound) ? String(bound) : bound.toFixed(2);
+  return `${better === 'higher' ? '≥' : '≤'} ${text} ${reaches(value, better, bound) ? '✓' : '✗'}`;
+}
+
 function show({ measure, value, shown, better, floor, goal }: Target): string {
-  const bound = (least: number | null): string => {
-    if (least === null) return '';
-    const text = Number.isInteger(least) ? String(least) : least.toFixed(2);
-    return `${better === 'higher' ? '≥' : '≤'} ${text} ${reaches(value, better, least) ? '✓' : '✗'}`;
-  };
-  return `| ${measure} | ${shown} | ${bound(floor)} | ${bound(goal)} |`;
+  return `| ${measure} | ${shown} | ${boundCell(value, better, floor)} | ${boundCell(value, better, goal)} |`;
 }

@@ -190,6 +190,6 @@ export async function benchPubSub(flags: BenchFlags): Promise<void> {
     `\`PUBLISH\` reaches ${share.toFixed(2)} of \`SET\` (goal: ${GOAL} ${share >= GOAL ? '✓' : '✗'}), and ` +
     `${(own.delivered / own.sets).toFixed(2)} with the subscriber.`;
   process.stdout.write(`${flags.json ? JSON.stringify({ rows }) : `${text}\n\n${verdict}`}\n`);
-  if (flags.readme) writeIntoReadme('pubsub', text);
+  if (flags.readme) writeIntoReadme('pubsub', `${text}\n\n${verdict}`);
   say(`kept in ${keepResult('pubsub', { rows })}`);
 }

@@ -15,6 +15,7 @@ import { keepResult, say } from '../results.js';
 import { DEFAULT_LOAD, measureJobs, measureLoad, type Run, warmUp } from '../run-load.js';
 import { serve } from '../serve.js';
 import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
+import { boundCell } from '../targets.js';
 import { versionOf } from './peer.js';
 import { startRedis, startReplicatedRedis } from './redis-server.js';
 
@@ -141,13 +142,13 @@ function report(rows: readonly Row[], flags: BenchFlags): void {
       floor: null,
       goal,
     });
-    return `| ${name} | ${cell(0)} | ${cell(1)} | ${ratio.median.toFixed(2)} |`;
+    return `| ${name} | ${cell(0)} | ${cell(1)} | ${ratio.median.toFixed(2)} | ${boundCell(ratio.median, better, goal)} |`;
   });
   const table = [
     describeMachine(),
     '',
-    '| work | raftkv | Redis | ratio |',
-    '|---|---|---|---|',
+    '| work | raftkv | Redis | ratio | goal |',
+    '|---|---|---|---|---|',
     ...lines,
   ].join('\n');
   process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${table}\n`);

@@ -18,4 +18,14 @@ test('a figure must reach its floor, or its goal if it has no floor', () => {
   assert.equal(targets.missed, ['below the floor', 'below its only goal', 'not measured', 'fails']);
 });
 
+test('the table for the manual shows each goal beside its figure, and marks a missed one', () => {
+  const targets = new Targets();
+  targets.add({ measure: 'writes', value: 0.98, shown: '0.98', better: 'higher', floor: null, goal: 1.1 });
+  targets.add({ measure: 'latency', value: 0.65, shown: '0.65', better: 'lower', floor: null, goal: 1 });
+  assert.equal(targets.figures().split('\n').slice(2), [
+    '| writes | 0.98 | ≥ 1.10 ✗ |',
+    '| latency | 0.65 | ≤ 1 ✓ |',
+  ]);
+});
+
 test.run();
