@@ -209,7 +209,7 @@ A write that has timed out can still commit. Press \`L\`, then Enter, to see its
 
 ## Type commands
 
-Type \`put 3 2\` and Enter. The command line opens when your letters spell a command, so a key such as \`p\` waits half a second before it acts. \`K\` never waits. If you type slowly, press \`:\` first. Tab completes commands, stored keys and file names.
+Type \`put 3 2\` and Enter. A letter that stays alone for half a second is a key; different letters in quick succession are text. Moves of the selection and answers to questions never wait. If you type slowly, press \`:\` first. Tab completes commands, stored keys and file names.
 
 | you type | effect |
 |---|---|

@@ -284,7 +284,7 @@ export class UiSession {
   }
 
   #apply({ state, effects }: Transition, cause: Cause): void {
-    if (state.word !== this.#store.state.word && state.word?.waiting) void this.#awaitLetter(state.word);
+    if (state.word !== this.#store.state.word && state.word !== null) void this.#awaitLetter(state.word);
     this.#store.set(state, cause);
     if (this.#cluster?.player == null) this.#past.add(state);
     for (const effect of effects) this.#perform(effect);

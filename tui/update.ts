@@ -32,7 +32,7 @@ import {
 } from './actions/prompt-input.js';
 import { ignoreKey } from './actions/questions.js';
 import { sendWaitingStep } from './actions/time-actions.js';
-import { endWait, endWord, typeKey } from './actions/typed-word.js';
+import { beginText, endWord, typeKey } from './actions/typed-word.js';
 import { bindingOf } from './keys/keys.js';
 import { RESULT_LINE_ROWS } from './layout/bands.js';
 import { tourPanel, windowRoom } from './layout/screen-layout.js';
@@ -163,11 +163,8 @@ const pressIn =
   (state: State, key: KeyPress): Transition =>
     actNow(leaveTour(state, key), at => keyPressed(at, key, around));
 
-/**
- * Input directly after a line that counts as key presses, not as the next command: one character, or keys such as `K` and `.` that spell no
- * command.
- */
-const KEYS_AHEAD = /^(?:.|[PKCHV.jk]+)$/;
+/** One character directly after a line, also a repeated one, counts as a key and not as the next command. */
+const KEYS_AHEAD = /^(.)\1*$/;
 
 /** Ends the time in which keys belong to the next line. On a busy machine, keys may have arrived together with Enter. */
 function afterQuiet(state: State, wasPasted: boolean, language: CommandLanguage): Transition {
@@ -177,7 +174,7 @@ function afterQuiet(state: State, wasPasted: boolean, language: CommandLanguage)
   if (wasPasted || mode.kind !== 'prompt' || !KEYS_AHEAD.test(line.text)) return only(quiet);
   const press = pressIn({ language, nowMs });
   return [...line.text].reduce(
-    (step, name) => andThen(step, at => typeKey(at, keyNamed(name === ' ' ? 'space' : name), nowMs, press)),
+    (step, name) => andThen(step, at => typeKey(at, keyNamed(name === ' ' ? 'space' : name), press)),
     only({ ...quiet, mode: { kind: 'panels' }, line: setLine(line, '') }),
   );
 }
@@ -429,13 +426,11 @@ function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLa
       const around: Surroundings = { language, nowMs: sessionEvent.nowMs };
       const { event } = sessionEvent;
       if (event.kind === 'answer') return only(takeBackground(state, event));
-      if (event.kind === 'key') return typeKey(state, event, around.nowMs, pressIn(around));
-      return andThen(endWord(state, pressIn(around)), ended =>
-        actNow(ended, at => pasteText(at, event.text, around)),
-      );
+      if (event.kind === 'key') return typeKey(state, event, pressIn(around));
+      return actNow(beginText(state), at => pasteText(at, event.text, around));
     }
     case 'typing-paused':
-      return endWait(state, pressIn({ language, nowMs: sessionEvent.nowMs }));
+      return endWord(state, pressIn({ language, nowMs: sessionEvent.nowMs }));
     case 'mouse': {
       const around: Surroundings = { language, nowMs: sessionEvent.nowMs };
       const press = pressIn(around);

@@ -64,16 +64,13 @@ function story(nodes: number, columns: number, rows: number): State {
   return stateWith(statuses, { columns, rows });
 }
 
+/** Types slowly, so that each letter outside the command line is a key. */
 function type(state: State, text: string): State {
-  return [...text].reduce(
-    (next, character) =>
-      update(
-        next,
-        { kind: 'input', event: { kind: 'key', name: character, text: character }, nowMs: NOW_MS },
-        SMALL_LANGUAGE,
-      ).state,
-    state,
-  );
+  return [...text].reduce((next, name) => {
+    const event = { kind: 'key', name, text: name } as const;
+    const typed = update(next, { kind: 'input', event, nowMs: NOW_MS }, SMALL_LANGUAGE).state;
+    return update(typed, { kind: 'typing-paused', nowMs: NOW_MS }, SMALL_LANGUAGE).state;
+  }, state);
 }
 
 function press(state: State, ...names: readonly string[]): State {

@@ -488,7 +488,8 @@ test('Tab completes stored keys and file names', () => {
 test('a control key that arrives together with Enter acts as a key', () => {
   const user = new User({}, { status: { ...statusOf(), speed: 1 } })
     .press(':', ...'status', 'enter', 'P')
-    .press();
+    .learns({ kind: 'quiet' })
+    .pauses();
   assert.equal(user.sent(), ['status', 'speed 0']);
 });
 

@@ -33,19 +33,32 @@ export class User {
     this.state = { ...stateWith([statusOf(options)], { columns, rows }), plays: plays(), ...changed };
   }
 
-  /** Presses keys by their names: `x`, `enter`, `ctrl-u`. */
+  /** Presses keys by their names: `x`, `enter`, `ctrl-u`. Each letter stays alone long enough to be a key. */
   press(...names: readonly string[]): this {
-    this.#pressedMs += BETWEEN_PRESSES_MS;
-    this.#happen({ kind: 'quiet' });
-    for (const name of names) {
-      const text = name === 'space' ? ' ' : [...name].length === 1 ? name : '';
-      this.#happen({ kind: 'input', event: { kind: 'key', name, text }, nowMs: this.#pressedMs });
-    }
-    return this.#happen({ kind: 'typing-paused', nowMs: this.#pressedMs });
+    return this.#strike(names.map(name => [name]));
   }
 
+  /** Types the characters in quick succession. */
   type(text: string): this {
-    return this.press(...Array.from(text, character => (character === ' ' ? 'space' : character)));
+    return this.#strike([Array.from(text, character => (character === ' ' ? 'space' : character))]);
+  }
+
+  #strike(bursts: readonly (readonly string[])[]): this {
+    this.#pressedMs += BETWEEN_PRESSES_MS;
+    this.#happen({ kind: 'quiet' });
+    for (const names of bursts) {
+      for (const name of names) {
+        const text = name === 'space' ? ' ' : [...name].length === 1 ? name : '';
+        this.#happen({ kind: 'input', event: { kind: 'key', name, text }, nowMs: this.#pressedMs });
+      }
+      this.pauses();
+    }
+    return this;
+  }
+
+  /** Lets the wait of a letter run out. */
+  pauses(): this {
+    return this.#happen({ kind: 'typing-paused', nowMs: this.#pressedMs });
   }
 
   /** Clicks on the beginning of this text, or `right` cells to the right of it. */

@@ -47,7 +47,7 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
       if (word?.waiting) {
         return (
           <Line>
-            <Styled as="accent">{` ${word.text} `}</Styled>
+            <Styled as="accent">{` ${word.waiting} `}</Styled>
             <Styled as="dim">{' keep typing for a command, or wait for the key to act'}</Styled>
           </Line>
         );

@@ -181,16 +181,13 @@ export interface Toast {
 
 /** The letters that the user has typed in quick succession outside the command line. */
 export interface TypedWord {
-  readonly text: string;
-  /** The last letters of the text, which have not acted as keys yet. */
-  readonly waiting: string;
-  /** Whether the waiting letters are certainly keys, which only wait for the status. */
-  readonly awaitsStatus: boolean;
-  /** Whether one of the letters is no key. */
-  readonly hasStrayLetter: boolean;
-  /** The former values of what the other letters have changed in the view. */
+  /** The letters that have moved the selection, and the former values of what they have changed. */
+  readonly moves: string;
   readonly before: Partial<State>;
-  readonly lastMs: number;
+  /** The letter that has not acted as a key yet, once for each press. */
+  readonly waiting: string;
+  /** False if the word began over a window. */
+  readonly isInPanels: boolean;
 }
 
 interface Completing {

@@ -73,8 +73,8 @@ class Program {
     for (const name of names) {
       const text = name === 'space' ? ' ' : name.length === 1 ? name : '';
       this.happen({ kind: 'input', event: { kind: 'key', name, text }, nowMs: this.#nowMs });
+      this.happen({ kind: 'typing-paused', nowMs: this.#nowMs });
     }
-    this.happen({ kind: 'typing-paused', nowMs: this.#nowMs });
   }
 
   get screen(): string {

@@ -19,6 +19,7 @@ const test = suite('keys and pastes');
 /** Linux passes on the input of a terminal in pieces of this length. */
 const PIECE = 4_095;
 const PAUSE_MS = 40;
+const DOWN = '\x1b[B';
 
 /** @param bursts the input, with a short pause before each burst */
 function play(...bursts: readonly string[]) {
@@ -49,12 +50,12 @@ test('lines without the colon run, also if the terminal does not mark the paste'
 
 test('a key that is pressed right after Enter goes to the panels', () => {
   assert.is(play(':put a 1', '\r', '2').state.focus, 'links');
-  assert.equal(play(':put a 1\r', 'j', 'x').sent, ['put a 1', 'kill 1']);
+  assert.equal(play(':put a 1\r', 'x').sent, ['put a 1', 'kill 0']);
 });
 
 test('keys that arrive together with Enter on a busy machine go to the panels', () => {
-  assert.equal(play(':put a 1\rjj', 'x').sent, ['put a 1', 'kill 2']);
-  assert.equal(play(':put a 1\rx', '2').sent, ['put a 1', 'kill 0']);
+  assert.equal(play(':put a 1\rjj', DOWN, 'x').sent, ['put a 1', 'kill 3']);
+  assert.equal(play(':put a 1\rx', DOWN).sent, ['put a 1', 'kill 0']);
 });
 
 test('the unfinished last line of a paste stays in the command line', () => {
@@ -80,7 +81,7 @@ test('a long line is taken whole or refused in few steps, also without the colon
 test('a long paste keeps its tabs, and a held key is no paste', () => {
   const line = `put a "${'p\t'.repeat(1_500)}"`;
   assert.equal(play(`:${line}\r`).sent, [line]);
-  assert.equal(play('j'.repeat(2_000), 'x').sent, ['kill 4']);
+  assert.equal(play('j'.repeat(2_000), DOWN, 'x').sent, ['kill 4']);
 });
 
 test('the events say how many lines of a paste were not run', () => {

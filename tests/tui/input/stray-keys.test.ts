@@ -34,7 +34,7 @@ test('no character causes a fault in an attached cluster, in any panel, also if 
 test('only Ctrl-Y confirms, also if the fault costs the majority', () => {
   for (const down of [[], [3, 4]]) {
     const user = attached({ down });
-    assert.equal(user.type('xy').press('enter').sent(), []);
+    assert.equal(user.press('x', 'y', 'enter').sent(), []);
     assert.match(user.press('x').screen(), /kill 0: .*ctrl-y yes/s);
     assert.equal(user.press('ctrl-y').sent(), ['kill 0']);
   }
