@@ -15,6 +15,8 @@ import { THEME_CHOICES, THEME_NAMES, type ThemeChoice } from './state/look.js';
 export interface Arguments {
   readonly config: string | null;
   readonly nodes: number | null;
+  /** File with the initial connection matrix. */
+  readonly matrix: string | null;
   /** Number of etcd members to start instead of raftkv nodes; null: no etcd. */
   readonly spawn: number | null;
   /** First client port of the etcd members, for programs written for etcd; null: any free ports. */
@@ -84,6 +86,7 @@ usage: raftkv-tui [CONFIG] [options]
 Cluster
   --nodes N            number of nodes, instead of the one in the config
   --port N             first port of the nodes, or auto for free ports
+  --matrix FILE        initial connection matrix
   --no-gateway         open no TCP port; commands work only in this program
   --memory             keep all data in memory (default)
   --data DIR           keep the data in DIR
@@ -123,6 +126,7 @@ const OPTIONS = {
   node: { type: 'string' },
   'start-timeout': { type: 'string' },
   nodes: { type: 'string' },
+  matrix: { type: 'string' },
   engine: { type: 'string' },
   spawn: { type: 'string' },
   'etcd-port': { type: 'string' },
@@ -282,6 +286,8 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
         '--replay cannot be combined with CONFIG, --connect, --nodes, --data, --script, --exec or --trace',
       );
     }
+    if (values.matrix !== undefined && (values.connect ?? values.replay) !== undefined)
+      throw new Error('--matrix cannot be combined with --connect or --replay');
     const spawn = spawnOf(values);
     if (
       values['no-gateway'] &&
@@ -293,6 +299,7 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
     const args: Arguments = {
       config: positionals[0] ?? null,
       nodes: integer(values.nodes, 'nodes', 255),
+      matrix: values.matrix ?? null,
       spawn,
       etcdPort: integer(values['etcd-port'], 'etcd-port', LAST_PORT),
       node: programOf(values),

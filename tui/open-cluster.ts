@@ -8,7 +8,8 @@ import { parseHostPort } from '../src/base/addresses/host-port.js';
 import { choosePorts, startAtPorts } from '../src/base/client/index.js';
 import { clientAccess } from '../src/base/config/client-access.js';
 import { type ClusterConfig, nodeCountOf } from '../src/base/config/cluster-config.js';
-import { loadConfig } from '../src/base/config/load-config.js';
+import { loadConfig, loadMatrix } from '../src/base/config/load-config.js';
+import { unusedMatrixNotice } from '../src/base/config/matrix-beside.js';
 import { loadUsers } from '../src/base/config/users.js';
 import { withSettings } from '../src/base/config/with-settings.js';
 import type { Script } from '../src/cluster/chaos/script/script.js';
@@ -34,7 +35,7 @@ export interface ClusterPlan {
   /** Location of the data, for the header and the summary. */
   readonly store: string;
   readonly source: SessionSource;
-  /** Warning about a file that is used nevertheless. */
+  /** Warning about a file that is ignored, wholly or in part. */
   readonly note?: string;
 }
 
@@ -112,8 +113,11 @@ async function withPorts(config: ClusterConfig, port: Arguments['port']): Promis
 /** A user who sets an election timeout of this length wants to watch the first one run out. */
 const WATCHABLE_TIMEOUT_MS = 1_000;
 
-function planStart(args: Arguments, config: ClusterConfig): ClusterPlan {
+function planStart(args: Arguments, config: ClusterConfig, configFile: string): ClusterPlan {
+  const matrix = args.matrix === null ? null : loadMatrix(args.matrix, config);
+  const note = matrix === null ? unusedMatrixNotice(configFile, nodeCountOf(config)) : null;
   return {
+    ...(note === null ? {} : { note }),
     nodes: nodeCountOf(config),
     store: storeOf(args),
     source: cluster(async (signal, onLaunch) => {
@@ -129,6 +133,7 @@ function planStart(args: Arguments, config: ClusterConfig): ClusterPlan {
           campaignsAtStart: args.data === null && config.electionTimeoutMinMs < WATCHABLE_TIMEOUT_MS,
           gateway: args.gateway,
           signal,
+          ...(matrix === null ? {} : { matrix }),
           ...(args.data === null ? {} : { dataDirectory: args.data }),
           ...(args.seed === null ? {} : { seed: args.seed }),
           ...(args.trace === null ? {} : { traceFile: args.trace }),
@@ -155,7 +160,7 @@ function onlyLooking(open: Open): Open {
   };
 }
 
-/** @throws ConfigError if the config is missing or invalid */
+/** @throws ConfigError if the config or the matrix is missing or invalid */
 export function planCluster(args: Arguments, script: Script | null): ClusterPlan {
   const plan = planWritable(args, script);
   const { source } = plan;
@@ -174,5 +179,5 @@ function planWritable(args: Arguments, script: Script | null): ClusterPlan {
     nodes: args.spawn ?? args.nodes ?? script?.nodes ?? undefined,
   });
   const config = withSettings(script?.settings ?? [], args.script ?? '--exec', loaded.config);
-  return planStart({ ...args, seed: args.seed ?? script?.seed ?? null }, config);
+  return planStart({ ...args, seed: args.seed ?? script?.seed ?? null }, config, loaded.file);
 }

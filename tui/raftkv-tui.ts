@@ -105,6 +105,7 @@ async function runInTerminal({ args, plan, facts, script }: Run): Promise<number
   const session = new UiSession({
     cast: args.cast === null ? null : new CastFile(args.cast, { columns, rows }),
     source: plan.source,
+    note: plan.note === undefined ? null : printable(plan.note),
     facts,
     themes: themesFor(level, args.ascii || needsAscii(process.env)),
     look: { choice: args.theme ?? settings.theme ?? 'auto', background: guessBackground(process.env) },

@@ -16,6 +16,8 @@ import type { Themes } from './theme/theme.js';
 
 export interface SessionOptions {
   readonly source: SessionSource;
+  /** Warning that the first screen shows. */
+  readonly note: string | null;
   readonly facts: SessionFacts;
   readonly access: ClientAccess;
   /** Recording of the screen; null: the screen is not recorded. */

@@ -124,6 +124,7 @@ export class UiSession {
     );
     this.#screen.setMouse(mouse);
     this.#showMistakes();
+    if (options.note !== null) this.#toast({ kind: 'note', line: '', text: options.note });
   }
 
   /** Runs the session. Resolves with the exit code when everything has ended and the terminal is restored. */

@@ -70,6 +70,25 @@ test.after(() => {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape codes are what is looked for
 const CONTROL = /[\x00-\x09\x0b-\x1f\x7f]/;
 
+test('--matrix sets the links, and a lossy matrix beside the config is named if it stays unused', async () => {
+  const matrix = join(folder, 'matrix');
+  writeFileSync(matrix, '0 0.03\n0 0\n');
+  const start = [configFile(PORT, 2), '--no-gateway', '--exec', 'matrix'];
+  try {
+    const unused = await run(start);
+    assert.match(unused.stderr, 'matrix has faults and is not applied: start with --matrix');
+    assert.not.match(unused.stdout, '0.03');
+    const used = await run([...start, '--matrix', matrix]);
+    assert.equal([used.code, used.stderr], [0, '']);
+    assert.match(used.stdout, '0.03');
+    const tooSmall = await run([...start, '--matrix', matrix, '--nodes', '3']);
+    assert.is(tooSmall.code, 2);
+    assert.match(tooSmall.stderr, matrix);
+  } finally {
+    rmSync(matrix);
+  }
+});
+
 test('--readonly reads, and refuses what changes something', async () => {
   const config = configFile(PORT + 30, 1);
   const read = await run([config, '--readonly', '--exec', 'get a; put a 1; get a']);

@@ -51,6 +51,7 @@ test('a wrong option is named, with the option that was probably meant', () => {
     ['--frobnicate', 'unknown option --frobnicate'],
     ['--nodes', '--nodes: expected a value, found nothing'],
     ['--nodes --plain', '--nodes: expected a value, found --plain'],
+    ['--matrix m --replay t', '--matrix cannot be combined with --connect or --replay'],
     ['--plain=yes', '--plain takes no value'],
   ] as const)
     assert.equal(parseArguments(line.split(' ')), { kind: 'error', reason });

@@ -1,13 +1,13 @@
 /**
- * Notices a file `matrix` beside the config that `serve` was not asked to apply.
+ * Notices a file `matrix` beside the config that the program was not asked to apply.
  *
  * @module
  */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { loadMatrix } from '../../base/config/load-config.js';
-import { messageOf } from '../../base/text/errors.js';
-import { shellCommand } from '../../base/text/shell.js';
+import { messageOf } from '../text/errors.js';
+import { shellCommand } from '../text/shell.js';
+import { loadMatrix } from './load-config.js';
 
 /** Returns how to apply the file. Null if there is no such file, or if it has no faults. */
 export function unusedMatrixNotice(configFile: string, nodes: number): string | null {
