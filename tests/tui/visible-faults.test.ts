@@ -112,7 +112,7 @@ test('every command that injects a fault has a picture here', () => {
 
 test('every kind of disk fault has a picture here', () => {
   const lines = String(PICTURES.disk);
-  for (const form of COMMANDS.disk.forms) {
+  for (const form of Object.keys(COMMANDS.disk.forms)) {
     const [, kind] = form.split(' ');
     // A damaged node is rebuilt, so no fault remains to be shown.
     const isRebuilt = kind === 'corrupt' || kind === 'lose';

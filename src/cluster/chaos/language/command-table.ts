@@ -42,9 +42,20 @@ export const COMMAND_NAMES = Object.keys(COMMANDS) as readonly CommandName[];
 
 export const isCommandName = (word: string): word is CommandName => Object.hasOwn(COMMANDS, word);
 
-/** Returns every form of a command, such as `edit FROM TO P`. */
-export const usageOf = (name: CommandName): readonly string[] =>
-  COMMANDS[name].forms.map(form => `${name} ${form}`.trimEnd());
+export interface FormHelp {
+  /** The form with the name of its command, such as `edit FROM TO P`. */
+  readonly usage: string;
+  readonly summary: string;
+}
+
+/** Returns every form of a command with its meaning. */
+export const formHelpOf = (name: CommandName): readonly FormHelp[] =>
+  Object.entries<string>(COMMANDS[name].forms).map(([form, summary]) => ({
+    usage: `${name} ${form}`.trimEnd(),
+    summary,
+  }));
+
+export const usageOf = (name: CommandName): readonly string[] => formHelpOf(name).map(({ usage }) => usage);
 
 /** The value that the parser reads from the arguments of a command. */
 type ParsedBy<Row> = Row extends { readonly parse: (reader: ArgumentReader) => infer Read } ? Read : never;

@@ -5,7 +5,14 @@
  */
 
 import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.js';
-import { COMMAND_NAMES, COMMANDS, type CommandName, isCommandName, usageOf } from './command-table.js';
+import {
+  COMMAND_NAMES,
+  COMMANDS,
+  type CommandName,
+  formHelpOf,
+  isCommandName,
+  usageOf,
+} from './command-table.js';
 import { COMMAND_GROUPS, type CommandGroup } from './commands/command-row.js';
 import { expandForm, nextWords, plainRestAfter, restAfter } from './form.js';
 import { type ParseContext, parse } from './parse.js';
@@ -92,7 +99,26 @@ const commandAt = (typed: readonly string[]): CommandAt => {
 };
 
 const formsOf = (name: CommandName): readonly (readonly string[])[] =>
-  COMMANDS[name].forms.flatMap(expandForm);
+  Object.keys(COMMANDS[name].forms).flatMap(expandForm);
+
+/** Returns the meaning of the form that the typed words select. Empty while they fit several forms equally well. */
+function meaningOf(name: CommandName, args: readonly string[]): string {
+  const forms = Object.entries<string>(COMMANDS[name].forms).map(([form, meaning]) => ({
+    meaning,
+    fit: Math.max(...expandForm(form).map(expanded => fitOf(expanded, args))),
+  }));
+  const bestFit = Math.max(...forms.map(({ fit }) => fit));
+  const [best, rival] = forms.filter(({ fit }) => fit === bestFit);
+  return best === undefined || rival !== undefined ? '' : best.meaning;
+}
+
+/** A form fits better if more of its literal words are typed, and then if it is complete. */
+function fitOf(form: readonly string[], args: readonly string[]): number {
+  const rest = restAfter(form, args);
+  if (rest === null) return -1;
+  const literals = args.filter((word, at) => word === form[at]).length;
+  return 2 * literals + (rest === '' ? 1 : 0);
+}
 
 /** Returns the hint for the line being typed, or null if the line is blank or the command name is incomplete. */
 export const hint = (line: string, context: ParseContext = {}): Hint | null => {
@@ -104,12 +130,12 @@ export const hint = (line: string, context: ParseContext = {}): Hint | null => {
   const wrong = errorHint(line, context);
   if (wrong !== null) return wrong;
   const rests = [
-    ...COMMANDS[name].forms.map(form => plainRestAfter(form, args)),
+    ...Object.keys(COMMANDS[name].forms).map(form => plainRestAfter(form, args)),
     ...formsOf(name).map(form => restAfter(form, args)),
   ];
   const rest = rests.find(candidate => candidate !== null) ?? '';
   const usage = usageOf(name).join('  ·  ');
-  return { usage, summary: COMMANDS[name].summary, rest, isError: false };
+  return { usage, summary: meaningOf(name, args), rest, isError: false };
 };
 
 /** Returns the error of the line, or null if the line is valid so far, even if incomplete. */
@@ -130,6 +156,6 @@ const errorHint = (line: string, context: ParseContext): Hint | null => {
 export const commandHelp = (): readonly CommandHelp[] =>
   COMMAND_GROUPS.flatMap(group =>
     COMMAND_NAMES.filter(name => COMMANDS[name].group === group).flatMap(name =>
-      usageOf(name).map(usage => ({ name, group, usage, summary: COMMANDS[name].summary })),
+      formHelpOf(name).map(form => ({ name, group, ...form })),
     ),
   );

@@ -5,15 +5,22 @@
  */
 
 import { wrap } from '../../../base/display/text.js';
-import { COMMAND_NAMES, COMMANDS, type CommandName, isCommandName, usageOf } from './command-table.js';
+import {
+  COMMAND_NAMES,
+  COMMANDS,
+  type CommandName,
+  type FormHelp,
+  formHelpOf,
+  isCommandName,
+} from './command-table.js';
 import { COMMAND_GROUPS } from './commands/command-row.js';
 
 const LINE_WIDTH = 76;
 const USAGE_WIDTH = 24;
 const INDENT = ' '.repeat(USAGE_WIDTH + 4);
 
-/** Returns the lines of one command. A long usage gets a line of its own, and the summary is wrapped to fit a narrow terminal. */
-const entryLines = (usage: string, summary: string): readonly string[] => {
+/** Returns the lines of one form. A long usage gets a line of its own, and the summary is wrapped to fit a narrow terminal. */
+const entryLines = ({ usage, summary }: FormHelp): readonly string[] => {
   const [first = '', ...rest] = wrap(summary, LINE_WIDTH - INDENT.length);
   const head =
     usage.length > USAGE_WIDTH
@@ -27,15 +34,10 @@ const entryLines = (usage: string, summary: string): readonly string[] => {
  *
  * @param own lines for commands to which the calling program gives another meaning
  */
-export const helpText = (
-  own: Partial<Record<CommandName, { readonly usage: string; readonly summary: string }>> = {},
-): string => {
+export const helpText = (own: Partial<Record<CommandName, FormHelp>> = {}): string => {
   return COMMAND_GROUPS.map(group => {
     const names = COMMAND_NAMES.filter(name => COMMANDS[name].group === group);
-    const lines = names.flatMap(name => {
-      const { usage, summary } = own[name] ?? { usage: firstUsage(name), summary: COMMANDS[name].summary };
-      return entryLines(usage, summary);
-    });
+    const lines = names.flatMap(name => own[name] ?? formHelpOf(name)).flatMap(entryLines);
     return [group, ...lines].join('\n');
   }).join('\n');
 };
@@ -43,9 +45,6 @@ export const helpText = (
 /** Returns the help of one command with all its forms and examples, or null if the command does not exist. */
 export const helpOf = (name: string): string | null => {
   if (!isCommandName(name)) return null;
-  const usages = usageOf(name).map(usage => `  ${usage}`);
   const examples = COMMANDS[name].examples.map(example => `  ${example}`);
-  return [COMMANDS[name].summary, 'usage:', ...usages, 'for example:', ...examples].join('\n');
+  return ['usage:', ...formHelpOf(name).flatMap(entryLines), 'for example:', ...examples].join('\n');
 };
-
-const firstUsage = (name: CommandName): string => usageOf(name)[0] ?? name;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { COMMAND_NAMES, COMMANDS, type CommandName, usageOf } from './command-table.js';
+import { COMMAND_NAMES, COMMANDS, type CommandName, formHelpOf, usageOf } from './command-table.js';
 import { COMMAND_GROUPS } from './commands/command-row.js';
 
 const MANUAL_BEGIN = '<!-- commands: begin (generated) -->';
@@ -12,31 +12,29 @@ const MANUAL_END = '<!-- commands: end -->';
 
 const code = (text: string): string => `\`${text}\``;
 
-/** Commands with too many forms for one line. The manual describes each in the section with this anchor. */
-const OWN_SECTIONS: Partial<Record<CommandName, string>> = {
-  clients: 'clients-and-their-faults',
-  partition: 'partitions',
-};
+/** The manual explains the forms of `clients` in a table of its own. */
+const CLIENTS_ROW =
+  '- `clients`: Lists the clients and their faults. [Its other forms](#clients-and-their-faults) inject and remove these faults.';
 
-/** A usage that needs no example, because its arguments are only keys, values, files, numbers or nodes. */
+/** A usage that needs no example, because its arguments are only literal words, conditions, keys, values, files, numbers or nodes. */
 const PLAIN_USAGE =
-  /^\w+(?: (?:stop|\[?(?:KEY|VALUE|OLD|NEW|PREFIX|FILE|TEXT|COMMAND|HOST|FROM|TO|P|N|NODES?|on\|off)\]?))*$/;
+  /^\w+(?: (?:[a-z]+|\[?(?:CONDITION|KEY|VALUE|OLD|NEW|PREFIX|FILE|TEXT|COMMAND|HOST|FROM|TO|P|N|NODES?|on\|off)\]?))*$/;
 
-/** Returns the forms and the summary of a command, and an example unless the forms say enough. */
-function manualRow(name: CommandName): string {
-  const { summary, examples } = COMMANDS[name];
-  const section = OWN_SECTIONS[name];
+/** Returns a line for each form of a command. The first line has an example, unless its form says enough. */
+function manualRows(name: CommandName): readonly string[] {
+  if (name === 'clients') return [CLIENTS_ROW];
   const usages = usageOf(name);
-  const forms = section === undefined ? usages.map(code).join(', ') : `[${code(`${name} …`)}](#${section})`;
-  const isPlain = usages.every(usage => PLAIN_USAGE.test(usage));
-  const example = isPlain ? undefined : examples.find(one => !usages.includes(one));
-  return `- ${forms}: ${summary}${example === undefined ? '' : ` Example: ${code(example)}`}`;
+  return formHelpOf(name).map(({ usage, summary }, at) => {
+    const needsExample = at === 0 && !PLAIN_USAGE.test(usage);
+    const example = needsExample ? COMMANDS[name].examples.find(one => !usages.includes(one)) : undefined;
+    return `- ${code(usage)}: ${summary}${example === undefined ? '' : ` Example: ${code(example)}`}`;
+  });
 }
 
 /** Returns one list per group. */
 const manualTables = (): string =>
   COMMAND_GROUPS.map(group => {
-    const rows = COMMAND_NAMES.filter(name => COMMANDS[name].group === group).map(manualRow);
+    const rows = COMMAND_NAMES.filter(name => COMMANDS[name].group === group).flatMap(manualRows);
     return `### ${group}\n\n${rows.join('\n')}`;
   }).join('\n\n');
 

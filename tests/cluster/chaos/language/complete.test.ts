@@ -96,6 +96,18 @@ for (const [line, rest] of HINTS) {
   });
 }
 
+test('the hint gives the meaning of the typed form, and none while several forms fit', () => {
+  const meaning = (line: string): string => hint(line, { nodes: 3 })?.summary ?? 'no hint';
+  assert.match(meaning('disk 1 full'), /^Makes the disk of a node full/);
+  assert.match(meaning('disk 1 ok'), /^Ends/);
+  assert.match(meaning('partition minority'), 'cannot commit');
+  assert.match(meaning('partition 2'), 'COUNT nodes');
+  assert.match(meaning('partition 0,1 | 2'), 'groups');
+  assert.match(meaning('step term'), 'its term');
+  assert.match(meaning('put a "b c"'), 'Stores a value');
+  assert.is(meaning('disk 1'), '');
+});
+
 test('a mistake is shown as soon as the word after it begins', () => {
   assert.is(hint('edit 9', { nodes: 3 })?.isError, false);
   assert.equal(hint('edit 9 1', { nodes: 3 }), {

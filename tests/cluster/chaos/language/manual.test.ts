@@ -7,8 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../../src/base/config/load-config.js';
-import { COMMAND_NAMES } from '../../../../src/cluster/chaos/language/command-table.js';
-import { helpText } from '../../../../src/cluster/chaos/language/help.js';
+import { COMMAND_NAMES, formHelpOf } from '../../../../src/cluster/chaos/language/command-table.js';
+import { helpOf, helpText } from '../../../../src/cluster/chaos/language/help.js';
 import { withCurrentTables } from '../../../../src/cluster/chaos/language/manual.js';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.js';
 import { readProjectText } from '../../../helpers/project-text.js';
@@ -28,8 +28,17 @@ test('the examples in its code blocks parse', () => {
   assert.ok(parseScript(script).statements.length > 5);
 });
 
-test('the help names every command', () => {
-  for (const name of COMMAND_NAMES) assert.match(helpText(), new RegExp(`^  ${name}\\b`, 'm'));
+test('the help shows every form of every command beside a meaning of its own', () => {
+  const unwrapped = (text: string | null): string => String(text).replace(/\s+/g, ' ');
+  const whole = unwrapped(helpText());
+  for (const name of COMMAND_NAMES) {
+    const forms = formHelpOf(name);
+    assert.is(new Set(forms.map(({ summary }) => summary)).size, forms.length, name);
+    for (const { usage, summary } of forms) {
+      assert.match(whole, `${usage} ${summary}`);
+      assert.match(unwrapped(helpOf(name)), `${usage} ${summary}`);
+    }
+  }
 });
 
 test.run();

@@ -239,9 +239,10 @@ async function leaveOpen(
 export const CALL_COMMANDS = {
   as: command<CallAction, CallAction | StartAction>({
     group: 'KV',
-    forms: ['CLIENT [via NODE] [start] KVCOMMAND'],
-    summary:
-      'Sends a key command on the connection of a named client. With `start`, the call stays open and the next line runs.',
+    forms: {
+      'CLIENT [via NODE] [start] KVCOMMAND':
+        'Sends a key command on the connection of a named client. With `start`, the call stays open and the next line runs.',
+    },
     examples: ['as worker via 1 start blpop jobs 0', 'as ann watch stock'],
     change: DATA,
     parse: readNamed,
@@ -259,9 +260,12 @@ export const CALL_COMMANDS = {
   }),
   start: command<StartAction>({
     group: 'KV',
-    forms: ['transfer NODE', 'add NODE [HOST]', 'remove NODE [force]'],
-    summary:
-      'Begins a change of the leader or of the members, and runs the next line meanwhile. After `as CLIENT`, `reply of CLIENT` has the outcome.',
+    forms: {
+      'transfer NODE':
+        'Begins a transfer, and runs the next line meanwhile. After `as CLIENT`, `reply of CLIENT` has the outcome of any `start`.',
+      'add NODE [HOST]': 'Adds a node while the next line runs.',
+      'remove NODE [force]': 'Removes a node while the next line runs.',
+    },
     examples: ['start transfer 2', 'start remove follower'],
     change: OTHER,
     parse: reader => readStart(reader, null),

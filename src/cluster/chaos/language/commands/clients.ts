@@ -49,28 +49,31 @@ const EFFECT_WORDS = 'lose, break, silence, delay, slow, error, refuse, hold, ca
 export const CLIENT_COMMANDS = {
   clients: command<ClientAction & WithVariables>({
     group: 'clients',
-    forms: [
-      '',
-      '[WHICH] lose reply of CALLS',
-      '[WHICH] lose command of CALLS',
-      '[WHICH] break before|after|amid reply of CALLS',
-      '[WHICH] break before command of CALLS',
-      '[WHICH] break before replies of CALLS',
-      '[WHICH] break',
-      '[WHICH] silence [of CALLS]',
-      '[WHICH] delay DURATION [of CALLS]',
-      '[WHICH] slow BYTES',
-      '[WHICH] error ERROR of CALLS',
-      '[WHICH] refuse connections',
-      '[WHICH] hold CALLS [within DURATION]',
-      '[WHICH] hold CALLS until REDISCOMMAND [KEY] [within DURATION]',
-      'hold request at CALLS [until REDISCOMMAND [KEY]] [within DURATION]',
-      '[WHICH] cause EVENT at CALLS',
-      '[WHICH] run LINE at CALLS',
-      'heal [N]',
-    ],
-    summary:
-      'Lists the clients and their faults, injects a fault between clients and nodes, closes connections, or removes faults.',
+    forms: {
+      '': 'Lists the clients and their faults.',
+      '[WHICH] lose reply of CALLS':
+        'Executes the command, and sends no more replies. WHICH chooses clients, such as `named worker-*`. CALLS chooses commands, such as `next 3 lpush jobs:*`.',
+      '[WHICH] lose command of CALLS': 'Drops the command, and sends no more replies.',
+      '[WHICH] break before|after|amid reply of CALLS':
+        'Executes the command, and closes the connection before, after or during its reply.',
+      '[WHICH] break before command of CALLS': 'Closes the connection without executing the command.',
+      '[WHICH] break before replies of CALLS':
+        'Executes the command and the rest of its pipeline, and closes the connection without their replies.',
+      '[WHICH] break': 'Closes the connections now.',
+      '[WHICH] silence [of CALLS]': 'Holds all commands and replies until the fault ends.',
+      '[WHICH] delay DURATION [of CALLS]': 'Delays the replies.',
+      '[WHICH] slow BYTES': 'Limits the replies to BYTES a second.',
+      '[WHICH] error ERROR of CALLS': 'Replies with this error. Only TIMEOUT also executes the command.',
+      '[WHICH] refuse connections': 'Refuses new connections. Open ones stay.',
+      '[WHICH] hold CALLS [within DURATION]': 'Holds the command for DURATION, or until the fault ends.',
+      '[WHICH] hold CALLS until REDISCOMMAND [KEY] [within DURATION]':
+        'Holds the command until another connection has sent REDISCOMMAND.',
+      'hold request at CALLS [until REDISCOMMAND [KEY]] [within DURATION]':
+        'Under `raftkv try`: holds the call inside the client library, so that other requests can use its connection.',
+      '[WHICH] cause EVENT at CALLS': 'Starts an event, such as `outage`, when the command arrives.',
+      '[WHICH] run LINE at CALLS': 'Under `raftkv try`: runs LINE while the command waits.',
+      'heal [N]': 'Removes client fault number N, or all.',
+    },
     examples: [
       'clients',
       'clients lose reply of next lpush',

@@ -54,8 +54,7 @@ async function untilItVotes(added: number, context: ExecutionContext): Promise<v
 export const CLUSTER_COMMANDS = {
   add: command<AddAction>({
     group: 'cluster',
-    forms: ['[NODE [HOST]]'],
-    summary: 'Adds a node, by default with the next new number. HOST runs the node.',
+    forms: { '[NODE [HOST]]': 'Adds a node, by default with the next new number. HOST runs the node.' },
     examples: ['add', 'add 5', 'add 5 10.0.0.3'],
     change: MEMBERS,
     parse: reader => ({
@@ -79,9 +78,10 @@ export const CLUSTER_COMMANDS = {
   }),
   remove: command<Picked<'remove'>>({
     group: 'cluster',
-    forms: ['NODE [force]'],
-    summary:
-      'Removes a node from the cluster. Refused if no working majority would remain, unless `force` follows.',
+    forms: {
+      'NODE [force]':
+        'Removes a node from the cluster. Refused if no working majority would remain, unless `force` follows.',
+    },
     examples: ['remove 4', 'remove leader', 'remove 1 force'],
     change: MEMBERS,
     parse: reader => {
@@ -100,8 +100,7 @@ export const CLUSTER_COMMANDS = {
   }),
   transfer: command<Picked<'transfer'>>({
     group: 'cluster',
-    forms: ['NODE'],
-    summary: 'Transfers leadership to a node.',
+    forms: { NODE: 'Transfers leadership to a node.' },
     examples: ['transfer 2', 'transfer follower'],
     change: 'leader',
     parse: reader => ({ kind: 'transfer', node: readPick(reader) }),
@@ -116,8 +115,7 @@ export const CLUSTER_COMMANDS = {
   }),
   snapshot: command<{ readonly kind: 'snapshot'; readonly node: NodePick }>({
     group: 'cluster',
-    forms: ['NODE'],
-    summary: 'Makes a node take a snapshot and shorten its log.',
+    forms: { NODE: 'Makes a node take a snapshot and shorten its log.' },
     examples: ['snapshot 0', 'snapshot leader'],
     change: { stays: null },
     parse: reader => ({ kind: 'snapshot', node: readPick(reader) }),
@@ -132,8 +130,7 @@ export const CLUSTER_COMMANDS = {
   }),
   debug: command<{ readonly kind: 'debug'; readonly variable: string; readonly node: NodePick | null }>({
     group: 'cluster',
-    forms: ['VARIABLE [NODE]'],
-    summary: 'Prints a variable of a node (default: the leader) as JSON.',
+    forms: { 'VARIABLE [NODE]': 'Prints a variable of a node (default: the leader) as JSON.' },
     examples: ['debug matchIndex', 'debug all 2'],
     change: 'nothing',
     parse: reader => ({
@@ -158,8 +155,7 @@ export const CLUSTER_COMMANDS = {
   }),
   status: command<{ readonly kind: 'status' }>({
     group: 'cluster',
-    forms: [''],
-    summary: 'Prints one line per node.',
+    forms: { '': 'Prints one line per node.' },
     examples: ['status'],
     change: 'nothing',
     parse: () => ({ kind: 'status' }),

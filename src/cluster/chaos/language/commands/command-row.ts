@@ -45,11 +45,10 @@ interface Parsed {
 export interface CommandSpec {
   readonly group: CommandGroup;
   /**
-   * Argument forms of the command, one string per form. Lower-case words are literal. Upper-case words are arguments, whose kinds `complete.ts`
+   * Each form of the arguments, with its meaning. Lower-case words are literal. Upper-case words are arguments, whose kinds `form.ts`
    * knows. `[…]` is optional.
    */
-  readonly forms: readonly string[];
-  readonly summary: string;
+  readonly forms: Readonly<Record<string, string>>;
   /** Complete example lines, all valid. */
   readonly examples: readonly string[];
   readonly change: Change;

@@ -64,8 +64,7 @@ async function runChange(action: HostsAction, { control }: ExecutionContext): Pr
 export const HOST_COMMANDS = {
   hosts: command<{ readonly kind: 'list-hosts' }>({
     group: 'cluster',
-    forms: [''],
-    summary: 'Prints one line per host.',
+    forms: { '': 'Prints one line per host.' },
     examples: ['hosts'],
     change: 'nothing',
     parse: () => ({ kind: 'list-hosts' }),
@@ -78,9 +77,12 @@ export const HOST_COMMANDS = {
   }),
   host: command<HostsAction>({
     group: 'cluster',
-    forms: ['add HOST', 'remove HOST [force]', 'replace HOST HOST [force]', 'readdress HOST HOST [force]'],
-    summary:
-      'Changes the hosts of the cluster. Refused if no working majority would remain, unless `force` follows.',
+    forms: {
+      'add HOST': 'Allows a new host to join.',
+      'remove HOST [force]': 'Removes a host and its nodes. Without `force`, a working majority must remain.',
+      'replace HOST HOST [force]': 'Removes the first host, and gives its node numbers to the second.',
+      'readdress HOST HOST [force]': 'Moves a host with its data to the second address.',
+    },
     examples: [
       'host add 10.0.0.4',
       'host remove 10.0.0.2',

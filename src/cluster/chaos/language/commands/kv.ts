@@ -132,8 +132,7 @@ const runKv = (action: KvAction, _: ExecutionContext, caller: Caller): Promise<C
 const PLAIN_COMMANDS = {
   put: command<Kv<'put'>>({
     group: 'KV',
-    forms: ['KEY VALUE'],
-    summary: 'Stores a value.',
+    forms: { 'KEY VALUE': 'Stores a value.' },
     examples: ['put 3 2', 'put "two words" "line\\nbreak"'],
     change: DATA,
     parse: reader => ({ kind: 'put', key: reader.bytes('a key'), value: reader.bytes('a value') }),
@@ -143,8 +142,10 @@ const PLAIN_COMMANDS = {
   }),
   get: command<Kv<'get'>, Kv<'get'> | ShownMatrix>({
     group: 'KV',
-    forms: ['KEY', ''],
-    summary: 'Prints a value. Without a key: prints the matrix.',
+    forms: {
+      KEY: 'Prints a value.',
+      '': 'Prints the matrix.',
+    },
     examples: ['get 3', 'get'],
     change: 'nothing',
     parse: reader => (reader.atEnd ? { kind: 'show-matrix' } : { kind: 'get', key: reader.bytes('a key') }),
@@ -154,8 +155,7 @@ const PLAIN_COMMANDS = {
   }),
   del: command<Kv<'del'>>({
     group: 'KV',
-    forms: ['KEY'],
-    summary: 'Deletes a key.',
+    forms: { KEY: 'Deletes a key.' },
     examples: ['del 3'],
     change: DATA,
     parse: reader => ({ kind: 'del', key: reader.bytes('a key') }),
@@ -165,8 +165,7 @@ const PLAIN_COMMANDS = {
   }),
   cas: command<Kv<'cas'>>({
     group: 'KV',
-    forms: ['KEY OLD NEW'],
-    summary: 'Stores NEW if the value is OLD.',
+    forms: { 'KEY OLD NEW': 'Stores NEW if the value is OLD.' },
     examples: ['cas 3 2 5'],
     change: DATA,
     parse: reader => ({
@@ -181,8 +180,7 @@ const PLAIN_COMMANDS = {
   }),
   incr: command<Kv<'incr'>>({
     group: 'KV',
-    forms: ['KEY'],
-    summary: 'Adds 1 to an integer.',
+    forms: { KEY: 'Adds 1 to an integer.' },
     examples: ['incr counter'],
     change: DATA,
     parse: reader => ({ kind: 'incr', key: reader.bytes('a key') }),
@@ -192,8 +190,7 @@ const PLAIN_COMMANDS = {
   }),
   scan: command<Kv<'scan'>>({
     group: 'KV',
-    forms: ['[PREFIX]'],
-    summary: 'Lists the keys that begin with PREFIX.',
+    forms: { '[PREFIX]': 'Lists the keys that begin with PREFIX.' },
     examples: ['scan user:', 'scan'],
     change: 'nothing',
     parse: reader => ({ kind: 'scan', prefix: reader.atEnd ? '' : reader.bytes('a prefix') }),
@@ -203,9 +200,10 @@ const PLAIN_COMMANDS = {
   }),
   redis: command<Kv<'redis'>>({
     group: 'KV',
-    forms: ['WORDS'],
-    summary:
-      'Runs a Redis command. The word `redis` is needed only if the language has a command of the same name.',
+    forms: {
+      WORDS:
+        'Runs a Redis command. The word `redis` is needed only if the language has a command of the same name.',
+    },
     examples: ['redis LPUSH jobs a b'],
     change: DATA,
     parse: reader => {
@@ -248,8 +246,7 @@ export const KV_COMMANDS = {
   ...PLAIN_COMMANDS,
   via: command<{ readonly kind: 'via'; readonly node: NodePick; readonly action: KvAction }>({
     group: 'KV',
-    forms: ['NODE KVCOMMAND'],
-    summary: 'Sends a key command to this node instead of the leader.',
+    forms: { 'NODE KVCOMMAND': 'Sends a key command to this node instead of the leader.' },
     examples: ['via 2 put 3 2', 'via leader get 3'],
     change: DATA,
     parse: reader => {

@@ -40,9 +40,14 @@ async function runLease({ name, step, speed }: LeaseAction, context: ExecutionCo
 export const LEASE_COMMANDS = {
   lease: command<LeaseAction>({
     group: 'session',
-    forms: ['NAME DURATION', 'NAME DURATION speed SPEED', 'NAME renew', 'NAME off', 'NAME expire'],
-    summary:
-      'Starts a timer. If it runs out, the cluster removes the faults that were set since, or with `speed`, returns to its earlier speed. `renew` restarts the timer, and `expire` lets it run out now.',
+    forms: {
+      'NAME DURATION': 'Starts a timer. If it runs out, the cluster removes the faults that were set since.',
+      'NAME DURATION speed SPEED':
+        'Starts a timer after which the cluster returns from SPEED to its earlier speed.',
+      'NAME renew': 'Restarts the timer.',
+      'NAME off': 'Ends the timer, and keeps the faults.',
+      'NAME expire': 'Lets the timer run out now.',
+    },
     examples: [
       'lease mine 5s',
       'lease mine 5s speed 0',

@@ -23,8 +23,7 @@ const readMs = (reader: ArgumentReader): number =>
 export const LINK_COMMANDS = {
   delay: command<OnLink<'delay', { readonly delayMs: number; readonly jitterMs: number }>>({
     group: 'links',
-    forms: ['FROM TO MS [JITTER]'],
-    summary: 'Delays messages by MS plus a random time up to JITTER.',
+    forms: { 'FROM TO MS [JITTER]': 'Delays messages by MS plus a random time up to JITTER.' },
     examples: ['delay 0 * 50ms 10ms', 'delay * * 20'],
     change: 'links',
     parse: reader => ({
@@ -48,8 +47,7 @@ export const LINK_COMMANDS = {
   }),
   duplicate: command<OnLink<'duplicate', { readonly probability: number }>>({
     group: 'links',
-    forms: ['FROM TO P'],
-    summary: 'Delivers messages twice with probability P.',
+    forms: { 'FROM TO P': 'Delivers messages twice with probability P.' },
     examples: ['duplicate * * 0.05'],
     change: 'links',
     parse: reader => ({
@@ -66,8 +64,7 @@ export const LINK_COMMANDS = {
   }),
   reorder: command<OnLink<'reorder', { readonly probability: number }>>({
     group: 'links',
-    forms: ['FROM TO P'],
-    summary: 'Reorders messages with probability P.',
+    forms: { 'FROM TO P': 'Reorders messages with probability P.' },
     examples: ['reorder * * 0.2'],
     change: 'links',
     parse: reader => ({ kind: 'reorder', ...readEnds(reader), probability: reader.probability() }),
@@ -80,8 +77,7 @@ export const LINK_COMMANDS = {
   }),
   clog: command<OnLink<'clog', { readonly on: boolean }>>({
     group: 'links',
-    forms: ['FROM TO [on|off]'],
-    summary: 'Holds back all messages. `off` delivers them.',
+    forms: { 'FROM TO [on|off]': 'Holds back all messages. `off` delivers them.' },
     examples: ['clog 0 1', 'clog 0 1 off'],
     change: 'links',
     parse: reader => ({ kind: 'clog', ...readEnds(reader), on: readSwitch(reader) }),
@@ -94,8 +90,7 @@ export const LINK_COMMANDS = {
   }),
   filter: command<OnLink<'filter', { readonly message: MessageName; readonly on: boolean }>>({
     group: 'links',
-    forms: ['FROM TO TYPE [on|off]'],
-    summary: 'Drops all messages of one type.',
+    forms: { 'FROM TO TYPE [on|off]': 'Drops all messages of one type.' },
     examples: ['filter leader * AppendEntries', 'filter * * Heartbeat off'],
     change: 'links',
     parse: reader => ({

@@ -27,8 +27,7 @@ const EDIT: Pick<CommandRow<Edit>, 'change' | 'print' | 'run' | 'logs'> = {
 export const MATRIX_COMMANDS = {
   upload: command<{ readonly kind: 'upload'; readonly path: string }>({
     group: 'matrix',
-    forms: ['FILE'],
-    summary: 'Replaces the whole matrix with the one in a file, one row per line.',
+    forms: { FILE: 'Replaces the whole matrix with the one in a file, one row per line.' },
     examples: ['upload matrix'],
     change: 'links',
     parse: reader => ({ kind: 'upload', path: reader.text('a file name') }),
@@ -43,8 +42,10 @@ export const MATRIX_COMMANDS = {
   }),
   matrix: command<ShownMatrix | ClusterAction<'matrix'>>({
     group: 'matrix',
-    forms: ['ROWS', ''],
-    summary: 'Replaces the whole matrix, rows separated by «;». Without rows: shows it.',
+    forms: {
+      ROWS: 'Replaces the whole matrix, rows separated by «;».',
+      '': 'Prints the matrix.',
+    },
     examples: ['matrix 0 0.1 0; 0.1 0 0; 0 0 0', 'matrix'],
     change: 'links',
     parse: reader =>
@@ -64,31 +65,27 @@ export const MATRIX_COMMANDS = {
   edit: command<Edit>({
     ...EDIT,
     group: 'matrix',
-    forms: ['FROM TO P'],
-    summary: 'Sets the probability that a message from FROM to TO is dropped.',
+    forms: { 'FROM TO P': 'Sets the probability that a message from FROM to TO is dropped.' },
     examples: ['edit 3 4 0.6', 'edit leader * 1'],
     parse: reader => ({ kind: 'edit', ...readEnds(reader), drop: reader.probability() }),
   }),
   loss: command<Edit>({
     ...EDIT,
     group: 'matrix',
-    forms: ['FROM TO P'],
-    summary: 'The same as edit.',
+    forms: { 'FROM TO P': 'The same as edit.' },
     examples: ['loss 3 4 0.6'],
     parse: reader => ({ kind: 'edit', ...readEnds(reader), drop: reader.probability() }),
   }),
   cut: command<Edit>({
     ...EDIT,
     group: 'matrix',
-    forms: ['FROM TO'],
-    summary: 'Cuts the link from FROM to TO: every message on it is dropped.',
+    forms: { 'FROM TO': 'Cuts the link from FROM to TO: every message on it is dropped.' },
     examples: ['cut 0 1', 'cut leader *'],
     parse: reader => ({ kind: 'edit', ...readEnds(reader), drop: 1 }),
   }),
   reset: command<{ readonly kind: 'reset' }>({
     group: 'matrix',
-    forms: [''],
-    summary: 'Sets the whole matrix to 0. Other link faults stay.',
+    forms: { '': 'Sets the whole matrix to 0. Other link faults stay.' },
     examples: ['reset'],
     change: 'links',
     parse: () => ({ kind: 'reset' }),

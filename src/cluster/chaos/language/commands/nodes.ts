@@ -111,8 +111,7 @@ const applyTo = async (verb: Verb, nodes: readonly number[], context: ExecutionC
 export const NODE_COMMANDS = {
   kill: command<OnNodes<'kill'>>({
     group: 'nodes',
-    forms: ['NODES'],
-    summary: 'Ends a node at once, as a crash does.',
+    forms: { NODES: 'Ends a node at once, as a crash does.' },
     examples: ['kill 1', 'kill leader', 'kill random 2', 'kill 0,3'],
     change: 'nodes',
     parse: reader => ({ kind: 'kill', nodes: readNodeSet(reader) }),
@@ -123,8 +122,7 @@ export const NODE_COMMANDS = {
   }),
   revive: command<OnNodes<'revive'>>({
     group: 'nodes',
-    forms: ['NODES'],
-    summary: 'Restarts a dead node from its disk.',
+    forms: { NODES: 'Restarts a dead node from its disk.' },
     examples: ['revive 1', 'revive all'],
     change: 'nodes',
     parse: reader => ({ kind: 'revive', nodes: readNodeSet(reader) }),
@@ -135,8 +133,7 @@ export const NODE_COMMANDS = {
   }),
   restart: command<OnNodes<'restart'>>({
     group: 'nodes',
-    forms: ['NODES'],
-    summary: 'Kills and revives nodes, one after the other.',
+    forms: { NODES: 'Kills and revives nodes, one after the other.' },
     examples: ['restart leader'],
     change: { stays: 'the node runs again already' },
     parse: reader => ({ kind: 'restart', nodes: readNodeSet(reader) }),
@@ -160,8 +157,7 @@ export const NODE_COMMANDS = {
   }),
   pause: command<OnNodes<'pause'>>({
     group: 'nodes',
-    forms: ['NODES'],
-    summary: 'Pauses a node. The node keeps its memory and connections.',
+    forms: { NODES: 'Pauses a node. The node keeps its memory and connections.' },
     examples: ['pause leader', 'pause all'],
     change: 'nodes',
     parse: reader => ({ kind: 'pause', nodes: readNodeSet(reader) }),
@@ -172,8 +168,7 @@ export const NODE_COMMANDS = {
   }),
   resume: command<OnNodes<'resume'>>({
     group: 'nodes',
-    forms: ['NODES'],
-    summary: 'Resumes a paused node. `resume all` also resumes time after `speed 0` or `step`.',
+    forms: { NODES: 'Resumes a paused node. `resume all` also resumes time after `speed 0` or `step`.' },
     examples: ['resume 2', 'resume all'],
     change: 'nodes',
     parse: reader => ({ kind: 'resume', nodes: readNodeSet(reader) }),
@@ -183,8 +178,7 @@ export const NODE_COMMANDS = {
   }),
   timeout: command<OnNodes<'timeout'>>({
     group: 'nodes',
-    forms: ['NODES'],
-    summary: 'Ends the election timeout of a node now, so that the node asks for votes.',
+    forms: { NODES: 'Ends the election timeout of a node now, so that the node asks for votes.' },
     examples: ['timeout 2', 'timeout followers'],
     change: { stays: null },
     parse: reader => ({ kind: 'timeout', nodes: readNodeSet(reader) }),
@@ -205,8 +199,10 @@ export const NODE_COMMANDS = {
   }),
   clock: command<Picked<'clock'>>({
     group: 'nodes',
-    forms: ['NODE OFFSET [RATE]'],
-    summary: 'Causes clock skew: shifts the clock of a node and changes its rate (1 is the real rate).',
+    forms: {
+      'NODE OFFSET [RATE]':
+        'Causes clock skew: shifts the clock of a node and changes its rate (1 is the real rate).',
+    },
     examples: ['clock 2 +10s', 'clock leader -500ms 1.2', 'clock 2 0'],
     change: { stays: '`clock NODE 0` sets it right' },
     parse: reader => ({
@@ -233,9 +229,14 @@ export const NODE_COMMANDS = {
   }),
   disk: command<DiskAction>({
     group: 'nodes',
-    forms: ['NODE ok', 'NODE full', 'NODE eio', 'NODE slow MS', 'NODE corrupt', 'NODE lose'],
-    summary:
-      'Makes the disk of a node full, failing, or slow by MS per sync; `ok` ends that. `corrupt` and `lose` destroy a disk in memory, and the cluster rebuilds the node.',
+    forms: {
+      'NODE ok': 'Ends `full`, `eio` and `slow`.',
+      'NODE full': 'Makes the disk of a node full.',
+      'NODE eio': 'Fails writes with an I/O error, which stops the node.',
+      'NODE slow MS': 'Delays each fsync by MS.',
+      'NODE corrupt': 'Overwrites bytes of a log in memory. The cluster rebuilds the node.',
+      'NODE lose': 'Deletes all files of a disk in memory. The cluster rebuilds the node.',
+    },
     examples: ['disk 1 full', 'disk leader slow 200ms', 'disk 1 ok', 'disk leader corrupt'],
     change: { stays: '`disk NODE ok` ends it, and the cluster rebuilds a corrupt or lost disk' },
     parse: readDiskAction,

@@ -174,9 +174,10 @@ const readName = (reader: ArgumentReader): string => {
 export const SESSION_COMMANDS = {
   wait: command<WaitAction>({
     group: 'session',
-    forms: ['DURATION [JITTER]', 'until CONDITION [within DURATION]'],
-    summary:
-      'Waits for a time plus a random time up to JITTER, or until a condition holds (at most 30s by default).',
+    forms: {
+      'DURATION [JITTER]': 'Waits for a time plus a random time up to JITTER.',
+      'until CONDITION [within DURATION]': 'Waits until the condition holds, by default at most 30s.',
+    },
     examples: ['wait 500ms', 'wait until leader', 'wait until commit >= 10 within 5s'],
     change: 'nothing',
     parse: reader => {
@@ -226,15 +227,14 @@ export const SESSION_COMMANDS = {
   }),
   expect: command<Expectation>({
     group: 'session',
-    forms: [
-      'CONDITION',
-      'CONDITION within DURATION',
-      'CONDITION for DURATION',
-      'linearizable',
-      'not linearizable',
-      'no acknowledged write lost',
-    ],
-    summary: 'Fails unless the condition holds now, at some moment (`within`), or at every check (`for`).',
+    forms: {
+      CONDITION: 'Fails unless the condition holds now.',
+      'CONDITION within DURATION': 'Fails unless the condition holds at some moment.',
+      'CONDITION for DURATION': 'Fails unless the condition holds at every check.',
+      linearizable: 'Fails unless the recorded calls fit a single server.',
+      'not linearizable': 'Fails if the recorded calls fit a single server.',
+      'no acknowledged write lost': 'Fails if the store has lost an acknowledged write.',
+    },
     examples: [
       'expect converged within 5s',
       'expect no leader for 2s',
@@ -274,9 +274,11 @@ export const SESSION_COMMANDS = {
   }),
   random: command<RandomFaults | { readonly kind: 'random-stop' }>({
     group: 'session',
-    forms: ['FAULTS every DURATION for DURATION [overlap]', 'stop'],
-    summary:
-      'Injects a random fault at each interval, and removes the previous one. `overlap` adds a second fault to every second one. `stop` ends that early.',
+    forms: {
+      'FAULTS every DURATION for DURATION [overlap]':
+        'Injects a random fault at each interval, and removes the previous one. `overlap` adds a second fault to every second one.',
+      stop: 'Ends the random faults early.',
+    },
     examples: ['random kill,partition every 2s for 30s', 'random stop'],
     change: OTHER,
     parse: reader => {
@@ -303,8 +305,7 @@ export const SESSION_COMMANDS = {
   }),
   seed: command<{ readonly kind: 'seed'; readonly seed: number }>({
     group: 'session',
-    forms: ['N'],
-    summary: 'Sets the seed of all random choices of commands.',
+    forms: { N: 'Sets the seed of all random choices of commands.' },
     examples: ['seed 42'],
     change: OTHER,
     parse: reader => ({ kind: 'seed', seed: reader.integer(0, LARGEST_SEED, 'a number') }),
@@ -317,8 +318,12 @@ export const SESSION_COMMANDS = {
   }),
   let: command<{ readonly kind: 'let'; readonly name: string; readonly value: LetValue }>({
     group: 'session',
-    forms: ['NAME = NODE', 'NAME = term', 'NAME = commit', 'NAME = reply [of CLIENT] [item N]'],
-    summary: 'Stores a node, the current term, the commit index or a reply as $NAME.',
+    forms: {
+      'NAME = NODE': 'Stores a node’s number as $NAME.',
+      'NAME = term': 'Stores the current term.',
+      'NAME = commit': 'Stores the commit index.',
+      'NAME = reply [of CLIENT] [item N]': 'Stores the last reply, or one of its items.',
+    },
     examples: ['let old = leader', 'let before = term'],
     change: 'nothing',
     parse: reader => {
@@ -337,8 +342,7 @@ export const SESSION_COMMANDS = {
   }),
   say: command<{ readonly kind: 'say'; readonly text: string }>({
     group: 'session',
-    forms: ['TEXT'],
-    summary: 'Adds a caption to the page that `run --html` writes.',
+    forms: { TEXT: 'Adds a caption to the page that `run --html` writes.' },
     examples: ['say "n4 is elected, and writes another entry at the same place"'],
     change: 'nothing',
     parse: reader => ({ kind: 'say', text: reader.text('a text in quotes') }),
@@ -349,8 +353,10 @@ export const SESSION_COMMANDS = {
   }),
   record: command<RecordAction>({
     group: 'session',
-    forms: ['FILE', 'stop'],
-    summary: 'Records all commands as a script. `stop` writes the file.',
+    forms: {
+      FILE: 'Records all commands as a script.',
+      stop: 'Ends the recording, and writes the file.',
+    },
     examples: ['record session.chaos', 'record stop'],
     change: 'nothing',
     parse: reader =>
@@ -378,8 +384,7 @@ export const SESSION_COMMANDS = {
   }),
   help: command<{ readonly kind: 'help'; readonly command: string | null }>({
     group: 'session',
-    forms: ['[COMMAND]'],
-    summary: 'Shows all commands, or one.',
+    forms: { '[COMMAND]': 'Shows all commands, or one.' },
     examples: ['help', 'help partition'],
     change: 'nothing',
     parse: reader => ({ kind: 'help', command: reader.atEnd ? null : reader.text('a command') }),
@@ -394,8 +399,7 @@ export const SESSION_COMMANDS = {
   /** The parser reads the command after `try`, and the interpreter runs it. */
   try: {
     group: 'session',
-    forms: ['ANYCOMMAND'],
-    summary: 'Runs a command, and continues if it fails.',
+    forms: { ANYCOMMAND: 'Runs a command, and continues if it fails.' },
     examples: ['try kill 3'],
     change: OTHER,
     parse: reader => reader.failHere('a command'),

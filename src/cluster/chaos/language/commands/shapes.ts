@@ -128,8 +128,14 @@ const printPartition = (shape: PartitionShape): string => {
 export const SHAPE_COMMANDS = {
   partition: command<{ readonly kind: 'partition'; readonly shape: PartitionShape }>({
     group: 'shapes',
-    forms: ['GROUPS', 'leader', 'majority', 'minority', 'random', 'COUNT'],
-    summary: 'Cuts the network into groups, such as the leader, a minority or COUNT nodes against the rest.',
+    forms: {
+      GROUPS: 'Cuts the network into groups, separated by a bar.',
+      leader: 'Cuts the leader off from all others.',
+      majority: 'Leaves the leader in the smallest group that can commit.',
+      minority: 'Leaves the leader in the largest group that cannot commit.',
+      random: 'Cuts the network into two random groups.',
+      COUNT: 'Cuts off COUNT nodes, including the leader.',
+    },
     examples: ['partition 0,1 | 2,3,4', 'partition leader', 'partition 2', 'partition minority'],
     change: 'links',
     parse: reader => ({ kind: 'partition', shape: readPartition(reader) }),
@@ -139,8 +145,7 @@ export const SHAPE_COMMANDS = {
   }),
   isolate: command<{ readonly kind: 'isolate'; readonly nodes: NodeSet }>({
     group: 'shapes',
-    forms: ['NODES'],
-    summary: 'Cuts all links of these nodes.',
+    forms: { NODES: 'Cuts all links of these nodes.' },
     examples: ['isolate 2', 'isolate leader', 'isolate random 2'],
     change: 'links',
     parse: reader => ({ kind: 'isolate', nodes: readNodeSet(reader) }),
@@ -150,9 +155,10 @@ export const SHAPE_COMMANDS = {
   }),
   bridge: command<{ readonly kind: 'bridge'; readonly node: NodePick | null }>({
     group: 'shapes',
-    forms: ['[NODE]'],
-    summary:
-      'Cuts the cluster into two halves that are connected only through one node (default: the middle one).',
+    forms: {
+      '[NODE]':
+        'Cuts the cluster into two halves that are connected only through one node (default: the middle one).',
+    },
     examples: ['bridge', 'bridge 2'],
     change: 'links',
     parse: reader => ({ kind: 'bridge', node: reader.atEnd ? null : readPick(reader) }),
@@ -172,8 +178,7 @@ export const SHAPE_COMMANDS = {
   }),
   ring: command<{ readonly kind: 'ring' }>({
     group: 'shapes',
-    forms: [''],
-    summary: 'Connects each node only to its nearest neighbours, just enough for a majority.',
+    forms: { '': 'Connects each node only to its nearest neighbours, just enough for a majority.' },
     examples: ['ring'],
     change: 'links',
     parse: () => ({ kind: 'ring' }),
@@ -188,8 +193,9 @@ export const SHAPE_COMMANDS = {
   }),
   heal: command<{ readonly kind: 'heal'; readonly nodes: NodeSet | null }>({
     group: 'shapes',
-    forms: ['[NODES]'],
-    summary: 'Removes the faults of all links, or of these nodes’ links. Held messages are delivered.',
+    forms: {
+      '[NODES]': 'Removes the faults of all links, or of these nodes’ links. Held messages are delivered.',
+    },
     examples: ['heal', 'heal 2'],
     change: 'links',
     parse: reader => ({ kind: 'heal', nodes: reader.atEnd ? null : readNodeSet(reader) }),

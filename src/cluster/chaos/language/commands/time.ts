@@ -31,9 +31,12 @@ export const readSpeed = (reader: ArgumentReader): number =>
 export const TIME_COMMANDS = {
   speed: command<{ readonly kind: 'show-speed' } | Speed>({
     group: 'time',
-    forms: ['[SPEED]', 'SPEED all-clocks', 'SPEED real-clocks'],
-    summary:
-      'Sets the speed of elections, heartbeats and messages: 1 is real time, 0.1 ten times slower, 0 stopped. With `all-clocks`, TTLs slow down too. Without SPEED: shows it.',
+    forms: {
+      '[SPEED]':
+        'Sets the speed of elections, heartbeats and messages: 1 is real time, 0.1 ten times slower, 0 stopped. Without SPEED: shows it.',
+      'SPEED all-clocks': 'Sets the speed, also of TTLs.',
+      'SPEED real-clocks': 'Sets the speed, while TTLs keep real time.',
+    },
     examples: ['speed 0.1', 'speed 0', 'speed 1', 'speed 0 all-clocks', 'speed 0.1 real-clocks', 'speed'],
     change: 'speed',
     parse: reader => {
@@ -57,9 +60,13 @@ export const TIME_COMMANDS = {
   }),
   step: command<ClusterAction<'step'> | ClusterAction<'follow'>>({
     group: 'time',
-    forms: ['', 'TYPE', 'term', 'event', 'drop'],
-    summary:
-      'Continues until the next message arrives, a message of one type arrives, or a node changes its term. Then time stops again. `event` goes to the next event of the last key command or of the election, and `drop` loses its next message.',
+    forms: {
+      '': 'Continues until the next message arrives, and stops time again.',
+      TYPE: 'Continues until a message of this type arrives.',
+      term: 'Continues until a node changes its term.',
+      event: 'Continues to the next event of the last key command, or of the election.',
+      drop: 'Drops the next message of the last key command, or of the election.',
+    },
     examples: ['step', 'step RequestVoteReply', 'step term', 'step event', 'step drop'],
     change: { stays: null },
     parse: reader => {

@@ -113,8 +113,11 @@ const stopWorkload = async (context: ExecutionContext): Promise<CommandAnswer> =
 export const WORKLOAD_COMMANDS = {
   workload: command<WorkloadAction>({
     group: 'session',
-    forms: ['WORKLOADS [clients N] [rate N] [reads P] [stale]', 'stop'],
-    summary: 'Starts clients that read and write, and records every call. `stop` ends them.',
+    forms: {
+      'WORKLOADS [clients N] [rate N] [reads P] [stale]':
+        'Starts clients that read and write, and records every call.',
+      stop: 'Ends the clients of the workload.',
+    },
     examples: ['workload register', 'workload counter,bank clients 4 rate 500 reads 0.3', 'workload stop'],
     change: { stays: '`workload stop` ends it' },
     parse: readWorkload,
