@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { Command } from 'commander';
 import { ClientError, type ClientReply, plain } from '../../base/client/index.js';
 import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.js';
@@ -12,7 +13,8 @@ import { tableLines } from '../../base/display/table.js';
 import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
 import { plainCount } from '../../base/text/count.js';
 import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.js';
-import { casRefusal, type KvAction, kvArguments } from '../../cluster/chaos/language/commands/kv.js';
+import { casRefusal, kvArguments } from '../../cluster/chaos/language/commands/kv.js';
+import type { KvAction } from '../../cluster/chaos/language/kv-action.js';
 import { lineOfWords, runLine, withStoppedTimeHint } from '../remote/command-line.js';
 import { askNode, explained, type LocatedCluster } from '../remote/connection.js';
 import { runKeyCommand } from '../remote/key-command.js';

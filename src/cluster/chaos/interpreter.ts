@@ -7,9 +7,7 @@
  * @module
  */
 
-import { maskLogin } from '../../base/text/secrets.js';
 import { TYPED_LINE_LENGTH, type WriteFate } from '../common/actions/write-fate.js';
-import { MAX_COMMAND_CHARACTERS } from '../common/events/event-text.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { HANG_UP, splitTicket } from '../control/awaited-lines.js';
 import type { ClusterControl } from '../control/cluster-control.js';
@@ -24,7 +22,6 @@ import {
   withoutTry,
 } from './language/command-table.js';
 import { callOutcomeOf } from './language/commands/calls.js';
-import type { LogKind } from './language/commands/command-row.js';
 import { KvFailure } from './language/commands/kv.js';
 import { ExpectationFailure } from './language/commands/session.js';
 import { membersOf } from './language/commands/shape-links.js';
@@ -40,9 +37,9 @@ import type { Caller, SessionClients } from './language/execution/session-client
 import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.js';
 import { helpOf, helpText } from './language/help.js';
 import { damagesLinks, parse, wordsOf } from './language/parse.js';
-import { print } from './language/print.js';
 import { remarkOn, remarkOnNames } from './language/remark.js';
 import { CommandSyntaxError } from './language/syntax-error.js';
+import { LineReport, logKindOf } from './line-report.js';
 import { callOfReplyRequest, END_REQUEST, LIFT_REQUEST, splitOwner } from './owner-requests.js';
 import { Recorder, recordingText } from './script/recorder.js';
 
@@ -79,6 +76,8 @@ interface LineCaller extends Caller {
   readonly context: ExecutionContext;
   readonly ends: SenderEnd[];
   readonly notes: string[];
+  /** Null: the line is a part of another command. */
+  report: LineReport | null;
   call: EndedCall | null;
   fate: WriteFate | undefined;
 }
@@ -106,7 +105,7 @@ class LineInterpreter implements Interpreter {
         const action = parse(line, { anyMessage: true });
         if (action === null) return;
         this.#recorder.begin(action)?.(DONE, null);
-        this.#note(action, DONE, 'api');
+        new LineReport(control, action, 'api').end(DONE);
       },
       execute: async line => {
         const { kind, text } = await this.execute(line);
@@ -169,9 +168,11 @@ class LineInterpreter implements Interpreter {
       ends: [clients.end],
       notes: [],
       typedLine: origin.source === 'tui' ? line.slice(0, TYPED_LINE_LENGTH) : undefined,
+      report: null,
       call: null,
       fate: undefined,
       note: text => caller.notes.push(text),
+      onSend: call => caller.report?.send(call) ?? null,
       onCall: (call, fate) => {
         caller.call = call;
         caller.fate = fate;
@@ -206,11 +207,14 @@ class LineInterpreter implements Interpreter {
     const isOwnUi = source === 'tui' && owner.kind === 'local';
     const meant = isOwnUi && !caller.isScript ? withAllClocks(action) : action;
     const record = this.#recorder.begin(meant);
+    const isOverGateway = owner.kind !== 'local';
+    const report = new LineReport(control, action, isOverGateway ? 'gateway' : source);
+    caller.report = report;
+    report.start(caller.role);
     const result = withRemarks(await this.#withLease(meant, caller), remarkOn(line), caller.notes);
     if (rowOf(withoutTry(action)).group === 'nodes') this.#context.leases.forgetRepaired();
     record?.(result, caller.call);
-    const isOverGateway = owner.kind !== 'local';
-    this.#note(action, result, isOverGateway ? 'gateway' : source);
+    report.end(result);
     if (action.kind === 'record-stop' && result.kind === 'done' && isOverGateway)
       return { ...result, text: recordingText(result.data as Recording) };
     const { call, fate } = caller;
@@ -238,7 +242,11 @@ class LineInterpreter implements Interpreter {
         ...(data !== undefined && { data }),
         ...(hasFailed && { hasFailed }),
       }),
-      failureOf,
+      error => {
+        const failure = failureOf(error);
+        caller.report?.failUnsent(failure.text);
+        return failure;
+      },
     );
   }
 
@@ -255,26 +263,6 @@ class LineInterpreter implements Interpreter {
     return mayHang
       ? unlessTimeStandsStill(work, remedyForStoppedTime(action), this.#context, caller.clients)
       : work;
-  }
-
-  /** Writes commands that changed something to the event log. */
-  #note(action: Action, result: CommandResult, source: CommandSource): void {
-    const kind = logKindOf(action);
-    if (kind === null) return;
-    const plain = withoutTry(action);
-    const printed = print(plain);
-    const line = maskLogin(printed);
-    // An error may quote the arguments of its command.
-    const failure = line === printed ? result.text : 'the error may contain a password';
-    this.#context.control.note({
-      code: 'command',
-      kind,
-      source,
-      action: plain.kind,
-      line: line.slice(0, MAX_COMMAND_CHARACTERS + 1),
-      isTry: action.kind === 'try',
-      failure: result.kind === 'done' ? null : failure,
-    });
   }
 }
 
@@ -311,10 +299,6 @@ function withAllClocks(action: Action): Action {
   const slowsDown = action.kind === 'speed' && action.speed < 1;
   return slowsDown ? { clocks: 'all-clocks', ...action } : action;
 }
-
-/** Returns the kind of event that an action logs. Null: the action only reads or waits, and is not logged. */
-const logKindOf = (action: Action): LogKind | null =>
-  action.kind === 'try' ? logKindOf(action.action) : rowOf(action).logs[action.kind];
 
 /** Returns the error code, or null if the error is not one that the cluster reports. Such an error is a bug and must not look like a reply. */
 const codeOf = (error: unknown): string | null => {

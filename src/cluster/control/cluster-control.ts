@@ -9,14 +9,19 @@ import type { ClusterStatus } from '../../contract/status/status.js';
 import type { ActionKind, ClusterAction, Performed } from '../common/actions/action.js';
 import type { Matrix } from '../router/matrix.js';
 import type { ClientsControl } from './clients/clients-control.js';
+import type { Transcript } from './status/transcript.js';
 
 export interface ClusterControl {
   readonly clients: ClientsControl;
+  /** Absent if nobody watches the commands. */
+  readonly transcript?: Transcript | undefined;
   /** Message for commands that change links, if the cluster has none. */
   readonly noLinks?: string;
   status(): ClusterStatus;
   /** Asks the nodes for the highest index that they have applied. Each node has `timeoutMs` to answer. Absent if the cluster cannot know more than its status. */
   appliedIndex?(timeoutMs?: number): Promise<number>;
+  /** Returns the node that would get a key command without `via` now. Absent or null: only the reply names it. @throws ControlError */
+  defaultNode?(): number | null;
   /** Returns the drop probabilities of all links. */
   matrix(): Matrix;
   /** Either succeeds completely, or throws a `ControlError` and changes nothing. */

@@ -14,6 +14,7 @@ import { LinkControl } from '../router/link-control.js';
 import type { Matrix } from '../router/matrix.js';
 import type { ClientsControl } from './clients/clients-control.js';
 import type { ClusterControl } from './cluster-control.js';
+import type { Transcript } from './status/transcript.js';
 
 interface SupervisedCluster {
   readonly clients: ClientsControl;
@@ -21,7 +22,7 @@ interface SupervisedCluster {
   readonly supervisor: Readonly<
     Record<'kill' | 'revive' | 'pause' | 'resume', (node: number) => Promise<unknown>>
   >;
-  readonly board: { event(node: number | null, detail: EventDetail): void };
+  readonly board: { readonly transcript: Transcript; event(node: number | null, detail: EventDetail): void };
   status(): ClusterStatus;
 }
 
@@ -62,6 +63,10 @@ export abstract class SupervisedControl implements ClusterControl {
 
   matrix(): Matrix {
     return this.links.matrix();
+  }
+
+  get transcript(): Transcript {
+    return this.#cluster.board.transcript;
   }
 
   note(detail: EventDetail, node?: number): void {

@@ -11,6 +11,7 @@ import type { ActionKind, ClusterAction, HostChange, Performed } from '../common
 import type { ClientsControl } from '../control/clients/clients-control.js';
 import type { ClusterControl } from '../control/cluster-control.js';
 import { otherClusterText } from '../control/status/other-clusters.js';
+import type { Transcript } from '../control/status/transcript.js';
 import type { Matrix } from '../router/matrix.js';
 import type { RuntimeControl } from '../runtime/runtime-control.js';
 import type { grow, SingleHost } from './grow.js';
@@ -57,6 +58,14 @@ export class GrowingControl implements ClusterControl {
 
   matrix(): Matrix {
     return this.#current.matrix();
+  }
+
+  get transcript(): Transcript {
+    return this.#current.transcript;
+  }
+
+  defaultNode(): number {
+    return this.#current.defaultNode();
   }
 
   note(detail: EventDetail, node?: number): void {

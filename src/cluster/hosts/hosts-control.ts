@@ -23,6 +23,7 @@ import { type Performers, performWith } from '../common/rpc/perform.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import type { ClientsControl } from '../control/clients/clients-control.js';
 import type { ClusterControl } from '../control/cluster-control.js';
+import type { Transcript } from '../control/status/transcript.js';
 import type { Matrix } from '../router/matrix.js';
 import { unknownOutcome } from '../runtime/ask-leader.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
@@ -98,6 +99,14 @@ export class HostsControl implements ClusterControl {
 
   matrix(): Matrix {
     return this.#local.matrix();
+  }
+
+  get transcript(): Transcript {
+    return this.#local.transcript;
+  }
+
+  defaultNode(): number {
+    return this.#local.defaultNode();
   }
 
   note(detail: EventDetail, node?: number): void {

@@ -150,6 +150,8 @@ export class ClusterRuntime {
     this.trace =
       spec.traceFile === null ? null : new ClusterTrace(spec.traceFile, this.router, spec.hosts === null);
     this.board.onReported = event => this.trace?.told(event);
+    this.board.transcript.onCommand = detail => this.trace?.command(detail);
+    this.board.transcript.onCall = call => this.trace?.call(call);
     this.time = new TimeControl({
       pace: this.#pace,
       router: this.router,

@@ -6,7 +6,8 @@
  */
 
 import { setFields } from '../../contract/link-faults.js';
-import type { LoggedEvent } from '../../contract/status/event-detail.js';
+import type { ClientCall } from '../../contract/status/client-call.js';
+import type { CommandDetail, LoggedEvent } from '../../contract/status/event-detail.js';
 import { TraceFile } from '../common/trace-file.js';
 import { type FaultyLink, faultyLinks } from '../router/faulty-links.js';
 import type { Router } from '../router/router.js';
@@ -37,6 +38,24 @@ export class ClusterTrace {
   /** Records a line of the event log. */
   told({ kind, node, text, detail }: LoggedEvent): void {
     this.#add(node ?? CLUSTER, { ev: 'told', kind, text, detail });
+  }
+
+  /** Records the start of a command. */
+  command(detail: CommandDetail): void {
+    this.#add(CLUSTER, { ev: 'command', detail });
+  }
+
+  /** Records the start of a call, or its reply. */
+  call({ id, client, node, command, reply }: ClientCall): void {
+    this.#add(CLUSTER, {
+      ev: 'call',
+      id,
+      client,
+      to: node,
+      command,
+      outcome: reply?.outcome,
+      reply: reply?.text,
+    });
   }
 
   speed(speed: number): void {

@@ -110,7 +110,7 @@ export class RuntimeControl extends SupervisedControl {
   /** Runs a client command. @throws ControlError if the command was certainly not executed, because no node is available */
   async #kv(action: ClusterAction<'kv'>): Promise<KvResult> {
     const { supervisor, narrator } = this.#runtime;
-    const node = action.node ?? this.#anyNode();
+    const node = action.node ?? this.defaultNode();
     const process = supervisor.running(node);
     const run = (): Promise<KvResult> => this.#kvIn(process, node, action);
     return narrator === null ? run() : narrator.command(node, action.args, run, result => result);
@@ -130,7 +130,7 @@ export class RuntimeControl extends SupervisedControl {
   async #connection(action: ClusterAction<'connection'>): Promise<ConnectionAnswer> {
     const { supervisor, narrator, fates, spec, time } = this.#runtime;
     const { request } = action;
-    const node = action.node ?? this.#anyNode();
+    const node = action.node ?? this.defaultNode();
     const isSingle = request.kind === 'call' && request.mode === 'single';
     // A client with a lasting connection also sends to a paused node and waits, as a real client would.
     const paused =
@@ -171,7 +171,7 @@ export class RuntimeControl extends SupervisedControl {
   }
 
   /** Returns the node in this process for a command without a given node. */
-  #anyNode(): number {
+  defaultNode(): number {
     const { roster, view } = this.#runtime;
     const leader = view.leader();
     if (leader !== null && roster.isLocal(leader)) return leader;

@@ -32,6 +32,10 @@ export interface CommandDetail {
   readonly isTry: boolean;
   /** Why the command failed; null: it succeeded. */
   readonly failure: string | null;
+  /** When the command began, since the event reports its end. Absent for checks, for changes of links or speed, and in older versions. */
+  readonly startedAtMs?: number;
+  /** Set if `ClusterStatus.calls` reports the command and its reply. */
+  readonly isCall?: true;
 }
 
 /** A message that the router dropped. Only a sample of the dropped messages is reported. */

@@ -10,6 +10,7 @@ import type { NodePhase } from '../../store/node/phase.js';
 import type { FollowerProgress, RaftStatus } from '../../store/node/status/driver-status.js';
 import type { ClientFault } from '../calls/client-fault.js';
 import type { LinkFaults } from '../link-faults.js';
+import type { ClientCall } from './client-call.js';
 import type { DataLimitStatus } from './data-limit.js';
 import type { ClusterEventKind, LoggedEvent } from './event-detail.js';
 import type { NodeHealth } from './node-health.js';
@@ -204,6 +205,8 @@ export interface ClusterStatus {
   readonly latencyMsP99: number;
   /** The newest failovers, oldest first. Absent if no leader has crashed. */
   readonly failovers?: readonly Failover[];
+  /** The newest key commands of scripts and of the terminal UI, at most 20, oldest first. Absent if there are none. */
+  readonly calls?: readonly ClientCall[];
   /** The newest events, at most 200, oldest first. Use `sequence` to find new events. */
   readonly events: readonly ClusterEvent[];
 }

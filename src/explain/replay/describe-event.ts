@@ -6,23 +6,47 @@
 
 import { commandText, eventOf } from '../../cluster/common/events/event-text.js';
 import { detailOf } from '../../cluster/control/old-texts.js';
-import type { EventDetail } from '../../contract/status/event-detail.js';
+import type { CommandDetail, EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterEvent } from '../../contract/status/status.js';
-import type { TracedEvent } from './trace-events.js';
+import { callEventText } from '../texts/client-lines.js';
+import { callAt, type TracedEvent, type TraceKind } from './trace-events.js';
 
 type Described = Omit<ClusterEvent, 'sequence'>;
 
-/** Converts a line of the event log. A command of the terminal loses its source, because the terminal of the replay has not sent it. */
-function fromLog({ atMs, node, text, cluster }: TracedEvent): Described | null {
+const LISTED: ReadonlySet<TraceKind> = new Set(['told', 'command', 'call', 'caption', 'verdict']);
+
+/** Whether the event is listed in a trace that has the event log. The events of the nodes would repeat that log. */
+export const isListed = ({ kind }: TracedEvent): boolean => LISTED.has(kind);
+
+/** The tour stops time for each caption with this form of `speed`. */
+const isPauseOfTour = ({ source, action, line }: CommandDetail): boolean =>
+  source === 'tui' && action === 'speed' && line.endsWith(' real-clocks');
+
+/** A command of the terminal loses its source, because the terminal of the replay has not sent it. */
+function fromCommand(event: Described, detail: CommandDetail): Described | null {
+  if (isPauseOfTour(detail)) return null;
+  if (detail.source !== 'tui') return { ...event, detail };
+  return { ...event, text: commandText(detail), detail: { ...detail, source: 'recording' } };
+}
+
+function fromCluster({ atMs, node, text, cluster }: TracedEvent): Described | null {
+  if (cluster?.kind === 'call')
+    return { atMs, kind: 'kv', node: null, text: callEventText(callAt(cluster.call, atMs)) };
+  if (cluster?.kind === 'command')
+    return fromCommand({ atMs, ...eventOf(null, cluster.detail) }, cluster.detail);
   if (cluster?.kind !== 'told') return null;
   const event = { atMs, kind: cluster.event, node: node < 0 ? null : node, text };
   const detail = cluster.detail ?? detailOf(event);
   if (detail === null) return event;
-  if (detail.code !== 'command' || detail.source !== 'tui') return { ...event, detail };
-  return { ...event, text: commandText(detail), detail: { ...detail, source: 'recording' } };
+  if (detail.code !== 'command') return { ...event, detail };
+  // After the line for its start, the end of a command is news only if it has failed.
+  const { startedAtMs, isCall, ...command } = detail;
+  return isCall || (startedAtMs !== undefined && command.failure === null)
+    ? null
+    : fromCommand(event, command);
 }
 
-/** Returns null if the event is too frequent to be listed. */
+/** Returns null if the event is too frequent to be listed, or repeats another one. */
 export function describeEvent(event: TracedEvent): Described | null {
   const { atMs, text, term, index } = event;
   const of = (detail: EventDetail, node: number | null = event.node): Described => ({
@@ -31,7 +55,9 @@ export function describeEvent(event: TracedEvent): Described | null {
   });
   switch (event.kind) {
     case 'told':
-      return fromLog(event);
+    case 'command':
+    case 'call':
+      return fromCluster(event);
     case 'caption':
       return text === '' ? null : of({ code: 'tour-caption', message: text }, null);
     case 'verdict':

@@ -5,8 +5,9 @@
  */
 
 import { PERFECT_LINK } from '../../contract/link-faults.js';
+import { type ClientCall, withCall } from '../../contract/status/client-call.js';
 import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
-import type { ClusterFact, TracedEvent, TraceKind } from './trace-events.js';
+import { type ClusterFact, callAt, type TracedEvent, type TraceKind } from './trace-events.js';
 
 interface PastNode {
   isUp: boolean;
@@ -64,6 +65,7 @@ function newNode(): PastNode {
 export class Past {
   readonly #nodes: readonly PastNode[];
   #links: readonly LinkStatus[];
+  #calls: readonly ClientCall[] = [];
   #speed = 1;
   /** External program that every node runs; empty: raftkv nodes. */
   #program = '';
@@ -82,11 +84,12 @@ export class Past {
       this.#links = nodes.#links;
       this.#program = nodes.#program;
       this.#speed = nodes.#speed;
+      this.#calls = nodes.#calls;
     }
   }
 
   apply(event: TracedEvent): void {
-    if (event.cluster !== null) this.#applyToCluster(event.cluster);
+    if (event.cluster !== null) this.#applyToCluster(event.cluster, event.atMs);
     const node = this.#nodes[event.node];
     if (node === undefined) return;
     node.reportsRaft ||= CONSENSUS.has(event.kind);
@@ -107,6 +110,8 @@ export class Past {
       case 'message':
       case 'deliver':
       case 'links':
+      case 'command':
+      case 'call':
       case 'told':
       case 'caption':
       case 'speed':
@@ -156,11 +161,16 @@ export class Past {
     }
   }
 
-  #applyToCluster(fact: ClusterFact): void {
+  #applyToCluster(fact: ClusterFact, atMs: number): void {
+    if (fact.kind === 'call') {
+      const sent = fact.call.reply === null ? undefined : this.#calls.find(({ id }) => id === fact.call.id);
+      this.#calls = withCall(this.#calls, callAt(fact.call, atMs, sent?.sentAtMs));
+    }
     if (fact.kind === 'speed') this.#speed = fact.speed;
     if (fact.kind !== 'links') return;
     if (fact.begins) {
       for (const node of this.#nodes) Object.assign(node, newNode());
+      this.#calls = [];
       this.#speed = 1;
       this.#program = '';
     }
@@ -199,6 +209,7 @@ export class Past {
       latencyMsP50: 0,
       latencyMsP99: 0,
       events: [],
+      ...(this.#calls.length === 0 ? {} : { calls: this.#calls }),
     };
   }
 
@@ -209,6 +220,7 @@ export class Past {
       Object.assign(grown.#nodes[at] ?? {}, node);
     });
     grown.#links = grown.#links.map(link => ({ ...link, faults: this.#faultsOf(link) }));
+    grown.#calls = this.#calls;
     grown.#speed = this.#speed;
     grown.#program = this.#program;
     return grown;
@@ -233,12 +245,19 @@ export class Past {
     return found;
   }
 
+  /** A node that has not started by the first commit joins later, and is no member until then. */
+  #stateOf({ isPaused, isUp, hasStarted }: PastNode): NodeStatus['state'] {
+    if (isPaused) return 'paused';
+    if (hasStarted) return isUp ? 'up' : 'down';
+    return this.#nodes.every(({ commit }) => commit === 0) ? 'starting' : 'removed';
+  }
+
   #nodeStatus(node: PastNode, at: number, leader: number | null): NodeStatus {
     return {
       node: at,
       host: '',
       port: 0,
-      state: node.isPaused ? 'paused' : node.isUp ? 'up' : node.hasStarted ? 'down' : 'removed',
+      state: this.#stateOf(node),
       raft: node.hasStarted && node.reportsRaft ? this.#raft(node, at, leader) : null,
       sinceMs: node.sinceMs,
       restarts: node.restarts,

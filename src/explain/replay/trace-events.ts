@@ -4,11 +4,13 @@
  * @module
  */
 
+import { printableLine } from '../../base/text/printable.js';
 import { nameOfFile, readUnpackedText } from '../../base/text/read-text.js';
 import { checkedDetail } from '../../cluster/common/events/checked-detail.js';
 import type { MessageFields } from '../../cluster/router/message-language.js';
 import type { LinkFaults } from '../../contract/link-faults.js';
-import type { EventDetail } from '../../contract/status/event-detail.js';
+import type { CallReply, ClientCall } from '../../contract/status/client-call.js';
+import type { CommandDetail, EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterEventKind } from '../../contract/status/status.js';
 import type { TourView } from '../view/activity-views.js';
 
@@ -33,6 +35,8 @@ export const TRACE_KINDS = [
   'resume',
   'links',
   'told',
+  'command',
+  'call',
   'caption',
   'speed',
   'verdict',
@@ -74,6 +78,10 @@ export type ClusterFact =
     }
   /** A line of the event log, in `text`. */
   | { readonly kind: 'told'; readonly event: ClusterEventKind; readonly detail: EventDetail | null }
+  /** The start of a command. */
+  | { readonly kind: 'command'; readonly detail: CommandDetail }
+  /** The start of a call, or its reply. */
+  | { readonly kind: 'call'; readonly call: TracedCall }
   /**
    * A caption. `tour` is the view of the tour from now on. It is null if the tour is over, or if the author of the trace
    * wrote a caption in `text`. An introduction describes the whole recording.
@@ -83,6 +91,15 @@ export type ClusterFact =
   | { readonly kind: 'verdict'; readonly ok: boolean | null }
   /** Speed of the time between the nodes. */
   | { readonly kind: 'speed'; readonly speed: number };
+
+type TracedCall = Omit<ClientCall, 'sentAtMs' | 'reply'> & { readonly reply: Omit<CallReply, 'atMs'> | null };
+
+/** Returns the call with the time of its event. */
+export const callAt = (call: TracedCall, atMs: number, sentAtMs = atMs): ClientCall => ({
+  ...call,
+  sentAtMs,
+  reply: call.reply === null ? null : { ...call.reply, atMs },
+});
 
 interface FaultyLink {
   readonly from: number;
@@ -143,17 +160,19 @@ function messageOf({ ev, id, to, kind, fields, src, dest, body }: Raw): TracedMe
   };
 }
 
-function clusterFactOf({
-  ev,
-  links,
-  begins,
-  kind,
-  tour,
-  speed,
-  ok,
-  isIntroduction,
-  detail,
-}: Raw): ClusterFact | null {
+function callOf({ id, client, to, command, outcome, reply }: Raw): TracedCall {
+  const known = outcome === 'done' || outcome === 'refused' ? outcome : 'unknown';
+  return {
+    id: numberOf(id),
+    client: typeof client === 'string' ? printableLine(client) : null,
+    node: typeof to === 'number' ? to : null,
+    command: printableLine(textOf(command)),
+    reply: outcome === undefined ? null : { outcome: known, text: printableLine(textOf(reply)) },
+  };
+}
+
+function clusterFactOf(raw: Raw): ClusterFact | null {
+  const { ev, links, begins, kind, tour, speed, ok, isIntroduction, detail } = raw;
   switch (ev) {
     case 'links':
       return {
@@ -163,6 +182,12 @@ function clusterFactOf({
       };
     case 'told':
       return { kind: ev, event: textOf(kind) as ClusterEventKind, detail: checkedDetail(detail) };
+    case 'command': {
+      const command = checkedDetail(detail);
+      return command?.code === 'command' ? { kind: ev, detail: command } : null;
+    }
+    case 'call':
+      return { kind: ev, call: callOf(raw) };
     case 'caption':
       return { kind: ev, tour: (tour ?? null) as TourView | null, isIntroduction: isIntroduction === true };
     case 'speed':

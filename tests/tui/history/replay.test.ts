@@ -233,9 +233,10 @@ test('the trace of a cluster tells its links, commands, speed and messages as th
     assert.is(seen.get('edit 0 1 0.4'), '01 0.4 false | 1 | up');
     assert.is(seen.get('clog 2 0'), '01 0.4 false, 20 0 true | 1 | up');
     assert.is(seen.get('speed 0.5'), '01 0.4 false, 20 0 true | 0.5 | up');
-    assert.is(seen.get('pause 1'), '01 0.4 false, 20 0 true | 0.5 | paused');
+    assert.is(seen.get('pause 1'), '01 0.4 false, 20 0 true | 0.5 | up');
+    assert.is(seen.get('paused'), '01 0.4 false, 20 0 true | 0.5 | paused');
     assert.is(seen.get('heal'), ' | 0.5 | paused');
-    assert.is(seen.get('resume 1'), ' | 1 | up');
+    assert.is(seen.get('resumed'), ' | 1 | up');
     assert.ok(hasVoteRequest);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -37,6 +37,8 @@ export function labControl({ control, runtime }: Machine, parts: StepParts): Clu
   };
   return {
     clients: control.clients,
+    transcript: control.transcript,
+    defaultNode: () => control.defaultNode?.() ?? null,
     perform: action => (action.kind in own ? performWith(action, own) : control.perform(action)),
     status: () => control.status(),
     matrix: () => control.matrix(),

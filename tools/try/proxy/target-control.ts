@@ -8,6 +8,7 @@ import type { ActionKind, ClusterAction, Performed } from '../../../src/cluster/
 import { type AllPerformers, type Performers, performWith } from '../../../src/cluster/common/rpc/perform.js';
 import type { ClientsControl } from '../../../src/cluster/control/clients/clients-control.js';
 import type { ClusterControl } from '../../../src/cluster/control/cluster-control.js';
+import type { Transcript } from '../../../src/cluster/control/status/transcript.js';
 import type { Matrix } from '../../../src/cluster/router/matrix.js';
 import type { EventDetail } from '../../../src/contract/status/event-detail.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
@@ -76,6 +77,10 @@ export class TargetControl implements ClusterControl {
 
   perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     return performWith(action, this.#actions, REFUSED);
+  }
+
+  get transcript(): Transcript {
+    return this.#runtime.board.transcript;
   }
 
   note(detail: EventDetail, node?: number): void {

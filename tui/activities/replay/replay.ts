@@ -5,9 +5,9 @@
  * @module
  */
 import type { ClusterEvent } from '../../../src/contract/status/status.js';
-import { describeEvent } from '../../../src/explain/replay/describe-event.js';
+import { describeEvent, isListed } from '../../../src/explain/replay/describe-event.js';
 import { Past } from '../../../src/explain/replay/past.js';
-import type { TracedEvent, TraceKind } from '../../../src/explain/replay/trace-events.js';
+import type { TracedEvent } from '../../../src/explain/replay/trace-events.js';
 import type { ReplayView, TourView } from '../../../src/explain/view/activity-views.js';
 import type { SeenMessage } from '../../../src/explain/view/messages.js';
 import { addClusterEvents, type EventLines, MAX_EVENT_LINES, NO_EVENTS } from '../../state/event-lines.js';
@@ -72,9 +72,6 @@ interface Kept {
   readonly past: Past;
 }
 
-/** Events that are always listed. If the trace contains event log lines, the lines generated from all other events would repeat them. */
-const ALWAYS_SHOWN: ReadonlySet<TraceKind> = new Set(['told', 'caption', 'verdict']);
-
 export class Replay implements Recorded {
   readonly #events: readonly TracedEvent[];
   readonly #reported: readonly { readonly position: number; readonly event: ClusterEvent }[];
@@ -97,7 +94,7 @@ export class Replay implements Recorded {
     );
     const hasLog = events.some(({ kind }) => kind === 'told');
     this.#reported = events.flatMap((event, position) => {
-      if (hasLog && !ALWAYS_SHOWN.has(event.kind)) return [];
+      if (hasLog && !isListed(event)) return [];
       const reported = describeEvent(event);
       return reported === null ? [] : [{ position, event: { ...reported, sequence: position + 1 } }];
     });

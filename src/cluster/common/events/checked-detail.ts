@@ -13,6 +13,10 @@ const flag: Check = value => typeof value === 'boolean';
 const word: Check = value => typeof value === 'string' && /^[\w-]+$/.test(value);
 const nodes: Check = value => Array.isArray(value) && value.every(number);
 const textOrNull: Check = value => value === null || text(value);
+const optional =
+  (check: Check): Check =>
+  value =>
+    value === undefined || check(value);
 
 const stepDownReason: Check = value => {
   if (value === undefined) return true;
@@ -36,7 +40,16 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   left: {},
   crashed: { error: textOrNull },
   'message-lost': { message: word, from: number, to: number, reason: word, others: number },
-  command: { kind: word, source: word, action: word, line: text, isTry: flag, failure: textOrNull },
+  command: {
+    kind: word,
+    source: word,
+    action: word,
+    line: text,
+    isTry: flag,
+    failure: textOrNull,
+    startedAtMs: optional(number),
+    isCall: optional(flag),
+  },
 };
 
 /** Returns null if the detail is malformed, or if no reader needs it. */

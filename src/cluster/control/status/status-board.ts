@@ -21,6 +21,7 @@ import { eventOf, noticeOf } from '../../common/events/event-text.js';
 import { FailoverLog } from './failover-log.js';
 import type { NodeReport } from './node-report.js';
 import { RateWindow } from './rate-window.js';
+import { Transcript } from './transcript.js';
 
 /** Properties of the cluster that never change while it runs. */
 interface ClusterFacts {
@@ -63,6 +64,7 @@ const LOGGED: ReadonlySet<EventDetail['code']> = new Set([
 const STARVED_NOTICE_MS = 60_000;
 
 export class StatusBoard {
+  readonly transcript: Transcript;
   readonly #facts: ClusterFacts;
   readonly #now: () => number;
   readonly #reports = new Map<number, NodeReport>();
@@ -86,6 +88,7 @@ export class StatusBoard {
     this.#facts = facts;
     this.#now = now;
     this.#events = new EventLog(now);
+    this.transcript = new Transcript(now);
   }
 
   event(node: number | null, detail: EventDetail): void {
@@ -225,6 +228,7 @@ export class StatusBoard {
       ...this.#facts,
       ...this.#rates.rates(this.#now()),
       ...(this.#failovers.newest.length === 0 ? {} : { failovers: this.#failovers.newest }),
+      ...(this.transcript.calls.length === 0 ? {} : { calls: this.transcript.calls }),
     };
   }
 }

@@ -13,13 +13,14 @@ import { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { type Picked, resolvePick } from '../execution/resolve-nodes.js';
 import type { BegunCall, Caller } from '../execution/session-clients.js';
+import type { KvAction } from '../kv-action.js';
 import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { tokenize } from '../tokenizer.js';
 import { lenientWord, printWord, readWord, type Word } from '../word.js';
 import { type AddAction, CLUSTER_COMMANDS, nextNode } from './cluster.js';
 import { type CommandRow, command, DATA, OTHER, takesLong } from './command-row.js';
-import { type KvAction, kvArguments, outcomeText, parseKvCommand, runAwaited } from './kv.js';
+import { kvArguments, outcomeText, parseKvCommand, runAwaited } from './kv.js';
 
 export interface CallAction {
   readonly kind: 'call';
@@ -140,7 +141,7 @@ async function runCall(call: CallAction, context: ExecutionContext, caller: Call
   if (!isOpen) return runAwaited(name, prepare, caller);
   const prepareArguments = () => {
     const { action, node } = prepare();
-    return { args: kvArguments(action), node };
+    return { action, args: kvArguments(action), node };
   };
   const begun = caller.clients.send({ name, isOpen, prepare: prepareArguments }, caller);
   // The nodes list their clients only after they have read the command, however busy the machine is.

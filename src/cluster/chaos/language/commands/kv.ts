@@ -14,19 +14,11 @@ import type { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import type { Caller, Sending } from '../execution/session-clients.js';
+import type { KvAction } from '../kv-action.js';
 import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { command, DATA } from './command-row.js';
 import type { ShownMatrix } from './matrix.js';
-
-export type KvAction =
-  | { readonly kind: 'put'; readonly key: string; readonly value: string }
-  | { readonly kind: 'get'; readonly key: string }
-  | { readonly kind: 'del'; readonly key: string }
-  | { readonly kind: 'cas'; readonly key: string; readonly old: string; readonly new: string }
-  | { readonly kind: 'incr'; readonly key: string }
-  | { readonly kind: 'scan'; readonly prefix: string }
-  | { readonly kind: 'redis'; readonly args: readonly string[] };
 
 type Kv<Kind extends KvAction['kind']> = Extract<KvAction, { readonly kind: Kind }>;
 
@@ -119,7 +111,7 @@ export async function runAwaited(
         'bad-value',
         `${command.toUpperCase()} needs a client that keeps its connection: begin the line with \`as NAME\``,
       );
-    return { args, node };
+    return { action, args, node };
   };
   const result = await caller.clients.send({ name, isOpen: false, prepare: prepareArguments }, caller).ended;
   return answerOf(sent, result);

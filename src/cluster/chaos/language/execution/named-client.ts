@@ -97,7 +97,7 @@ export class NamedClient {
       );
     const known = this.#connection;
     const closings = this.#closings;
-    const node = call.node ?? this.#usualNode();
+    const node = call.node ?? this.usualNode();
     this.#node = node;
     if (known?.node === node && !known.isLost) {
       const answer = await this.#send(known, { kind: 'call', args, opensAs: null, mode, typedLine });
@@ -134,7 +134,8 @@ export class NamedClient {
     else throw new ControlError('refused', `not sent: ${text}`);
   }
 
-  #usualNode(): number {
+  /** Returns the node for a call without `via`. @throws ControlError if no node is up */
+  usualNode(): number {
     const status = this.#control.status();
     const own = status.nodes.find(({ node }) => node === this.#node);
     return own?.state === 'up' || own?.state === 'paused'

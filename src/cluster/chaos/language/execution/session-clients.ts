@@ -11,6 +11,7 @@ import type { WriteFate } from '../../../common/actions/write-fate.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClusterControl } from '../../../control/cluster-control.js';
 import type { EndedCall } from '../../../control/handle.js';
+import type { KvAction } from '../kv-action.js';
 import type { CallLog } from './call-log.js';
 import { askConnection, NamedClient } from './named-client.js';
 import { SenderEnd } from './sender-end.js';
@@ -33,8 +34,18 @@ export interface Caller {
   readonly typedLine: string | undefined;
   /** Receives what limits the result of the line. */
   readonly note: (text: string) => void;
+  /** Receives the key command of the line before it is sent. May return a function that receives the outcome. */
+  readonly onSend: (call: SentCall) => ((result: KvResult, node: number | null) => void) | null;
   /** Receives the key command of the line, when it has its outcome. */
   readonly onCall: (call: EndedCall, fate: WriteFate | undefined) => void;
+}
+
+export interface SentCall {
+  /** Null: the line has no `as`. */
+  readonly client: string | null;
+  readonly action: KvAction;
+  /** Finds the node that gets the command; null: unknown. */
+  readonly node: () => number | null;
 }
 
 export interface Call {
@@ -53,7 +64,11 @@ export interface Sending {
   /** Whether the line ends without the reply. */
   readonly isOpen: boolean;
   /** Replaces the variables and chooses the node. @throws ControlError */
-  readonly prepare: () => { readonly args: readonly string[]; readonly node: number | null };
+  readonly prepare: () => {
+    readonly action: KvAction;
+    readonly args: readonly string[];
+    readonly node: number | null;
+  };
 }
 
 /** What the owners of one cluster share. */
@@ -202,14 +217,16 @@ export class SessionClients {
         'refused',
         `not sent: ${name} has lost its server, and with it any WATCH, MULTI, SELECT or subscription`,
       );
-    const { args, node } = sending.prepare();
+    const { action, args, node } = sending.prepare();
     if (this.#open.size >= MAX_OPEN_CALLS)
       throw new ControlError('refused', `${MAX_OPEN_CALLS} calls are open already`);
     const isPlain = client?.isPlain ?? true;
     const mayBeStale = client?.acceptsStaleReads ?? false;
     const logEnd = this.#shared.log?.begin({ client: name ?? UNNAMED, node, args, isPlain }, this);
+    const onReply = caller.onSend({ client: name, action, node: () => node ?? this.#defaultNode(client) });
     const end = (result: KvResult, atNode: number | null): KvResult => {
       logEnd?.(result, atNode);
+      onReply?.(result, atNode);
       const { ok, unknown, reply = null, fate } = result;
       caller.onCall(
         { args, node: atNode, isPlain, mayBeStale, outcome: unknown ? null : { ok, reply } },
@@ -230,6 +247,16 @@ export class SessionClients {
       return end(answer.result, answer.node ?? node);
     } catch (error) {
       end(unsent(messageOf(error)), node);
+      throw error;
+    }
+  }
+
+  #defaultNode(client: NamedClient | null): number | null {
+    try {
+      return client?.usualNode() ?? this.#shared.control.defaultNode?.() ?? null;
+    } catch (error) {
+      // The call itself reports that no node is up.
+      if (error instanceof ControlError) return null;
       throw error;
     }
   }
