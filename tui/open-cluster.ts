@@ -5,6 +5,7 @@
  */
 import { basename } from 'node:path';
 import { parseHostPort } from '../src/base/addresses/host-port.js';
+import { listenHost } from '../src/base/addresses/listen-addresses.js';
 import { choosePorts, startAtPorts } from '../src/base/client/index.js';
 import { clientAccess } from '../src/base/config/client-access.js';
 import { type ClusterConfig, nodeCountOf } from '../src/base/config/cluster-config.js';
@@ -101,7 +102,7 @@ async function withPorts(config: ClusterConfig, port: Arguments['port']): Promis
   const range = {
     first: config.portStart,
     count: config.nodesPerServer,
-    host: config.servers[0] ?? 'localhost',
+    host: listenHost(config, config.servers[0] ?? 'localhost'),
   };
   const portStart = await choosePorts(range, port, {
     free: free => `--port ${free} and --port auto take free ones`,

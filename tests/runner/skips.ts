@@ -13,6 +13,7 @@ const MAY_SKIP: Readonly<Record<string, string>> = {
   'e2e/rebuild-space.test.js': 'mounting a small file system needs root',
   'e2e/endurance/full-volume.long.test.js': 'mounting a small file system needs root',
   'e2e/deployment/hosts.test.js': 'needs network namespaces',
+  'e2e/deployment/nat.test.js': 'needs network namespaces',
   'e2e/deployment/small-container.long.test.js': 'needs root and control groups for memory',
   // Neither Debian nor conda-forge has this library.
   'tools/try/proxy/same-findings.test.js': 'needs walrus',

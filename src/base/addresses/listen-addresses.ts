@@ -7,6 +7,16 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
+/** Returns where the host with this name in `servers` opens its client and link ports. */
+export const listenHost = ({ listen }: { readonly listen?: string | undefined }, name: string): string =>
+  listen || name;
+
+/** Returns what to append to the message of a port that has failed to open with this error code. */
+export const listenAdvice = (code: string | null | undefined): string =>
+  code === 'EADDRNOTAVAIL'
+    ? '. No interface of this machine has that address. Behind NAT, as on a cloud machine, write «listen: 0.0.0.0» in the config'
+    : '';
+
 /**
  * Returns all addresses of a host name, because a client may connect to any of them. An unknown name is returned unchanged; listening on it then
  * fails with an error.

@@ -24,6 +24,8 @@ export interface ClusterConfig {
   readonly switches?: RaftSwitches;
   /** Host names or addresses, in node order. */
   readonly servers: readonly string[];
+  /** Address on which a host opens its client and link ports. Empty or absent: its name in `servers`. */
+  readonly listen?: string;
   readonly nodesPerServer: number;
   readonly portStart: number;
   readonly heartbeatMs: number;
@@ -214,6 +216,12 @@ export const controlEndpointsOf = ({
   const usual = portBeside(portStart, CONTROL_PORT_OFFSET);
   return servers.map(host => ({ host, port: controlPort === 0 ? usual : controlPort }));
 };
+
+/** Returns the config for a test cluster that only this machine can reach. */
+export const onLoopback = ({ listen: _, ...config }: ClusterConfig, name = '127.0.0.1'): ClusterConfig => ({
+  ...config,
+  servers: [name],
+});
 
 /** Returns the indexes of the nodes on the server with this name. Empty if the server does not exist. */
 export const nodesOnServer = (config: ClusterConfig, server: string): readonly number[] => {

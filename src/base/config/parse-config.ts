@@ -30,6 +30,7 @@ import {
   servers,
   unquoted,
 } from './config-values.js';
+import { hostNameProblem } from './host-name.js';
 
 interface KeySpec<F extends keyof ClusterConfig = keyof ClusterConfig> {
   readonly field: F;
@@ -53,6 +54,14 @@ const firstDirectPort = integer(1, 65_535 - MAX_CONFIG_NODES, 'none, or a port')
 const directPort: Reader<number | null> = text =>
   text.toLowerCase() === 'none' ? null : firstDirectPort(text);
 
+const listen: Reader<string> = text => {
+  const address = text.replace(/^\[(.*)\]$/, '$1');
+  const isValid = address.includes(':')
+    ? /^[\da-f]*(:[\da-f.]*){2,7}$/i.test(address)
+    : hostNameProblem(address) === null;
+  return isValid ? address : new Expected('one address without a port, such as 0.0.0.0');
+};
+
 const spec = <F extends keyof ClusterConfig>(field: F, read: Reader<ClusterConfig[F]>): KeySpec<F> => ({
   field,
   read,
@@ -60,6 +69,7 @@ const spec = <F extends keyof ClusterConfig>(field: F, read: Reader<ClusterConfi
 
 const KEYS = {
   servers: spec('servers', servers),
+  listen: spec('listen', listen),
   num_of_nodes_in_each_aws: spec('nodesPerServer', integer(1, MAX_CONFIG_NODES, 'a number of nodes')),
   port_start: spec('portStart', port),
   heartbeat_timeout: spec('heartbeatMs', seconds(MAX_HEARTBEAT_S)),

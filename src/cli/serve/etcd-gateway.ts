@@ -24,6 +24,7 @@ export interface EtcdGatewayOptions {
   /** Limits and certificates of the gateway. */
   readonly config: Pick<
     ClusterConfig,
+    | 'listen'
     | 'maxClients'
     | 'maxKeyBytes'
     | 'maxValueBytes'
@@ -91,6 +92,7 @@ function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGateway
     node: 0,
     host,
     port,
+    listen: config.listen,
     nodes: [{ node: 0, host, port }],
     users,
     ...(report === undefined ? {} : { notify: report }),

@@ -5,7 +5,8 @@
  * the same on every machine, so clients receive its address. With TLS they receive the name, because a certificate can be valid for the
  * name alone.
  *
- * If a node listens on all addresses of its machine, clients receive the address to which they connected.
+ * `listen` changes no announced address. Only a name such as `0.0.0.0` in `servers` leads nowhere: clients then receive `announce_host`, or the
+ * address to which they connected.
  *
  * @module
  */

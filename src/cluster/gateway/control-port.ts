@@ -64,6 +64,7 @@ function createGateway(
   const options = {
     node: 0,
     ...own,
+    listen: config.listen,
     nodes: [],
     controlledNodes: config.servers.length * config.nodesPerServer,
     users,

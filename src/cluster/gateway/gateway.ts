@@ -152,7 +152,7 @@ export class Gateway {
    * @throws GatewayError `port-in-use`, `cannot-listen`, `unprotected`
    */
   async listen(takesAnyPort = false): Promise<void> {
-    const { host, port, users } = this.#settings;
+    const { listenHost: host, port, users } = this.#settings;
     if (users.isOpen && !isLoopback(host)) {
       const why = `refusing to listen on ${host}: outside loopback a password is required`;
       throw new GatewayError('unprotected', port, why);
@@ -268,7 +268,7 @@ export class Gateway {
   async reopen(): Promise<void> {
     this.#isDrained = false;
     this.#services.waiting.drain(false);
-    await this.#listener.listen(this.#settings.host, this.port);
+    await this.#listener.listen(this.#settings.listenHost, this.port);
     if (this.#isClosed) await this.#listener.close();
   }
 

@@ -6,7 +6,7 @@
 
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
-import { listenAddresses } from '../../base/addresses/listen-addresses.js';
+import { listenAddresses, listenAdvice } from '../../base/addresses/listen-addresses.js';
 import type { SharedCertificates, TlsMaterial } from '../common/certificates/shared-certificates.js';
 import { descriptorOf } from './client-descriptors.js';
 import { GatewayError } from './gateway-error.js';
@@ -107,7 +107,9 @@ export class Listener {
       server.once('error', (error: NodeJS.ErrnoException) => {
         const inUse = error.code === 'EADDRINUSE';
         const why = inUse ? `port ${port} is in use` : `cannot listen on ${host}:${port}: ${error.message}`;
-        resolve(new GatewayError(inUse ? 'port-in-use' : 'cannot-listen', port, why));
+        resolve(
+          new GatewayError(inUse ? 'port-in-use' : 'cannot-listen', port, why + listenAdvice(error.code)),
+        );
       });
       server.listen({ host, port, backlog: BACKLOG }, () => {
         server.removeAllListeners('error');

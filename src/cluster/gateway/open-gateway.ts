@@ -21,6 +21,7 @@ export const openGateway: OpenNodeGateway = async context => {
       node: spec.node,
       host: own?.host ?? 'localhost',
       port: own?.port ?? 0,
+      listen: spec.config.listen,
       announcedHost: announceHost,
       nodes: addresses,
       redirect: followerWrites === 'redirect',

@@ -161,6 +161,7 @@ export class DirectOffers {
       ...security,
       tls: this.#tls,
       host: self,
+      listen: config.listen,
       port: isFixed ? firstPort + node : 0,
       run,
     };

@@ -7,6 +7,7 @@
  * @module
  */
 import type { Socket } from 'node:net';
+import { listenHost } from '../../base/addresses/listen-addresses.js';
 import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
 import { ForwardingTable } from '../router/forwarding-table.js';
 import { messageCount } from '../router/frame-pack.js';
@@ -100,7 +101,7 @@ export class DirectSockets implements NodeSockets {
   async listen(settings: SocketSettings): Promise<number> {
     this.#settings = settings;
     const listener = new LinkListener({
-      self: settings,
+      self: { host: listenHost(settings, settings.host), port: settings.port },
       tls: settings.tls,
       greetingMs: DEFAULT_LINK_TIMES.greetingMs,
       onSocket: socket => {

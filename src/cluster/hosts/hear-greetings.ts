@@ -10,7 +10,7 @@ import type { HostsSpec } from '../runtime/hosts-spec.js';
 import { newestLevelOf } from '../runtime/placement.js';
 import { HostLinks } from './host-links.js';
 import { type HostIdentity, layoutOf } from './identity.js';
-import { linkSecurity } from './link-security.js';
+import { linkEnds, linkSecurity } from './link-security.js';
 
 const POLL_MS = 20;
 
@@ -62,10 +62,11 @@ export async function listenForGreetings(
   try {
     links = new HostLinks({
       self: { host: self, port },
+      listen: config.listen,
       hosts: [],
       seeds: asked.map(host => ({ host, port })),
       mayProbe: () => true,
-      security: linkSecurity(secret, tls, [...asked, self], acceptedSecrets),
+      security: linkSecurity(secret, tls, linkEnds(config, self, asked), acceptedSecrets),
       identity: () => identity,
       versions: () => ({ newest, oldest: FIRST_LEVEL }),
       events: {

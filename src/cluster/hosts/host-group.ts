@@ -35,7 +35,7 @@ import type { HostReport } from './host-report.js';
 import { type HostSurroundings, realSurroundings } from './host-surroundings.js';
 import { dismissalText, untilFounded } from './host-texts.js';
 import type { HostIdentity } from './identity.js';
-import { type LinkSecurity, type LinkTls, linkSecurity } from './link-security.js';
+import { type LinkSecurity, type LinkTls, linkEnds, linkSecurity } from './link-security.js';
 import { LoggedNodes } from './logged-nodes.js';
 import { callOf, type NodeAction } from './node-calls.js';
 import { Publisher } from './publisher.js';
@@ -94,7 +94,7 @@ export class HostGroup implements OtherHosts {
     const { config, dataDirectory } = spec;
     const { self, join, secret, tls, times } = hosts;
     const port = linkPortOf(config);
-    const names = [...config.servers, self, join ?? self];
+    const names = linkEnds(config, self, [...config.servers, join ?? self]);
     const security = linkSecurity(secret, tls, names, hosts.acceptedSecrets);
     const { growing, surroundings = realSurroundings(dataDirectory) } = options;
     this.#notifyHost = notify;
@@ -128,6 +128,7 @@ export class HostGroup implements OtherHosts {
     });
     this.#links = new HostLinks({
       self: { host: self, port },
+      listen: config.listen,
       hosts: this.#addresses(),
       seeds: join === undefined || join === self ? [] : [{ host: join, port }],
       mayProbe: () => this.#cluster.founded === null || this.#cluster.level >= HOST_LIST_LEVEL,

@@ -9,6 +9,7 @@
  */
 
 import type { Socket } from 'node:net';
+import { listenHost } from '../../base/addresses/listen-addresses.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { describeError } from '../common/rpc/rpc.js';
 import type { LinkTimes } from '../runtime/hosts-spec.js';
@@ -53,6 +54,8 @@ interface HostLinkEvents {
 
 interface HostLinksOptions {
   readonly self: HostAddress;
+  /** Address on which the link port opens. Default: that of `self`. */
+  readonly listen?: string | undefined;
   /** All hosts in the order of the list, including this host. */
   readonly hosts: readonly HostAddress[];
   /** Further hosts to probe while this host has no link. */
@@ -101,7 +104,7 @@ export class HostLinks {
     this.#tls = options.security.tls;
     this.#refusals = new RefusalLog(options.events.onRefusal);
     this.#listener = new LinkListener({
-      self: options.self,
+      self: { host: listenHost(options, options.self.host), port: options.self.port },
       tls: options.security.tls,
       greetingMs: (options.times ?? DEFAULT_LINK_TIMES).greetingMs,
       onSocket: socket => this.#accept(socket),

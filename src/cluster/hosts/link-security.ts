@@ -8,7 +8,8 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { checkServerIdentity, TLSSocket, connect as tlsConnect } from 'node:tls';
-import { isLoopback } from '../../base/addresses/listen-addresses.js';
+import { isLoopback, listenHost } from '../../base/addresses/listen-addresses.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { messageOf } from '../../base/text/errors.js';
 import { readMutualTls } from '../common/certificates/certificate-files.js';
 import type { LinkTlsFiles } from '../runtime/hosts-spec.js';
@@ -44,6 +45,10 @@ class LinkSecurityError extends Error {
     this.code = code;
   }
 }
+
+/** Returns the addresses that decide whether the links of `self` need protection: the hosts that it dials, and where it listens. */
+export const linkEnds = (config: ClusterConfig, self: string, hosts: readonly string[]): readonly string[] =>
+  [...hosts, self].map(host => (host === self ? listenHost(config, self) : host));
 
 /** @throws LinkSecurityError */
 export function linkSecurity(

@@ -5,7 +5,7 @@
  */
 import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
-import { listenAddresses } from '../../base/addresses/listen-addresses.js';
+import { listenAddresses, listenAdvice } from '../../base/addresses/listen-addresses.js';
 import { type Endpoint, MAX_CONFIG_NODES } from '../../base/config/cluster-config.js';
 import type { AddressBook, Addresses } from './address-book.js';
 import { LinkError } from './link-error.js';
@@ -80,7 +80,8 @@ export class LinkListener {
     return new Promise((resolve, reject) => {
       server.once('error', (error: NodeJS.ErrnoException) => {
         const code = error.code === 'EADDRINUSE' ? 'port-in-use' : 'cannot-listen';
-        const why = code === 'port-in-use' ? `port ${self.port} is in use` : error.message;
+        const why =
+          code === 'port-in-use' ? `port ${self.port} is in use` : error.message + listenAdvice(error.code);
         reject(
           Object.assign(new Error(`cannot listen for other hosts on ${self.host}:${self.port}: ${why}`), {
             code,

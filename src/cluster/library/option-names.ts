@@ -43,7 +43,12 @@ const CLUSTER_OPTIONS: OptionNames<ClusterOptions> = {
   testNodeEntry: true,
 };
 
-const CONFIG_OPTIONS: OptionNames<ClusterConfig> = { ...DEFAULT_CONFIG, switches: true, directPort: true };
+const CONFIG_OPTIONS: OptionNames<ClusterConfig> = {
+  ...DEFAULT_CONFIG,
+  switches: true,
+  directPort: true,
+  listen: true,
+};
 
 /** @param more further options of the function with the name `place` */
 export function warnOfUnknownOptions(place: string, options: ClusterOptions, more: object = {}): void {

@@ -7,7 +7,7 @@
 import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
-import { unreachableName } from '../../base/addresses/listen-addresses.js';
+import { listenHost, unreachableName } from '../../base/addresses/listen-addresses.js';
 import { demandAddresses } from '../../base/system/address-space.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import type { Notice } from '../../contract/status/event-detail.js';
@@ -81,7 +81,7 @@ export async function startClusterIn(startTask: StartTask, options: ClusterOptio
   }
   const name = spec.hosts?.self ?? spec.config.servers[0] ?? 'localhost';
   const hasListener = (options.onNotice ?? options.onNoticeData) !== undefined;
-  const message = hasListener ? await unreachableName(name) : null;
+  const message = hasListener ? await unreachableName(listenHost(spec.config, name)) : null;
   if (message !== null) notify(options, noticeOf(null, { code: 'name-unreachable', message }));
   const cluster = await openCluster(spec, options, undefined, [], startTask);
   if (dataDirectory !== null) createExistsFile(options);

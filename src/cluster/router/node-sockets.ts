@@ -12,6 +12,8 @@ export type SocketTls = Readonly<Record<'cert' | 'key' | 'ca', string>>;
 /** Plain data, because it crosses threads. */
 export interface SocketSettings {
   readonly host: string;
+  /** Address on which the port opens. Default: `host`. */
+  readonly listen?: string | undefined;
   /** 0: any free port. */
   readonly port: number;
   /** Names this run of the node in the whole cluster. */

@@ -6,6 +6,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { listenHost } from '../../base/addresses/listen-addresses.js';
 import { checkCanListen } from '../../base/client/taken-ports.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
@@ -75,7 +76,10 @@ async function noteInterruption<Result>(
 async function startNewMember(runtime: ClusterRuntime, node: number): Promise<void> {
   const nodeList = runtime.others?.nodeList ?? null;
   // Check the port first. The node itself would notice a taken port only after the roster and the list of hosts had recorded the node.
-  if (runtime.spec.hasGateway) await checkCanListen(runtime.roster.addressOfNew(node));
+  if (runtime.spec.hasGateway) {
+    const { host, port } = runtime.roster.addressOfNew(node);
+    await checkCanListen({ host: listenHost(runtime.spec.config, host), port });
+  }
   const logged = incarnationsIn(leadingRaft(runtime.status()), node);
   if (nodeList === null) runtime.roster.add(node, runtime.roster.nextIncarnation(node, logged));
   else await nodeList.add(node);

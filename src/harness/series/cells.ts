@@ -7,6 +7,7 @@ import {
   type ClusterConfig,
   MAX_LOCAL_NODES,
   nodeCountOf,
+  onLoopback,
   rpcTimeoutMsFor,
 } from '../../base/config/cluster-config.js';
 import { ConfigError } from '../../base/config/config-error.js';
@@ -206,8 +207,7 @@ function startFor(
 
 /** Replaces the addresses of a config with free ports of this machine. The name `localhost` stays, because a certificate may need it. */
 const onThisMachine = (config: ClusterConfig, nodes: number): ClusterConfig => ({
-  ...config,
-  servers: [config.servers[0] === 'localhost' ? 'localhost' : '127.0.0.1'],
+  ...onLoopback(config, config.servers[0] === 'localhost' ? 'localhost' : '127.0.0.1'),
   nodesPerServer: nodes,
   portStart: 0,
   announceHost: '',

@@ -9,7 +9,13 @@ import { createServer } from 'node:net';
 import { dirname } from 'node:path';
 import { checkServerIdentity } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import { isLoopback, isWildcard, listenAddresses } from '../../base/addresses/listen-addresses.js';
+import {
+  isLoopback,
+  isWildcard,
+  listenAddresses,
+  listenAdvice,
+  listenHost,
+} from '../../base/addresses/listen-addresses.js';
 import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.js';
 import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
 import { loadConfig } from '../../base/config/load-config.js';
@@ -30,7 +36,7 @@ import { RealFiles } from '../../cluster/data/directory-files.js';
 import { foundersOf } from '../../cluster/data/host-names.js';
 import { clusterFileFault } from '../../cluster/data/rebuild-cluster-file.js';
 import { storedBytes } from '../../cluster/data/stored-size.js';
-import { type LinkSecurity, linkSecurity } from '../../cluster/hosts/link-security.js';
+import { type LinkSecurity, linkEnds, linkSecurity } from '../../cluster/hosts/link-security.js';
 import { type ClusterOptions, resolveOptions } from '../../cluster/library/cluster-options.js';
 import { type HostsSpec, linkTlsOf } from '../../cluster/runtime/hosts-spec.js';
 import { newestLevelOf } from '../../cluster/runtime/placement.js';
@@ -65,11 +71,12 @@ export async function checkStart(
   const links =
     hosts === null
       ? null
-      : await checkedLinks(hosts, isInstallOnly ? [] : [...config.servers, host], isDeployed);
-  if (!isInstallOnly && spec.users.length === 0 && !isLoopback(host))
-    throw new OperationFailed(`${host} is outside loopback, so the config needs password_file or users_file`);
+      : await checkedLinks(hosts, isInstallOnly ? [] : linkEnds(config, host, config.servers), isDeployed);
+  const open = listenHost(config, host);
+  if (!isInstallOnly && spec.users.length === 0 && !isLoopback(open))
+    throw new OperationFailed(`${open} is outside loopback, so the config needs password_file or users_file`);
   // Without the config of a running server, the ports of that server are unknown.
-  if (!isInstallOnly && (running === null || before !== null)) await checkPorts(spec, before, host);
+  if (!isInstallOnly && (running === null || before !== null)) await checkPorts(spec, before, open);
   if (links === null || running === null || before === null) return { linkConflict: null, warning };
   if (linkPortOf(config) !== linkPortOf(before)) return { linkConflict: 'link_port differs', warning };
   const old = ifReadable(() => runningLinks(before, running.pid));
@@ -190,7 +197,7 @@ async function linkConflictOf(next: LinkSecurity, old: LinkSecurity): Promise<st
 const nodePorts = ({ portStart, nodesPerServer }: ClusterConfig): readonly number[] =>
   Array.from({ length: nodesPerServer }, (_, node) => portStart + node);
 
-/** Checks the ports without which a start fails. */
+/** Checks the ports without which a start fails. @param host the address on which the server listens */
 async function checkPorts(
   { config, hosts, dataDirectory }: RuntimeSpec,
   before: ClusterConfig | null,
@@ -206,17 +213,22 @@ async function checkPorts(
       (await listenAddresses(name)).map(address => listenError(address, port)),
     );
     const works = errors.some(code => code === null || (code === 'EADDRINUSE' && freed.includes(port)));
-    if (!works) refuse(`${key}: cannot listen on ${name}, port ${port} (${errors[0]})`);
+    const place = port === 0 ? name : `${name}, port ${port}`;
+    const advice = key.startsWith('metrics') ? '' : listenAdvice(errors[0]);
+    if (!works) refuse(`${key}: cannot listen on ${place} (${errors[0]})${advice}`);
   };
+  const hostKey = config.listen ? 'listen' : 'servers';
   // Later, the nodes may have moved, and the marker of the directory allows no other ports.
   const isFirstStart = dataDirectory !== null && !DataDirectory.exists(dataDirectory);
-  for (const port of isFirstStart ? nodePorts(config) : []) await check('servers and port_start', host, port);
+  for (const port of isFirstStart ? nodePorts(config) : [])
+    await check(`${hostKey} and port_start`, host, port);
+  await check(hostKey, host, 0);
   if (hosts !== null) await check('link_port', host, linkPortOf(config));
   if (metricsPort === 0) return;
   if (
     hosts !== null &&
     metricsPort === linkPortOf(config) &&
-    (metricsHost === host || isWildcard(metricsHost))
+    (metricsHost === host || isWildcard(metricsHost) || isWildcard(host))
   )
     refuse(`metrics_port: ${metricsPort} is the link port`);
   await check('metrics_host and metrics_port', metricsHost, metricsPort);

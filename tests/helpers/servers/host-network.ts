@@ -6,11 +6,14 @@
  *
  * @module
  */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { HANG_MS } from '../hang-limit.js';
 
 const ENTERED_VARIABLE = 'RAFTKV_TEST_HOSTS';
 const SUBNET = '10.98.7';
+/** Reserved for documentation (RFC 5737). */
+const PUBLIC_SUBNET = '203.0.113';
 
 interface Network {
   /** The first three numbers of each address. */
@@ -85,6 +88,38 @@ export function enter(
     for (const number of numbersOf(network)) ip('netns', 'delete', `${name}-${number}`);
     ip('netns', 'delete', name);
   }
+}
+
+/**
+ * Gives each host a public address that is on none of its interfaces, as a cloud does. The namespace of the bridge becomes the router, and the
+ * test a client outside. Nobody reaches a private address of another host, and no host reaches its own public address.
+ */
+export function hostsBehindNat(): readonly TestHost[] {
+  if (!isInside()) throw new Error('the rules belong into the namespaces of enter');
+  const hosts = hostsHere();
+  const outside = (address: string): string => address.replace(SUBNET, PUBLIC_SUBNET);
+  const each = (rule: (address: string) => string): string =>
+    hosts.map(({ address }) => rule(address)).join('; ');
+  const inbound = each(address => `ip daddr ${outside(address)} dnat to ${address}`);
+  const outbound = each(address => `ip saddr ${address} snat to ${outside(address)}`);
+  const hairpins = each(address => `ip saddr ${address} ip daddr ${address} drop`);
+  const untranslated = `ct state new ct original ip daddr ${SUBNET}.0/24 drop`;
+  must('link', 'delete', 'bridge');
+  must('address', 'add', `${SUBNET}.254/32`, 'dev', 'lo');
+  for (const [at, { address, prefix }] of hosts.entries()) {
+    for (const target of [address, outside(address)]) must('route', 'add', target, 'dev', `host${at + 1}`);
+    must(...prefix.slice(1), 'ip', 'route', 'add', `${PUBLIC_SUBNET}.0/24`, 'via', `${SUBNET}.254`);
+  }
+  writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
+  const rules = `table ip cloud {
+    chain from_hosts { type nat hook prerouting priority -100; ${inbound}; }
+    chain from_client { type nat hook output priority -100; ${inbound}; }
+    chain to_hosts { type nat hook postrouting priority 100; ${outbound}; }
+    chain host_filter { type filter hook forward priority 0; ${hairpins}; ${untranslated}; }
+    chain client_filter { type filter hook output priority 0; ${untranslated}; }
+  }`;
+  execFileSync('nft', [rules], { timeout: HANG_MS });
+  return hosts.map(host => ({ ...host, address: outside(host.address) }));
 }
 
 /** Creates a bridge with a virtual cable to each host. */

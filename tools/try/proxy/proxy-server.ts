@@ -5,6 +5,7 @@
  */
 
 import type { Socket } from 'node:net';
+import { listenHost } from '../../../src/base/addresses/listen-addresses.js';
 import type { SharedCertificates } from '../../../src/cluster/common/certificates/shared-certificates.js';
 import type { NodeClients } from '../../../src/cluster/control/clients/node-clients.js';
 import { ClientRegistry } from '../../../src/cluster/gateway/client-registry.js';
@@ -32,6 +33,8 @@ export interface ProxyOptions {
   /** The users of the config. Default: none. */
   readonly users?: readonly UserAccount[];
   readonly host: string;
+  /** Address on which the port opens. Default: `host`. */
+  readonly listen?: string | undefined;
   /** 0 selects any free port. */
   readonly port: number;
   readonly maxClients: number;
@@ -122,7 +125,7 @@ export class ProxyServer {
       accept: socket => this.#accept(socket),
       metrics: this.#metrics,
     });
-    this.#port = await this.#listener.listen(host, this.#port);
+    this.#port = await this.#listener.listen(listenHost(this.#options, host), this.#port);
   }
 
   /** Stops listening and closes every connection. */

@@ -7,7 +7,7 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printHostPort } from '../../../src/base/addresses/host-port.js';
-import { isLoopback } from '../../../src/base/addresses/listen-addresses.js';
+import { isLoopback, listenHost } from '../../../src/base/addresses/listen-addresses.js';
 import { type ClientConnection, checkNobodyAccepts, plain } from '../../../src/base/client/index.js';
 import { show } from '../../../src/base/client/reply.js';
 import { controlEndpointsOf } from '../../../src/base/config/cluster-config.js';
@@ -127,7 +127,8 @@ export class TargetRuntime {
       isPrivate: own !== null,
       target,
       // From other machines, nobody may use the server without its password.
-      asksClients: !isLoopback(host),
+      asksClients: !isLoopback(listenHost(config, host)),
+      listen: config.listen,
       users: spec.users,
       host,
       port: config.portStart,
@@ -141,12 +142,13 @@ export class TargetRuntime {
   /** @throws ControlError `refused`, GatewayError */
   async start(): Promise<void> {
     const target = this.#target;
-    if (!isLoopback(this.#host) && target.password === undefined) {
-      const why = `refusing to listen on ${this.#host}: ${printHostPort(target)} needs no password, and outside loopback one is required`;
+    const host = listenHost(this.#spec.config, this.#host);
+    if (!isLoopback(host) && target.password === undefined) {
+      const why = `refusing to listen on ${host}: ${printHostPort(target)} needs no password, and outside loopback one is required`;
       throw new ControlError('refused', why);
     }
     try {
-      await checkNobodyAccepts(this.#host, this.#spec.config.portStart);
+      await checkNobodyAccepts(host, this.#spec.config.portStart);
       this.#plan = (await this.#footprint?.survey()) ?? '';
       await this.proxy.listen();
     } catch (error) {

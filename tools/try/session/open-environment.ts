@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { choosePorts, startAtPorts } from '../../../src/base/client/index.js';
 import { clientAccess } from '../../../src/base/config/client-access.js';
-import { type ClusterConfig, withNodeCount } from '../../../src/base/config/cluster-config.js';
+import { type ClusterConfig, onLoopback, withNodeCount } from '../../../src/base/config/cluster-config.js';
 import { OperationFailed } from '../../../src/base/console/cli-error.js';
 import { printError } from '../../../src/base/console/terminal.js';
 import { messageOf } from '../../../src/base/text/errors.js';
@@ -70,7 +70,7 @@ export async function openEnvironment(
   if (flags.target !== undefined || flags.spawn !== undefined)
     return openTargetEnvironment(flags, config, file, signal);
   const nodes = file?.nodes ?? flags.nodes ?? DEFAULT_NODES;
-  const placed = withNodeCount({ ...(file?.config ?? config), servers: ['127.0.0.1'] }, nodes);
+  const placed = withNodeCount(onLoopback(file?.config ?? config), nodes);
   // Only faults of links and disks need a thread for each node. In one thread, a saved script gets its replies as fast as the search did.
   const threads = file?.script.statements.some(mayAffectNodes) === true ? 'many' : 'one';
   // Loaded only here, so that errors in options are reported at once.
@@ -146,7 +146,7 @@ async function openTargetEnvironment(
           database,
           ...(source === undefined ? {} : { source }),
         };
-  const placed = withNodeCount({ ...config, servers: ['127.0.0.1'], tlsCertFile: '' }, 1);
+  const placed = withNodeCount({ ...onLoopback(config), tlsCertFile: '' }, 1);
   const options = {
     ...server,
     seed: file?.script.seed ?? 1,

@@ -7,6 +7,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ClusterConfig } from '../../../base/config/cluster-config.js';
+import { onLoopback } from '../../../base/config/cluster-config.js';
 import { loadMatrix } from '../../../base/config/load-config.js';
 import type { MatrixRows } from '../../../base/config/matrix-file.js';
 import { scriptFileOf } from '../../../base/config/shipped-scripts.js';
@@ -128,8 +129,7 @@ function nodesOf(path: string, text: string, { nodes, counts = [] }: ReadOptions
 
 /** The cluster of a script uses free ports, so that several scripts can run at the same time. */
 const withFreePorts = (config: ClusterConfig): ClusterConfig => ({
-  ...config,
-  servers: ['127.0.0.1'],
+  ...onLoopback(config),
   portStart: 0,
 });
 

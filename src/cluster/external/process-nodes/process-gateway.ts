@@ -220,6 +220,7 @@ export class ProcessGateway {
     const tls = this.certificates;
     return {
       ...this.#address(),
+      listen: config.listen,
       nodes: addresses,
       users,
       others: hub.join(node),

@@ -129,7 +129,7 @@ const REAL: readonly (readonly [string, Parameter])[] = [
     },
   ],
   ['port', { get: settings => String(settings.port) }],
-  ['bind', { get: settings => settings.host }],
+  ['bind', { get: settings => settings.listenHost }],
   ['proto-max-bulk-len', { get: ({ limits }) => String(limits.sizes.valueBytes) }],
   ['max-key-len', { get: ({ limits }) => String(limits.sizes.keyBytes) }],
   ['databases', { get: (_settings, engine) => String(engine.databases) }],

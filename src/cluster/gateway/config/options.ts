@@ -86,6 +86,8 @@ export interface GatewayOptions {
   /** Number of this node. */
   readonly node: number;
   readonly host: string;
+  /** Address on which the port opens. Default: `host`. */
+  readonly listen?: string | undefined;
   /**
    * Host name or address that clients receive for nodes that listen on all addresses of their machine. Default: the address to which the
    * client connected.

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { listenHost } from '../../../base/addresses/listen-addresses.js';
 import { type DataLimit, NO_STORE_LIMIT, type StoreLimit } from '../../../store/kv/limits.js';
 import { OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
 import type { ErrorReply } from '../../../store/kv/replies/reply.js';
@@ -20,6 +21,7 @@ import { Users } from './users.js';
 export interface Settings {
   readonly node: number;
   readonly host: string;
+  readonly listenHost: string;
   port: number;
   readonly nodes: readonly NodeEndpoint[];
   readonly hasTls: boolean;
@@ -92,6 +94,7 @@ export function settingsOf(options: GatewayOptions): Settings {
   return {
     node: options.node,
     host: options.host,
+    listenHost: listenHost(options, options.host),
     port: options.port,
     nodes: options.nodes,
     hasTls: options.tls !== undefined,
