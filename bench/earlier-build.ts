@@ -1,5 +1,5 @@
 /**
- * Builds an earlier commit of this project in a separate folder, as far as `raftkv serve` needs it.
+ * Builds an earlier commit of this project in a separate folder.
  *
  * @module
  */
@@ -8,7 +8,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { BenchFlags } from './flags.js';
 import { say } from './results.js';
+import { prepareSavedCode } from './saved-code.js';
 import { scratchFolder } from './scratch.js';
 import { transpileSources } from './transpile.js';
 
@@ -27,26 +29,28 @@ export class NoEarlierBuild extends Error {
 }
 
 /**
- * Calls `use` with the output folder of an earlier build.
+ * Calls `use` with the output folder of an earlier build, after both builds have got the same saved code.
  *
- * @param build output folder of an existing build. Null: `commit` is built, by default the one before the current work.
+ * @param commit is built unless the flags name a build. Default: the commit before the current work.
  * @throws NoEarlierBuild
  */
-export async function withEarlierBuild(
-  build: string | null,
+export async function withEarlierBuild<Result>(
+  { build, port }: BenchFlags,
   commit: string | undefined,
-  use: (folder: string) => Promise<void>,
-): Promise<void> {
+  use: (folder: string) => Promise<Result>,
+): Promise<Result> {
   if (build !== null) {
     if (!existsSync(join(build, 'src/cli/main.js')))
       throw new NoEarlierBuild(`${build} has no src/cli/main.js`);
+    await prepareSavedCode(build, port);
     return use(resolve(build));
   }
   const startedAt = performance.now();
   const earlier = buildEarlier(commit ?? commitBefore());
   say(`built ${earlier.commit} in ${((performance.now() - startedAt) / 1000).toFixed(0)} s`);
   try {
-    await use(earlier.folder);
+    await prepareSavedCode(earlier.folder, port);
+    return await use(earlier.folder);
   } finally {
     earlier.remove();
   }
@@ -62,14 +66,17 @@ function commitBefore(): string {
  * @throws NoEarlierBuild if the commit does not exist (in a shallow clone, or before the first commit), or if it does not build on this
  * machine
  */
-export function buildEarlier(reference: string): EarlierBuild {
+function buildEarlier(reference: string): EarlierBuild {
   const commit = git(['rev-parse', '--verify', '--quiet', `${reference}^{commit}`]);
   if (commit === null || commit === '') throw new NoEarlierBuild(`there is no commit ${reference} here`);
   const { path: root, remove } = scratchFolder('earlier');
   try {
     execFileSync('sh', ['-c', 'git archive --format=tar "$0" | tar -x -C "$1"', commit, root], { cwd: ROOT });
     symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
-    transpileSources(root);
+    // Separate modules would run without saved code and plain fields, and so flatter this build.
+    if (existsSync(join(root, 'scripts/bundle-threads.js')))
+      execFileSync(process.execPath, [join(root, 'scripts/build.js')]);
+    else transpileSources(root);
     return { commit: commit.slice(0, 12), folder: join(root, 'dist'), remove };
   } catch (error) {
     remove();

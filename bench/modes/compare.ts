@@ -19,7 +19,7 @@ import { exitCodeOf, type Outcome, outcomeOf, type Verdict } from '../statistics
 export async function benchCompare(flags: BenchFlags): Promise<void> {
   const commit = flags.names.find(name => !NAMED_SUITES.has(name));
   try {
-    await withEarlierBuild(flags.build, commit, folder => compareWith(folder, flags));
+    await withEarlierBuild(flags, commit, folder => compareWith(folder, flags));
   } catch (error) {
     if (!(error instanceof NoEarlierBuild)) throw error;
     process.stdout.write(`nothing to compare with: ${error.message}\n`);

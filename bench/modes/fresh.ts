@@ -9,6 +9,7 @@ import { describeMachine } from '../machine.js';
 import { versionNumberOf } from '../peers/peer.js';
 import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
+import { prepareSavedCode } from '../saved-code.js';
 import { thousands } from '../statistics/spread.js';
 import { type FreshStore, measureFreshStart, NODE_20, type StoreRounds } from '../stores/fresh-start.js';
 import { figureTable, freshReadmeLines, type Row, ratiosOf } from '../stores/tables.js';
@@ -57,6 +58,7 @@ export async function benchFresh(flags: BenchFlags): Promise<void> {
   const hasNode20 = versionNumberOf(NODE_20) !== undefined;
   if (flags.readme && (etcd === undefined || !hasNode20 || flags.build !== null || flags.quick))
     throw new Error(`--readme needs etcd and ${NODE_20} on the PATH, and takes neither --build nor --quick`);
+  if (flags.build !== null) await prepareSavedCode(flags.build, flags.port);
   // The stores that a ratio compares with `process` run next to it.
   const stores: readonly FreshStore[] = [
     ...(etcd === undefined ? [] : (['etcd'] as const)),

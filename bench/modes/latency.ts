@@ -135,7 +135,7 @@ function report(capacity: number, rows: readonly Row[], flags: BenchFlags): stri
 }
 
 export function benchLatency(flags: BenchFlags): Promise<void> {
-  return withEarlierBuild(flags.build, flags.names[0], async folder => {
+  return withEarlierBuild(flags, flags.names[0], async folder => {
     const capacity = await withCluster(folder, flags.port, capacityOf);
     const starts = flags.roundsGiven ? flags.rounds : STARTS;
     const rows: Row[] = [];

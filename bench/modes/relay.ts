@@ -7,11 +7,10 @@
  */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { resolve } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
 import { startTarget } from '../../tools/try/proxy/start-target.js';
-import { buildEarlier } from '../earlier-build.js';
+import { withEarlierBuild } from '../earlier-build.js';
 import type { BenchFlags } from '../flags.js';
 import { versionOf } from '../peers/peer.js';
 import { startRedis } from '../peers/redis-server.js';
@@ -79,14 +78,10 @@ export async function benchRelay(flags: BenchFlags): Promise<void> {
     await redis.stop();
   }
   const [commit] = flags.names;
-  const built = commit === undefined ? null : buildEarlier(commit);
-  const earlier = flags.build === null ? (built?.folder ?? null) : resolve(flags.build);
-  const restoring = await measureRestoring({
-    port: flags.port,
-    rounds: wantedRounds,
-    durationMs,
-    earlier,
-  }).finally(() => built?.remove());
+  const restore = (earlier: string | null) =>
+    measureRestoring({ port: flags.port, rounds: wantedRounds, durationMs, earlier });
+  const isPaired = commit !== undefined || flags.build !== null;
+  const restoring = await (isPaired ? withEarlierBuild(flags, commit, restore) : restore(null));
   const median = (of: (ways: (typeof rounds)[number]) => number): number => spreadOf(rounds.map(of)).median;
   const added = median(({ gateway, bare }) => gateway.callUs - bare.callUs);
   const share = median(({ gateway, bare }) => gateway.perSecond / bare.perSecond);

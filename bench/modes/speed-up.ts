@@ -14,6 +14,7 @@ import { keepResult, say } from '../results.js';
 import { DEFAULT_LOAD, measureLoadHere } from '../run-load.js';
 import { seriesOf } from '../series-run.js';
 import { serve, THIS_BUILD } from '../serve.js';
+import { shortTestSpeed } from '../short-test.js';
 import { compareBuilds } from '../statistics/comparison.js';
 import { judge } from '../statistics/regression.js';
 import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
@@ -28,6 +29,7 @@ interface Runs {
 type Measure = (earlier: string, flags: BenchFlags) => Promise<Runs>;
 
 const PAIRS = 3;
+const TEST_SECONDS = 5;
 const COLD_MS = 4_000;
 const SIMULATED = 'concurrent-test static --simulated --seed 1 --repeat 2 --vary loss=0,0.2 --vary nodes=3,5';
 
@@ -83,6 +85,11 @@ const ROWS = [
     title: 'writes of four clients at followers (warm)',
     measure: ofSuite({ ...FOLLOWERS, loads: [SET_AT_ALL_FOLLOWERS] }),
   },
+  {
+    word: 'test',
+    title: `calls of \`concurrent-test static --seconds ${TEST_SECONDS}\` (cold)`,
+    measure: inTurn(program => shortTestSpeed(program, TEST_SECONDS)),
+  },
   { word: 'simulated', title: 'calls of a simulated series (cold)', measure: inTurn(simulatedCalls) },
   { word: 'bullmq', title: 'BullMQ jobs, three durable nodes (warm)', measure: ofSuite(BULLMQ) },
 ] as const;
@@ -96,7 +103,7 @@ export async function benchSpeedUp(flags: BenchFlags): Promise<void> {
   const named = ROWS.filter(({ word }) => flags.names.includes(word));
   const commit = flags.names.find(name => ROWS.every(({ word }) => word !== name));
   const rows: (Runs & { readonly title: string })[] = [];
-  await withEarlierBuild(flags.build, commit, async folder => {
+  await withEarlierBuild(flags, commit, async folder => {
     for (const { title, measure } of named.length === 0 ? ROWS : named)
       rows.push({ title, ...(await measure(join(folder, 'src/cli/main.js'), flags)) });
   });

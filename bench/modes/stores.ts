@@ -11,6 +11,7 @@ import { versionNumberOf } from '../peers/peer.js';
 import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
 import { DEFAULT_LOAD } from '../run-load.js';
+import { prepareSavedCode } from '../saved-code.js';
 import {
   type Contender,
   etcdMembers,
@@ -135,6 +136,7 @@ export async function benchStores(flags: BenchFlags): Promise<void> {
   const redis = flags.against.includes('replicated') ? versionNumberOf('redis-server') : undefined;
   if (flags.readme && (etcd === undefined || redis === undefined || flags.build !== null || flags.quick))
     throw new Error('--readme needs etcd and redis-server, and takes neither --build nor --quick');
+  if (flags.build !== null) await prepareSavedCode(flags.build, flags.port);
   const rows = [
     ...(await onLoopback(flags, etcd !== undefined, redis !== undefined)),
     ...(etcd === undefined ? [] : await withDelay(flags)),
