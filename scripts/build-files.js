@@ -34,8 +34,11 @@ export function writeWhole(path, contents) {
   rename(unfinished, path);
 }
 
-/** @returns the result of esbuild, after all files were written */
-export async function buildFiles(settings) {
+/**
+ * @param contentsOf returns what to write for an output file of esbuild
+ * @returns the result of esbuild, after all files were written
+ */
+export async function buildFiles(settings, contentsOf = file => file.contents) {
   const built = await build({
     absWorkingDir: process.cwd(),
     platform: 'node',
@@ -44,7 +47,7 @@ export async function buildFiles(settings) {
     ...settings,
     write: false,
   });
-  for (const { path, contents } of built.outputFiles) writeWhole(path, contents);
+  for (const file of built.outputFiles) writeWhole(file.path, contentsOf(file));
   return built;
 }
 

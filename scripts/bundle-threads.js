@@ -4,9 +4,12 @@
  *
  * @module
  */
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { buildFiles, removeEarlier } from './build-files.js';
 import { ownPlaces } from './own-places.js';
+import { withPlainFields } from './plain-fields.js';
 
 /** The program of each thread. */
 const THREADS = { node: 'node', runtime: 'runtime', 'one-thread': 'runtime', 'test-store': 'test-store' };
@@ -20,21 +23,33 @@ const SETTINGS = {
   external: ['piscina'],
 };
 
+/** A program's name must change with its text, and esbuild's hash does not cover the rewriting. */
+const REWRITER = crc32(readFileSync(new URL('plain-fields.js', import.meta.url))).toString(36);
+
+/** Only the node's program gets plain fields. The other programs pass many more kinds of objects between threads. */
+function contentsOf(file) {
+  if (!basename(file.path).startsWith('node-')) return file.contents;
+  return existsSync(file.path) ? readFileSync(file.path) : Buffer.from(withPlainFields(file.text));
+}
+
 export async function bundleThreads() {
-  const programs = await buildFiles({
-    ...SETTINGS,
-    entryPoints: [...new Set(Object.values(THREADS))].map(name => join('workers', `${name}.ts`)),
-    entryNames: '[name]-[hash]',
-    // src/cluster/common/threads/thread-program.ts calls this function.
-    banner: { js: '(function (exports, require, module, own) {' },
-    footer: { js: '})' },
-    define: { 'import.meta.url': 'own.url' },
-    // Without comments every character fits into one byte. Each thread then reads, stores and frees only a third of the text.
-    minifyWhitespace: true,
-    lineLimit: 120,
-    metafile: true,
-    plugins: [ownPlaces(FOLDER)],
-  });
+  const programs = await buildFiles(
+    {
+      ...SETTINGS,
+      entryPoints: [...new Set(Object.values(THREADS))].map(name => join('workers', `${name}.ts`)),
+      entryNames: `[name]-[hash]-${REWRITER}`,
+      // src/cluster/common/threads/thread-program.ts calls this function.
+      banner: { js: '(function (exports, require, module, own) {' },
+      footer: { js: '})' },
+      define: { 'import.meta.url': 'own.url' },
+      // Without comments every character fits into one byte. Each thread then reads, stores and frees only a third of the text.
+      minifyWhitespace: true,
+      lineLimit: 120,
+      metafile: true,
+      plugins: [ownPlaces(FOLDER)],
+    },
+    contentsOf,
+  );
   const files = new Map(
     Object.entries(programs.metafile.outputs).map(([path, { entryPoint = '' }]) => [
       basename(entryPoint, '.ts'),

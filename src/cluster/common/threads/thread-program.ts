@@ -3,13 +3,13 @@
  *
  * Compiling the program takes longer than all other steps of a thread's start. So the first thread that runs the
  * program saves the compiled code in a file next to it, and every later thread of any process loads this code. Some
- * functions are only compiled when they are called. A thread that runs longer than the earlier ones adds these
+ * functions are only compiled when they are called. A thread that has called more than the earlier ones adds these
  * functions to the file.
  *
  * @module
  */
 import { isAscii } from 'node:buffer';
-import { promises, readFileSync } from 'node:fs';
+import { promises, readFileSync, statSync, utimesSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -22,7 +22,12 @@ import { crc32 } from 'node:zlib';
  * Times after which the compiled code is saved. At the first one, the thread has started, and the code for its start is
  * compiled. The later ones also include code that the first calls needed.
  */
-const KEEP_AFTER_MS = [500, 1_500, 5_000];
+const KEEP_AFTER_MS = [500, 1_500, 5_000] as const;
+const LAST_STAGE = 2;
+/** After the last stage, the code is saved again only if it has grown by this factor. */
+const MIN_GROWTH = 1.02;
+/** Leaders and followers run different code. A random delay lets any of them be the one that saves it. */
+const MAX_JITTER_MS = 300;
 /** Extension of the files with compiled code. These files only work on this machine and are not part of any package. */
 const COMPILED = '.compiled';
 /** The file ends with the stage (the index of the time in `KEEP_AFTER_MS`) and a checksum of everything before it. */
@@ -67,10 +72,31 @@ export function runProgram(folder: string, file: string, thread: string): void {
   const keptStage = kept === null || isRejected ? -1 : kept.stage;
   const keepIfNew = (stage: number): void => {
     // Another thread of the cluster has usually saved this stage in the meantime.
-    if (isRejected || stage > (readCompiled(compiled)?.stage ?? -1)) void keep(script, compiled, stage);
+    if (isRejected || stage > (readCompiled(compiled)?.stage ?? -1))
+      void keep(() => script.createCachedData(), compiled, stage);
   };
   for (const [stage, afterMs] of KEEP_AFTER_MS.entries()) {
     if (stage > keptStage) setTimeout(keepIfNew, afterMs, stage).unref();
+  }
+  if (keptStage !== LAST_STAGE) return;
+  const afterMs = KEEP_AFTER_MS[LAST_STAGE] + MAX_JITTER_MS * Math.random();
+  setTimeout(keepIfGrown, afterMs, script, compiled).unref();
+}
+
+/**
+ * The first run may have been an idle cluster, whose code lacks the path of a write. Serializing the code pauses the
+ * thread, so only one thread of a process does it. That thread tells the others by touching the file.
+ */
+function keepIfGrown(script: Script, path: string): void {
+  try {
+    const { mtimeMs, size } = statSync(path);
+    const now = new Date();
+    if (mtimeMs > now.getTime() - 1000 * process.uptime()) return;
+    utimesSync(path, now, now);
+    const data = script.createCachedData();
+    if (data.length >= MIN_GROWTH * size) void keep(() => data, path, LAST_STAGE);
+  } catch {
+    // The installation is read-only, or belongs to another user.
   }
 }
 
@@ -132,12 +158,12 @@ function unsealed(file: Buffer): { readonly data: Buffer; readonly stage: number
  * Saves the compiled code. Several threads may do this at once, and the process may end at any time, so the file is
  * written under another name and then renamed.
  */
-async function keep(script: Script, path: string, stage: number): Promise<void> {
+async function keep(serialize: () => Buffer, path: string, stage: number): Promise<void> {
   const unfinished = `${path}.${process.pid}-${threadId}${COMPILED}`;
   try {
     const file = await promises.open(unfinished, 'wx', FILE_MODE);
     try {
-      await file.writeFile(sealed(script.createCachedData(), stage));
+      await file.writeFile(sealed(serialize(), stage));
       await file.sync();
     } finally {
       await file.close();

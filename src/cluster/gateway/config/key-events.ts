@@ -25,7 +25,7 @@ export function parseEventClasses(text: string): ReadonlySet<string> | null {
 
 /** Formats event classes like Redis, which omits `n` after `A`. */
 export function formatEventClasses(classes: ReadonlySet<string>): string {
-  const isAll = [...CLASSES_OF_A].every(letter => classes.has(letter));
+  const isAll = Array.from(CLASSES_OF_A).every(letter => classes.has(letter));
   const letters = `${isAll ? 'A' : `${CLASSES_OF_A}n`}KEm`;
   return [...letters].filter(letter => letter === 'A' || classes.has(letter)).join('');
 }

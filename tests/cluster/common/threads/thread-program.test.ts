@@ -4,9 +4,20 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { install } from '@sinonjs/fake-timers';
 import { suite } from 'uvu';
 import { runProgram } from '../../../../src/cluster/common/threads/thread-program.js';
 import { eventually } from '../../../helpers/serve.js';
@@ -66,6 +77,25 @@ test('what was compiled only later, for the first calls, is kept as well', async
   await eventually('more of it', () =>
     Promise.resolve(compiled() === file && statSync(file).size > size ? true : undefined),
   );
+});
+
+test('a later process adds the code that an idle first run has never called', async () => {
+  const file = await runFirst();
+  // The file gets the last stage, and a time before the start of this process.
+  const idle = readFileSync(file);
+  idle.writeUInt8(2, idle.length - 5);
+  idle.writeUInt32LE(crc32(idle.subarray(0, -4)), idle.length - 4);
+  writeFileSync(file, idle);
+  utimesSync(file, 0, 0);
+  const clock = install({ toFake: ['setTimeout'] });
+  try {
+    run();
+    Reflect.get(globalThis, 'halve')(42);
+    clock.runAll();
+  } finally {
+    clock.uninstall();
+  }
+  await eventually('more code', () => Promise.resolve(statSync(file).size > idle.length ? true : undefined));
 });
 
 test('what a disk has changed is not run, but made anew', async () => {
