@@ -10,7 +10,7 @@ import { isKeptThread, serveTasks } from '../src/cluster/common/threads/kept-thr
 import { MACHINE_TIME } from '../src/cluster/common/time/cluster-time.js';
 import { openGateway } from '../src/cluster/gateway/open-gateway.js';
 import { hostRuntime } from '../src/cluster/library/runtime-host.js';
-import { drawHashKey } from '../src/cluster/node-worker/node-host.js';
+import { drawHashKey } from '../src/cluster/node-worker/hash-key.js';
 import { launchInThread } from '../src/cluster/node-worker/one-thread/launch-in-thread.js';
 import { firstCandidateOf, type RuntimeWorkerData } from '../src/cluster/runtime/runtime-protocol.js';
 import { KeptNodeThreads } from '../src/cluster/supervisor/kept-node-threads.js';

@@ -4,41 +4,21 @@
  * @module
  */
 
-import type { ControlRequest, ControlResult } from '../../store/node/control.js';
 import type { NodeDriver } from '../../store/node/driver.js';
 import { DEBUG_VARIABLES } from '../../store/node/status/debug.js';
 import type { NewestRequests } from '../../store/node/status/observation.js';
 import type { ActionKind } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { type Performers, performWith } from '../common/rpc/perform.js';
-import type { NodeClients } from '../control/clients/node-clients.js';
-import type { NodeAddress, NodeApi, OperatorRequest } from '../control/node-protocol.js';
-import type { NodeSockets } from '../router/node-sockets.js';
-import type { KvCalls } from './kv-calls.js';
-import type { NodeClock } from './node-clock.js';
-import type { NodeDisk } from './node-disk.js';
+import type { NodeApi, OperatorRequest } from '../control/node-protocol.js';
+import type { Draining } from './draining.js';
+import type { NodeParts } from './node-assembly.js';
 import type { NodeGateway } from './node-gateway.js';
-import type { NodeLoop } from './node-loop.js';
 
-export interface NodeApiParts {
-  readonly driver: NodeDriver;
-  readonly loop: NodeLoop;
-  readonly clock: NodeClock;
-  readonly disk: NodeDisk;
-  readonly kv: KvCalls;
-  readonly sockets: NodeSockets | undefined;
-  readonly connection: NodeGateway['connection'];
-  readonly clients: NodeClients;
-  readonly setCertificates: NodeGateway['setCertificates'];
-  /** Whether frames were sent to the node that it has not received yet. */
-  readonly hasWaitingFrames: () => boolean;
-  readonly reportNow: () => void;
-  readonly control: (request: ControlRequest) => Promise<ControlResult>;
-  readonly setAddresses: (addresses: readonly NodeAddress[]) => void;
-  readonly drain: NodeApi['drain'];
-  readonly reopen: NodeApi['reopen'];
-  readonly sendReplies: NodeApi['sendReplies'];
-  readonly storeUnresolved: NodeApi['storeUnresolved'];
+/** The steps of a clean stop. */
+interface Shutdown {
+  readonly draining: Draining;
+  readonly endWork: () => Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
@@ -63,8 +43,14 @@ const ENTRY_LIMIT_MS = 200;
 const afterEntryLimit = (): Promise<null> =>
   new Promise(resolve => void setTimeout(() => setImmediate(() => resolve(null)), ENTRY_LIMIT_MS));
 
-export function nodeApi(parts: NodeApiParts): NodeApi {
-  const { driver, loop, clock, disk, kv, clients, control, setAddresses, drain, stop } = parts;
+export function nodeApi(
+  node: NodeParts,
+  gateway: NodeGateway,
+  { draining, endWork, stop }: Shutdown,
+): NodeApi {
+  const { place, driver, loop, clock, disk, reporter, control } = node;
+  const { sockets } = place.links;
+  const { clients } = gateway;
   let operatorRequest: ReturnType<NodeApi['operatorRequest']> = null;
   const actions: Performers = {
     clock: fault => {
@@ -73,20 +59,19 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
     },
     disk: ({ fault }) => {
       // The status must tell the writes before this moment from those after it.
-      parts.reportNow();
+      reporter.report();
       disk.setFault(fault);
       loop.wake();
     },
-    debug: ({ variable }) =>
-      variable === 'direct' ? (parts.sockets?.linked ?? []) : debug(driver, variable),
+    debug: ({ variable }) => (variable === 'direct' ? (sockets?.linked ?? []) : debug(driver, variable)),
     kv: ({ args, isWhole }) => {
       const before = driver.newestRequests;
-      const result = kv.run(args, isWhole);
+      const result = node.clients.kv.run(args, isWhole);
       operatorRequest = requestBetween(before, driver.newestRequests);
       return result;
     },
     connection: action => {
-      if (action.request.kind !== 'call') return parts.connection(action);
+      if (action.request.kind !== 'call') return gateway.connection(action);
       const before = driver.newestRequests;
       let identify = (_request: OperatorRequest | null): void => {};
       operatorRequest = new Promise(resolve => {
@@ -96,7 +81,7 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
         const { batch, readId } = driver.newestRequests;
         identify(requestBetween(before, isWrite ? { ...before, batch } : { ...before, readId }));
       };
-      const answer = parts.connection(action, onSent);
+      const answer = gateway.connection(action, onSent);
       // The gateway still submits a command that it has queued before the connection closed.
       answer
         .then(({ result }) => (result?.unknown === true ? afterEntryLimit() : null))
@@ -105,9 +90,9 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
     },
   };
   return {
-    drain,
-    reopen: parts.reopen,
-    storeUnresolved: parts.storeUnresolved,
+    drain: (limitMs, graceMs) => draining.drain(limitMs, graceMs),
+    reopen: () => draining.reopen(),
+    storeUnresolved: () => draining.storeUnresolved(endWork),
     stop,
     perform: action => performWith<ActionKind>(action, actions),
     paceChanged: () => loop.clockChanged(),
@@ -116,24 +101,28 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
       loop.wake();
     },
     appliedIndex: () => {
-      parts.reportNow();
+      reporter.report();
       return driver.appliedIndex;
     },
     operatorRequest: entered =>
       entered === 'whenever' ? operatorRequest : Promise.race([operatorRequest, afterEntryLimit()]),
     observe: query => {
       const observation = driver.observe(query);
-      const isIdle = observation.isIdle && !parts.hasWaitingFrames() && !loop.isTurnDue;
+      const hasWaitingFrames = place.flags.mailbox.waiting().frames > 0;
+      const isIdle = observation.isIdle && !hasWaitingFrames && !loop.isTurnDue;
       // The status after a step must show the same moment as the step's sentence.
-      if (isIdle && clock.paced.rate === 0) parts.reportNow();
+      if (isIdle && clock.paced.rate === 0) reporter.report();
       return { ...observation, isIdle };
     },
-    setAddresses,
-    listenForNodes: async settings => parts.sockets?.listen(settings) ?? null,
-    setRemoteRuns: runs => parts.sockets?.setRemoteRuns(runs),
-    sendReplies: parts.sendReplies,
-    renewLinkCertificates: tls => parts.sockets?.renew(tls),
-    setCertificates: parts.setCertificates,
+    setAddresses: addresses => {
+      node.addresses.splice(0, node.addresses.length, ...addresses);
+      node.clusterLimit.setAddresses(addresses);
+    },
+    listenForNodes: async settings => sockets?.listen(settings) ?? null,
+    setRemoteRuns: runs => sockets?.setRemoteRuns(runs),
+    sendReplies: limitMs => gateway.sendReplies(limitMs),
+    renewLinkCertificates: tls => sockets?.renew(tls),
+    setCertificates: gateway.setCertificates,
     allowLevel: level => driver.allowLevel(level),
     control,
     setClientFaults: faults => clients.setClientFaults(faults),

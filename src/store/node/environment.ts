@@ -1,5 +1,5 @@
 /**
- * Interface for everything that a driver takes from outside (clock, randomness) and for its results. `NodeHost` implements it.
+ * Interface for everything that a driver takes from outside (clock, randomness) and for its results. `driverEnvironment` implements it.
  *
  * @module
  */

@@ -1,0 +1,97 @@
+/**
+ * Opens what a node needs before its driver can start: its clock, its trace, and the state that it recovers from its disk.
+ *
+ * @module
+ */
+import { deriveSeed, Random } from '../../base/random.js';
+import { codeOf, messageOf } from '../../base/text/errors.js';
+import { ExecutionProgress } from '../../store/kv/progress.js';
+import type { StateMachine } from '../../store/kv/state-machine.js';
+import { loadMachine } from '../../store/node/load-machine.js';
+import type { NodeStorage } from '../../store/storage/node-storage.js';
+import { clientLimits } from '../common/threads/client-limits.js';
+import { Pace } from '../common/time/pace.js';
+import { TraceFile } from '../common/trace-file.js';
+import type { NodeAddress } from '../control/node-protocol.js';
+import { MessageTrace } from './message-trace.js';
+import { NodeClock } from './node-clock.js';
+import { type NodeDisk, openNodeDisk, openNodeStorage } from './node-disk.js';
+import type { NodePlace } from './node-place.js';
+import { RoundSharing } from './round-sharing.js';
+
+interface Recovered {
+  readonly disk: NodeDisk;
+  readonly storage: NodeStorage;
+  readonly machine: StateMachine;
+}
+
+export interface NodeResources extends Recovered {
+  readonly place: NodePlace;
+  readonly pace: Pace;
+  readonly clock: NodeClock;
+  readonly random: Random;
+  readonly trace: TraceFile | null;
+  readonly messageTrace: MessageTrace | null;
+  /** Shared with the gateway and updated in place. */
+  readonly addresses: NodeAddress[];
+  readonly sharing: RoundSharing;
+}
+
+/** @throws any problem that storage finds */
+export function openResources(place: NodePlace): NodeResources {
+  const { spec, time, rig } = place;
+  const pace = new Pace(spec.pace, time.sharedMs);
+  const trace = openTrace(place);
+  const messageTrace = trace === null ? null : new MessageTrace(trace, spec.node, pace);
+  const addresses = [...spec.addresses];
+  const sharing = new RoundSharing(place, addresses);
+  const clock = new NodeClock(spec.clock, pace, time);
+  const { disk, storage, machine } = recover(place, trace);
+  rig?.recovered(storage, machine);
+  const random = new Random(deriveSeed(spec.seed, storage.recovery.starts));
+  disk.setFault(spec.diskFault);
+  return { place, pace, clock, random, trace, messageTrace, addresses, sharing, disk, storage, machine };
+}
+
+/** Reads the snapshot and the log. A failure closes the disk and the trace. */
+function recover(place: NodePlace, trace: TraceFile | null): Recovered {
+  const { spec, flags, time, rig } = place;
+  const diskRandom = new Random(deriveSeed(spec.seed, spec.incarnation));
+  const disk = openNodeDisk(
+    rig === undefined ? spec.disk : { kind: 'given', disk: rig.disk },
+    diskRandom,
+    change => place.emit({ kind: 'file', change }),
+    time,
+    place.reuseMemory,
+    flags.activity,
+  );
+  try {
+    const storage = openNodeStorage(
+      disk.disk,
+      spec,
+      detail => place.emit({ kind: 'event', detail }),
+      rig?.segmentBytes,
+      rig?.chance,
+    );
+    const machine = loadMachine(storage, spec.level);
+    machine.progress = new ExecutionProgress(place.progress ?? flags.progress);
+    machine.readLimits = clientLimits(spec.config).script;
+    return { disk, storage, machine };
+  } catch (error) {
+    disk.end();
+    trace?.close();
+    throw error;
+  }
+}
+
+/** The runtime has opened the same file at its start. If its folder was deleted since then, the node must still restart. */
+function openTrace(place: NodePlace): TraceFile | null {
+  const { traceFile } = place.spec;
+  try {
+    return traceFile === null ? null : new TraceFile(traceFile);
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+    place.emit({ kind: 'event', detail: { code: 'trace-lost', message: messageOf(error) } });
+    return null;
+  }
+}
