@@ -6,7 +6,8 @@
 
 import type { Generation } from '../../src/cluster/router/forwarding-table.js';
 import { messageAt, messageCount, packFrame } from '../../src/cluster/router/frame-pack.js';
-import { type Drop, Router, type RouterOptions } from '../../src/cluster/router/router.js';
+import { Router } from '../../src/cluster/router/router.js';
+import type { Drop, RouterOptions } from '../../src/cluster/router/router-options.js';
 import { nodeIndex } from '../../src/store/node/peer-id.js';
 import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../src/store/node/wire/frame.js';
 

@@ -47,7 +47,7 @@ export function applyFaults(router: Router, { links, layers, nodes = router.size
   router.grow(size);
   if (layers === undefined) applyAsEdits(router, links, size);
   else router.layers.load(layers);
-  if (links.length === 0) router.releaseHeld();
+  if (links.length === 0) router.held.deliverAll();
 }
 
 /** Sets only what an older version has changed, so that a random fault stays in its layer. */

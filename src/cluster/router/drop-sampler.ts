@@ -4,7 +4,7 @@
  * @module
  */
 import type { LossDetail } from '../../contract/status/event-detail.js';
-import type { Drop } from './router.js';
+import type { Drop } from './router-options.js';
 
 /** Minimum time between two reports. */
 const INTERVAL_MS = 5_000;

@@ -13,7 +13,7 @@ import { type Matrix, validateMatrix } from './matrix.js';
 import type { Router } from './router.js';
 
 /** Owner of the links: a router, or the network of a simulation. */
-export interface Links extends Pick<Router, 'size' | 'faults' | 'setFaults' | 'layers' | 'releaseHeld'> {
+export interface Links extends Pick<Router, 'size' | 'faults' | 'setFaults' | 'layers' | 'held'> {
   readonly language: Pick<Router['language'], 'numberOf'>;
 }
 
@@ -70,7 +70,7 @@ export class LinkControl {
   /** Removes the faults of all links and releases the messages that they hold. */
   heal(): void {
     for (const [from, to] of this.#links(null, null)) this.#router.setFaults(from, to, PERFECT_LINK);
-    this.#router.releaseHeld();
+    this.#router.held.deliverAll();
   }
 
   #links(from: NodeSelector, to: NodeSelector): readonly (readonly [number, number])[] {

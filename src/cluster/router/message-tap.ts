@@ -67,7 +67,7 @@ export class MessageTap {
     return this.#cancelEnd !== null || this.#listener !== null;
   }
 
-  /** Sets the only listener. Null removes it. */
+  /** Sets the only listener. While it is set, no frame skips the router. Null removes it. */
   listen(listener: MessageListener | null): void {
     this.#listener = listener;
     this.#onSwitch();
@@ -110,6 +110,11 @@ export class MessageTap {
   /** Records a frame that was delivered or lost as a whole. */
   noteFrame({ from, to, quiet }: Frame, messages: readonly PackedMessage[], fate: MessageFate): void {
     for (const message of messages) this.note(from, to, message, fate, quiet !== undefined);
+  }
+
+  /** Records messages that a link passes without a delay. `noteRelease` then gives them their fate, and counts their copies. */
+  notePassing(from: number, to: number, messages: readonly PackedMessage[]): void {
+    if (this.isOn) for (const message of new Set(messages)) this.note(from, to, message, 'held');
   }
 
   /** @param isQuiet true for a heartbeat that needs no reply */

@@ -1,6 +1,5 @@
 /**
- * One directed link of the router: its faults, its counters and the messages that it holds. The link decides what
- * happens to each message, but does not deliver it.
+ * One cell of the connection matrix: a directed link with its faults, its counters and the messages that it holds.
  *
  * @module
  */
@@ -9,8 +8,7 @@ import type { Random } from '../../base/random.js';
 import type { LinkFaults } from '../../contract/link-faults.js';
 import { isPerfect, PERFECT_LINK } from '../../contract/link-faults.js';
 import type { LinkCounters } from '../../contract/status/status.js';
-import type { Frame } from '../../store/node/wire/frame.js';
-import { messageAt, messageCount, type PackedMessage } from './frame-pack.js';
+import type { PackedMessage } from './frame-pack.js';
 import { LinkQueue, type QueueLimits } from './link-queue.js';
 import type { MessageLanguage } from './message-language.js';
 
@@ -19,20 +17,20 @@ export const REORDER_LAG_MS = 20;
 
 export type DropReason = 'drop' | 'filter' | 'overflow' | 'node-down' | 'mailbox-full';
 
-/** Returns the travel time of a message of this type, in addition to the faults of its link. Null: see `admit`. */
+/** Returns the travel time of a type of message, which adds to the delay of its link. Null: none, and the message overtakes held ones. */
 export type TravelMs = (kind: number) => number | null;
 
 export const longestDelayMs = ({ delayMs, jitterMs }: LinkFaults): number => delayMs + jitterMs;
 
-const NO_TIME: TravelMs = () => 0;
-
-/** The faults that `decide` and `admit` apply. The compiler rejects a new fault until it stands here. */
+/** The faults that `Router.receive` and `dueTimes` apply. The compiler rejects a new fault until it stands here. */
 type AppliedFaults = Pick<
   LinkFaults,
   'drop' | 'delayMs' | 'jitterMs' | 'duplicate' | 'reorder' | 'clogged' | 'filtered'
 >;
 
 export class RouterLink {
+  readonly from: number;
+  readonly to: number;
   readonly queue: LinkQueue;
   readonly #language: MessageLanguage;
   #faults: AppliedFaults = PERFECT_LINK;
@@ -42,7 +40,9 @@ export class RouterLink {
   readonly #filteredKinds = new Set<number>();
   readonly #counters = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
 
-  constructor(limits: QueueLimits, language: MessageLanguage) {
+  constructor(from: number, to: number, limits: QueueLimits, language: MessageLanguage) {
+    this.from = from;
+    this.to = to;
     this.queue = new LinkQueue(limits);
     this.#language = language;
   }
@@ -92,56 +92,23 @@ export class RouterLink {
     this.#counters.dropped += messages;
   }
 
-  /**
-   * Decides what happens to each message of a frame. Returns the messages that pass immediately. The others are held or
-   * dropped.
-   *
-   * `travelMs` returns the travel time for a type of message while the cluster is slowed down, so that users can see
-   * the messages travel. Null: the message has no travel time and does not wait for earlier messages.
-   */
-  admit(
-    frame: Frame,
-    nowMs: number,
-    random: Random,
-    onDrop: (reason: DropReason, message: PackedMessage) => void,
-    onHold: (message: PackedMessage) => void,
-    travelMs: TravelMs = NO_TIME,
-  ): readonly PackedMessage[] {
-    const passing: PackedMessage[] = [];
-    for (let position = 0; position < messageCount(frame); position++) {
-      const message = messageAt(frame, position);
-      // If the link holds nothing, forget the due time of its last message. That message may have been released early, and new messages
-      // need not wait for its original time.
-      if (this.queue.length === 0) this.#inOrderDueMs = 0;
-      const fate = this.decide(message.kind, nowMs, random, travelMs);
-      if (typeof fate === 'string') {
-        this.#counters.dropped++;
-        onDrop(fate, message);
-        continue;
-      }
-      this.#counters.duplicated += fate.length - 1;
-      for (const dueMs of fate) {
-        if (dueMs <= nowMs && !this.#faults.clogged) passing.push(message);
-        else {
-          onHold(message);
-          this.#hold(message, dueMs, onDrop);
-        }
-      }
-    }
-    return passing;
+  filters(kind: number): boolean {
+    return this.#filteredKinds.has(kind);
   }
 
   /**
-   * Returns why the link drops a message, or the time at which each of its copies is due. The simulator decides its
-   * messages here, too. The random numbers are drawn in a fixed order: drop, duplicate, then for each copy travel time,
-   * reorder and jitter.
+   * Returns the time at which each copy of a message is due. The random numbers are drawn in a fixed order: duplicate, then for each copy
+   * travel time, reorder and jitter.
    */
-  decide(kind: number, nowMs: number, random: Random, travelMs: TravelMs): DropReason | readonly number[] {
-    if (this.#filteredKinds.has(kind)) return 'filter';
-    if (random.chance(this.#faults.drop)) return 'drop';
+  dueTimes(kind: number, nowMs: number, random: Random, travelMs: TravelMs): readonly number[] {
+    // If the link holds nothing, forget the due time of its last message. That message may have been released early, and new messages
+    // need not wait for its original time.
+    if (this.queue.length === 0) this.#inOrderDueMs = 0;
     const isDuplicated = random.chance(this.#faults.duplicate);
     const dueMs = this.#dueMs(nowMs, random, travelMs(kind));
-    return isDuplicated ? [dueMs, this.#dueMs(nowMs, random, travelMs(kind))] : [dueMs];
+    if (!isDuplicated) return [dueMs];
+    this.#counters.duplicated++;
+    return [dueMs, this.#dueMs(nowMs, random, travelMs(kind))];
   }
 
   /**
@@ -158,14 +125,9 @@ export class RouterLink {
     return this.#inOrderDueMs;
   }
 
-  #hold(
-    message: PackedMessage,
-    dueMs: number,
-    onDrop: (reason: DropReason, message: PackedMessage) => void,
-  ): void {
+  /** @returns false if the queue is full */
+  hold(message: PackedMessage, dueMs: number): boolean {
     this.#counters.delayed++;
-    if (this.queue.hold(message, dueMs)) return;
-    this.#counters.dropped++;
-    onDrop('overflow', message);
+    return this.queue.hold(message, dueMs);
   }
 }

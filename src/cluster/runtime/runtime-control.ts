@@ -98,7 +98,7 @@ export class RuntimeControl extends SupervisedControl {
   async #debug(action: ClusterAction<'debug'>): Promise<unknown> {
     const { node, variable } = action;
     if (variable === 'conn_mat') return this.matrix();
-    if (variable === 'flights') return this.#runtime.router.latestMessages(MAX_FLIGHTS);
+    if (variable === 'flights') return this.#runtime.router.tap.latest(MAX_FLIGHTS);
     if (variable === 'followed') return this.#narrator().watch();
     if (variable === 'fates') return this.#runtime.fates.list();
     if (variable === 'roll-call') return beginRollCall(this.#runtime, node);
@@ -167,7 +167,7 @@ export class RuntimeControl extends SupervisedControl {
   #messages(node: number, other: number): unknown {
     this.#runtime.roster.get(node);
     this.#runtime.roster.get(other);
-    return this.#runtime.router.messagesBetween(node, other);
+    return this.#runtime.router.tap.between(node, other);
   }
 
   /** Returns the node in this process for a command without a given node. */

@@ -133,7 +133,7 @@ export class TimeControl {
     const { speedChanges } = this;
     const isOverruled = (): boolean => this.#speedChanges !== speedChanges;
     const before = this.#parts.terms();
-    router.soughtKind = until.kind === 'message' ? until.message : null;
+    router.stepping.soughtKind = until.kind === 'message' ? until.message : null;
     pace.stopAt(until.kind);
     this.#go(this.#goingSpeed);
     const limitMs = Math.min(WAIT_LIMIT_MS, STEP_LIMIT_MS / this.#goingSpeed);
@@ -147,7 +147,7 @@ export class TimeControl {
     }
     if (isOverruled()) throw new ControlError('refused', 'the speed was set during the step');
     if (until.kind === 'term') return this.#newTerm(before);
-    const message = router.stoppedBy;
+    const message = router.stepping.stoppedBy;
     if (message === null) throw new ControlError('refused', 'time was stopped by nothing');
     return { kind: 'message', message };
   }
@@ -167,7 +167,7 @@ export class TimeControl {
 
   #setPace(speed: number): void {
     this.#parts.pace.set(speed);
-    this.#parts.router.paceChanged();
+    this.#parts.router.slowMotion.paceChanged();
     this.#parts.sendToNodes();
   }
 }

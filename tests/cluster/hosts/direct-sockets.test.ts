@@ -114,7 +114,7 @@ test(
     assert.equal([a.send(), b.send()], [false, true]);
     a.router.setFaults(0, 1, { drop: 0 });
     assert.is(a.send(), true);
-    a.router.latestMessages(1);
+    a.router.tap.latest(1);
     assert.is(a.send(), false);
   }),
 );

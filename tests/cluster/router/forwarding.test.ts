@@ -121,10 +121,10 @@ forwarding('a node that is added is free like the others', () => {
 
 forwarding('while messages are watched all of them pass the router', () => {
   const { harness, table } = tabled();
-  harness.router.messagesBetween(0, 1);
+  harness.router.tap.between(0, 1);
   assert.equal(free(table), '');
   harness.advance(4_000);
-  harness.router.messagesBetween(0, 1);
+  harness.router.tap.between(0, 1);
   harness.advance(4_000);
   assert.equal(free(table), '');
   harness.advance(1_001);

@@ -7,12 +7,12 @@ const test = suite('messages of a link');
 /** Creates a router that has received one request for the messages between 0 and 1. */
 function watched(): RouterHarness {
   const harness = new RouterHarness(3, 1);
-  harness.router.messagesBetween(0, 1);
+  harness.router.tap.between(0, 1);
   return harness;
 }
 
 function fates(harness: RouterHarness): readonly string[] {
-  return harness.router.messagesBetween(0, 1).messages.map(({ from, to, fate }) => `${from}${to} ${fate}`);
+  return harness.router.tap.between(0, 1).messages.map(({ from, to, fate }) => `${from}${to} ${fate}`);
 }
 
 test('nothing is noted before somebody looks, nor long after', () => {
@@ -47,7 +47,7 @@ test('a message that is held is told as such until it goes, with when it went', 
   assert.equal(fates(harness), ['01 held']);
   harness.nowMs += 40;
   harness.router.setFaults(0, 1, { clogged: false });
-  const [message] = harness.router.messagesBetween(0, 1).messages;
+  const [message] = harness.router.tap.between(0, 1).messages;
   assert.is(message?.fate, 'delivered');
   assert.is((message?.settledAtMs ?? 0) - (message?.atMs ?? 0), 40);
 });
@@ -56,7 +56,7 @@ test('a message the link doubles is one message, delivered twice', () => {
   const harness = watched();
   harness.router.setFaults(0, 1, { duplicate: 1 });
   harness.send(0, 1, [1]);
-  const { messages } = harness.router.messagesBetween(0, 1);
+  const { messages } = harness.router.tap.between(0, 1);
   assert.equal(
     messages.map(({ fate, copies }) => [fate, copies]),
     [['delivered', 2]],
@@ -66,7 +66,7 @@ test('a message the link doubles is one message, delivered twice', () => {
 test('only the newest of a busy link are kept', () => {
   const harness = watched();
   for (let number = 0; number < 1_000; number++) harness.send(0, 1, [number]);
-  const { messages } = harness.router.messagesBetween(0, 1);
+  const { messages } = harness.router.tap.between(0, 1);
   assert.is(messages.length, 200);
   assert.is(messages.at(-1)?.sequence, 1_000);
 });

@@ -253,7 +253,7 @@ export class ObservedCluster extends Cluster {
 
   /** Returns the messages in both directions. They are recorded from the first call on. */
   messages(from: number, to: number): LinkMessages {
-    const { messages } = this.router.messagesBetween(from, to);
+    const { messages } = this.router.tap.between(from, to);
     return { link: { from, to }, messages, epochMs: 0, problem: '' };
   }
 }

@@ -44,7 +44,7 @@ export abstract class ProcessControl extends SupervisedControl {
     if (other !== undefined) {
       this.#checkNode(node);
       this.#checkNode(Number(other));
-      return this.#router.messagesBetween(node, Number(other));
+      return this.#router.tap.between(node, Number(other));
     }
     const raft = this.status().nodes.find(found => found.node === node)?.raft ?? null;
     if (variable === 'all') return raft;

@@ -12,8 +12,9 @@ import type { Answer } from '../../common/reasons/fact.js';
 import { messageName } from '../../common/reasons/step-text.js';
 import { ControlError } from '../../common/rpc/control-error.js';
 import type { OperatorRequest } from '../../control/node-protocol.js';
+import type { HeldMessage } from '../../router/held-messages.js';
 import type { MessageFate } from '../../router/message-tap.js';
-import type { HeldMessage, Router } from '../../router/router.js';
+import type { Router } from '../../router/router.js';
 import type { TimeControl } from '../time-control.js';
 import { ClusterObserver, majorityOf, type ObservedCluster } from './cluster-observer.js';
 import { ElectionStory } from './election-story.js';
@@ -151,7 +152,7 @@ export class Narrator {
       recording.expectLoss(next);
       // The leader may have repeated the message.
       for (let copy: MessageInFlight | undefined = next; copy !== undefined; ) {
-        router.dropHeld(copy.held);
+        router.held.drop(copy.held);
         copy = recording.inFlight.find(other => messageName(other) === messageName(next));
       }
       await this.#update(recording);
@@ -184,10 +185,10 @@ export class Narrator {
     const { router, time } = this.#parts;
     const previous = this.#recording;
     previous?.end();
-    const recording = new Recording((previous?.id ?? 0) + 1, subject, () => router.heldMessages());
+    const recording = new Recording((previous?.id ?? 0) + 1, subject, () => router.held.inFlight());
     this.#recording = recording;
     this.#observer = new ClusterObserver(this.#parts);
-    router.listen((from, to, message, fate) => {
+    router.tap.listen((from, to, message, fate) => {
       if (recording.add(from, to, message, FATES[fate] ?? 'lost')) time.interrupt();
     });
     this.#pollLater(recording);
@@ -207,7 +208,7 @@ export class Narrator {
     recording.end();
     if (recording !== this.#recording) return;
     this.#cancelPoll();
-    this.#parts.router.listen(null);
+    this.#parts.router.tap.listen(null);
   }
 
   #pollLater(recording: Recording): void {
@@ -256,7 +257,7 @@ export class Narrator {
       }
       const deliverable = recording.inFlight.filter(({ held }) => !this.#isDelayed(held));
       const wave = recording.story?.nextOf(deliverable) ?? [];
-      for (const { held } of wave) router.deliverHeld(held);
+      for (const { held } of wave) router.held.deliver(held);
       if (wave.length === 0) await time.pass(SLICE_MS);
       await this.#update(recording);
     }
@@ -270,9 +271,9 @@ export class Narrator {
 
   #dropAny(): string {
     const { router } = this.#parts;
-    const [next] = router.heldMessages();
+    const [next] = router.held.inFlight();
     if (next === undefined) throw new ControlError('refused', 'no message is in flight');
-    router.dropHeld(next);
+    router.held.drop(next);
     return `n${next.from} → n${next.to} ${router.language.nameOf(next.message.kind)} is lost`;
   }
 }

@@ -12,7 +12,7 @@ import type { Answer, FollowedMessage } from '../../common/reasons/fact.js';
 import { publishedMessage } from '../../common/reasons/fact.js';
 import { StepWriter } from '../../common/reasons/step-text.js';
 import type { PackedMessage } from '../../router/frame-pack.js';
-import type { HeldMessage } from '../../router/router.js';
+import type { HeldMessage } from '../../router/held-messages.js';
 import { inOrderOfTime } from './election-order.js';
 import type { Moment, Passage, Story } from './story.js';
 

@@ -179,7 +179,7 @@ export class WriteFates {
   }
 
   #isInFlight(origin: number, batch: BatchIdentity): boolean {
-    return this.#parts.router.queuedFrom(origin).some(({ kind, bytes }) => {
+    return this.#parts.router.held.sentBy(origin).some(({ kind, bytes }) => {
       if (MESSAGE_KINDS[kind] !== 'Propose') return false;
       const message = decodeMessage(kind, bytes);
       return message.type === 'Propose' && message.entries.some(({ data }) => isBatch(data, batch));

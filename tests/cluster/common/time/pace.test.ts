@@ -54,7 +54,7 @@ test('slowed messages keep their order, and questions for the time overtake them
   // The harness replaces the clock of the pace with its own.
   Object.defineProperty(pace, 'lostMs', { get: () => 0 });
   pace.set(0.5);
-  harness.router.paceChanged();
+  harness.router.slowMotion.paceChanged();
   for (let number = 0; number < 30; number++) harness.send(0, 1, [number], 'AppendEntries');
   harness.send(0, 1, [99], 'ClockQuery');
   assert.deepEqual(harness.numbers(), [99]);
@@ -64,7 +64,7 @@ test('slowed messages keep their order, and questions for the time overtake them
     Array.from({ length: 30 }, (_, number) => number),
   );
   pace.set(1);
-  harness.router.paceChanged();
+  harness.router.slowMotion.paceChanged();
   harness.send(0, 1, [100]);
   assert.equal(harness.numbers().at(-1), 100);
 });

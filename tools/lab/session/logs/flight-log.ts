@@ -77,8 +77,8 @@ export class FlightLog {
     const { dropped } = router.counters(frame.from, frame.to);
     toRouter(frame);
     if (router.counters(frame.from, frame.to).dropped > dropped) this.#add({ frame, arrivesMs: null });
-    const delayed = router
-      .heldMessages()
+    const delayed = router.held
+      .inFlight()
       .filter(({ message }) => message.id === tag)
       .map(({ message }) => ({ frame, arrivesMs: message.dueMs + this.#machine.plan.network.minMs }));
     for (const flight of delayed) this.#add(flight);

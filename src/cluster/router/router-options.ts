@@ -1,0 +1,40 @@
+/**
+ * What a router takes from its owner, and what it reports back.
+ *
+ * @module
+ */
+import type { Pace } from '../common/time/pace.js';
+import type { ForwardingTable } from './forwarding-table.js';
+import type { QueueLimits } from './link-queue.js';
+import type { MessageLanguage } from './message-language.js';
+import type { DropReason } from './router-link.js';
+
+export interface Drop {
+  readonly from: number;
+  readonly to: number;
+  readonly reason: DropReason;
+  /** Type of the lost message. Null for a whole frame, or for a type that this version does not know. */
+  readonly kind: string | null;
+}
+
+export interface RouterOptions {
+  readonly size: number;
+  readonly seed: number;
+  /** Current time of a monotonic clock, in milliseconds. */
+  readonly now: () => number;
+  /** Speed of time for the messages that links hold. Default: the speed of `now`. */
+  readonly pace?: Pace;
+  /** Minimum and maximum travel time of a message while the cluster is slowed down, so that users can see it. */
+  readonly travelMs?: readonly [min: number, max: number];
+  /** Runs `action` once after a delay. Returns a function that cancels it. */
+  readonly schedule: (action: () => void, delayMs: number) => () => void;
+  readonly limits?: QueueLimits;
+  /** Default: the message types of this project's own nodes. */
+  readonly language?: MessageLanguage;
+  /** Table for nodes of this process that deliver frames directly. Without it, all frames pass through the router. */
+  readonly forwarding?: ForwardingTable;
+  /** Called for every lost message or frame. It runs on the data path, so it must be fast. */
+  readonly onDrop?: (drop: Drop) => void;
+  /** Called after the faults of a link were changed. */
+  readonly onFaults?: () => void;
+}
