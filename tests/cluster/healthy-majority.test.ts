@@ -10,14 +10,14 @@ import type { Redis } from 'ioredis';
 import { test } from 'uvu';
 import { statusText } from '../../src/cluster/chaos/status-text.js';
 import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.js';
-import { isLong } from '../helpers/long-form.js';
+import { casesOf, isLong } from '../helpers/long-form.js';
 import { inCluster, type Scene } from './gateway/virtual-scene.js';
 
 const ELECTION_MS = 300;
 const TIMERS = { heartbeatMs: 50, electionTimeoutMinMs: 150, electionTimeoutMaxMs: ELECTION_MS };
 /** `docs/guarantees.md` states this number. */
 const RESUME_ELECTIONS = 10;
-const SEEDS = isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2];
+const SEEDS = isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1];
 
 /** `SICK` stands for the node, and `PEER` for one of the other two. */
 const bothWays = (verb: string, value = ''): string[] => [
@@ -118,7 +118,7 @@ async function longestWaitsMs(
   }
 }
 
-for (const fault of [...FAULTS, ...FILTERS]) {
+for (const fault of [...FAULTS, ...casesOf(FILTERS, 4)]) {
   for (const role of ['leader', 'follower'] as const) {
     const serving = role === 'leader' ? (EXCEPTIONS_AT_LEADER[fault] ?? 2) : 2;
     test(`${serving} other nodes serve while the ${role} has "${fault}"`, async () => {
@@ -156,7 +156,7 @@ async function followAdvice(scene: Scene, fault: string, sick: number, stopped: 
 /** The cluster has a spare voter despite these faults, and `status` must say so. */
 const HARMLESS = ['loss SICK * 0.1', 'delay SICK * 20ms', 'disk SICK slow 20', 'duplicate SICK * 1'];
 
-for (const fault of new Set([...FAULTS, ...FILTERS, ...HARMLESS])) {
+for (const fault of new Set([...casesOf([...FAULTS, ...FILTERS], 6), ...HARMLESS])) {
   for (const role of ['leader', 'follower'] as const) {
     test(`any voter may stop if status says so while the ${role} has "${fault}"`, async () => {
       for (const seed of isLong ? SEEDS : SEEDS.slice(0, 1)) {

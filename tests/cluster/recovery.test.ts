@@ -7,7 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { COMMAND_NAMES, COMMANDS, usageOf } from '../../src/cluster/chaos/language/command-table.js';
 import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.js';
-import { isLong } from '../helpers/long-form.js';
+import { casesOf, isLong } from '../helpers/long-form.js';
 import { type Load, type Period, withBusyLinks } from './busy-links.js';
 
 /** `docs/guarantees.md` states these two numbers. */
@@ -149,7 +149,7 @@ function testRecovery(lines: string, load: Load): void {
   });
 }
 
-for (const lines of Object.values(TRIALS).flat()) testRecovery(lines, USUAL);
+for (const lines of casesOf(Object.values(TRIALS).flat(), 15)) testRecovery(lines, USUAL);
 for (const load of OTHER_LOADS) for (const lines of LOSSES) testRecovery(lines, load);
 
 test.run();

@@ -11,6 +11,7 @@ import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
+import { casesOf } from '../helpers/long-form.js';
 import { eventually } from '../helpers/serve.js';
 
 const test = suite('examples for clients');
@@ -148,7 +149,9 @@ async function writesAgain(writer: ReturnType<typeof startWriter>): Promise<void
   assert.is(writer.child.exitCode, null, writer.errors);
 }
 
-for (const fault of ['kill 0', 'isolate 0', 'disk 0 full', 'disk 0 slow 60s', 'pause 0']) {
+const FAULTS = ['kill 0', 'isolate 0', 'disk 0 full', 'disk 0 slow 60s', 'pause 0'];
+
+for (const fault of casesOf(FAULTS, 1)) {
   test(`each example writes again while "${fault}" lasts for the leader, its first sentinel`, async () => {
     await cluster.stop();
     await start();

@@ -5,6 +5,8 @@
  * @module
  */
 export const isLong = process.env.RAFTKV_LONG_TESTS === '1';
+/** A search runs the short form with its own seed. It is not bound by the budget of CI, so some files give it more cases. */
+export const isLongOrSearch = isLong || process.env.TEST_SEED !== undefined;
 const TIMES_LONGER = 10;
 const LEAST = 50;
 

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClientConnection } from '../../src/base/client/connection.js';
+import { casesOf } from '../helpers/long-form.js';
 import { atRate, type LongLinks, timeOf, withLongLinks } from './long-links.js';
 
 const CALLS = 200;
@@ -47,13 +48,15 @@ const placesOf = ({ leader, followers }: LongLinks) =>
     ['a follower', followers.at(-1) ?? 0, 2],
   ] as const;
 
-for (const { nodes, delayMs, clients, gapMs } of [
+const LAYOUTS = [
   { nodes: 3, delayMs: 80, clients: 64, gapMs: 16 },
   { nodes: 3, delayMs: 80, clients: 1, gapMs: 1 },
   { nodes: 3, delayMs: 20, clients: 8, gapMs: 2 },
   { nodes: 5, delayMs: 20, clients: 1, gapMs: 8 },
   { nodes: 5, delayMs: 80, clients: 64, gapMs: 4 },
-]) {
+];
+
+for (const { nodes, delayMs, clients, gapMs } of casesOf(LAYOUTS, 2)) {
   test(`${nodes} nodes ${delayMs} ms apart, ${clients} connections: no call waits for another's round trip`, () =>
     withLongLinks({ nodes, delayMs }, async links => {
       for (const [place, node, trips] of placesOf(links)) {

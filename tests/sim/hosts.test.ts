@@ -12,10 +12,13 @@ import { simulateHosts } from '../../src/sim/hosts/host-simulation.js';
 import { Patches } from '../../src/sim/mutants/mutant.js';
 import { ForwardingFile } from '../../src/store/storage/disk/disk.js';
 import { withThreeHosts } from '../cluster/hosts/simulated-hosts.js';
-import { isLong } from '../helpers/long-form.js';
+import { casesOf, inLongForm, isLong } from '../helpers/long-form.js';
 
 const WITH_EVERY_STEP = [3, 23, 31, 34, 53, 54, 88];
-const SEEDS = new Set([...WITH_EVERY_STEP, ...Array.from({ length: isLong ? 30 : 0 }, (_, at) => at + 1)]);
+const SEEDS = new Set([
+  ...casesOf(WITH_EVERY_STEP, 2),
+  ...Array.from({ length: isLong ? 30 : 0 }, (_, at) => at + 1),
+]);
 
 const kinds = new Set<string>();
 
@@ -28,7 +31,7 @@ for (const seed of SEEDS) {
   });
 }
 
-test('in these seeds, hosts join, leave, move and lose their disks', () => {
+inLongForm(test)('in these seeds, hosts join, leave, move and lose their disks', () => {
   const expected =
     'add cut-removal damage-disk damage-node end found harm-cache lose-disk move-all readdress reinstall remove return-volume revert-disk revive-founders sleep unmount-all upgrade wake';
   assert.equal([...kinds].sort(), expected.split(' '));

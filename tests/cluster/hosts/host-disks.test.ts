@@ -9,6 +9,7 @@ import { statusText } from '../../../src/cluster/chaos/status-text.js';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { healthOf } from '../../../src/ops/metrics/metrics-server.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 import { getSurely, putSurely } from '../cluster-helpers.js';
 import { A, B, C, D, Hosts, PORT, withHosts } from './real-hosts.js';
@@ -60,72 +61,75 @@ test('a host keeps its node through a lost, damaged or unwritable cluster.json, 
     await rollCall(C, 'may stop');
   }));
 
-test('a grown first host stops with an old disk, shows a second cluster, and founds none if it is told of the first', async () => {
-  const hosts = new Hosts({ servers: [A] });
-  const [directory, image, existsFile] = [
-    join(hosts.root, A),
-    join(hosts.root, 'image'),
-    join(hosts.root, 'exists'),
-  ];
-  const startOthers = () => Promise.all([B, C].map(host => hosts.start(host, { ...SECURED, join: A })));
-  const wipe = async (): Promise<void> => {
-    await hosts.stop(A, B, C);
-    rmSync(directory, { recursive: true });
-  };
-  try {
-    await putSurely(await hosts.start(A, { ...SECURED, existsFile }), 'key', 'value');
-    await hosts.stop(A);
-    cpSync(directory, image, { recursive: true });
-    await hosts.start(A, SECURED);
-    for (const host of [B, C]) await hosts.at(A).addHost(host);
-    await startOthers();
-    await putSurely(hosts.at(A), 'grown', 'yes');
+inLongForm(test)(
+  'a grown first host stops with an old disk, shows a second cluster, and founds none if it is told of the first',
+  async () => {
+    const hosts = new Hosts({ servers: [A] });
+    const [directory, image, existsFile] = [
+      join(hosts.root, A),
+      join(hosts.root, 'image'),
+      join(hosts.root, 'exists'),
+    ];
+    const startOthers = () => Promise.all([B, C].map(host => hosts.start(host, { ...SECURED, join: A })));
+    const wipe = async (): Promise<void> => {
+      await hosts.stop(A, B, C);
+      rmSync(directory, { recursive: true });
+    };
+    try {
+      await putSurely(await hosts.start(A, { ...SECURED, existsFile }), 'key', 'value');
+      await hosts.stop(A);
+      cpSync(directory, image, { recursive: true });
+      await hosts.start(A, SECURED);
+      for (const host of [B, C]) await hosts.at(A).addHost(host);
+      await startOthers();
+      await putSurely(hosts.at(A), 'grown', 'yes');
 
-    await wipe();
-    cpSync(image, directory, { recursive: true });
-    await hosts.start(A, SECURED);
-    await startOthers();
-    await says(hosts, 'the data of this host is older than the addition of');
-    await hosts.at(A).ended;
+      await wipe();
+      cpSync(image, directory, { recursive: true });
+      await hosts.start(A, SECURED);
+      await startOthers();
+      await says(hosts, 'the data of this host is older than the addition of');
+      await hosts.at(A).ended;
 
-    await wipe();
-    await hosts.start(A, SECURED);
-    await startOthers();
-    for (const [host, isHealthy] of [
-      [A, false],
-      [B, true],
-    ] as const) {
-      const status = await hosts
-        .at(host)
-        .waitFor(now => now.otherClusters !== undefined && healthOf(now, host).isHealthy === isHealthy, {
-          timeoutMs: HANG_MS,
-        });
-      assert.equal(healthOf(status, host).facts.status, 'two-clusters');
-      assert.match(statusText(status), /^two clusters: another cluster/m);
+      await wipe();
+      await hosts.start(A, SECURED);
+      await startOthers();
+      for (const [host, isHealthy] of [
+        [A, false],
+        [B, true],
+      ] as const) {
+        const status = await hosts
+          .at(host)
+          .waitFor(now => now.otherClusters !== undefined && healthOf(now, host).isHealthy === isHealthy, {
+            timeoutMs: HANG_MS,
+          });
+        assert.equal(healthOf(status, host).facts.status, 'two-clusters');
+        assert.match(statusText(status), /^two clusters: another cluster/m);
+      }
+      const backup = join(hosts.root, 'backup');
+      const saved = promisify(execFile)(process.execPath, [
+        RAFTKV,
+        'backup',
+        backup,
+        '--connect',
+        `${A}:${PORT}`,
+      ]);
+      await assert.rejects(saved, { code: 1, stderr: /two clusters.*may be the wrong one/s });
+      assert.ok(existsSync(backup));
+
+      await wipe();
+      await assert.rejects(hosts.start(A, { existsFile }), /it must exist/);
+      const joined = hosts.start(A, { ...SECURED, existsFile });
+      await says(hosts, `the cluster exists according to ${existsFile}`);
+      await startOthers();
+      assert.equal(await getSurely(await joined, 'key', 0), 'value');
+    } finally {
+      await hosts.close();
     }
-    const backup = join(hosts.root, 'backup');
-    const saved = promisify(execFile)(process.execPath, [
-      RAFTKV,
-      'backup',
-      backup,
-      '--connect',
-      `${A}:${PORT}`,
-    ]);
-    await assert.rejects(saved, { code: 1, stderr: /two clusters.*may be the wrong one/s });
-    assert.ok(existsSync(backup));
+  },
+);
 
-    await wipe();
-    await assert.rejects(hosts.start(A, { existsFile }), /it must exist/);
-    const joined = hosts.start(A, { ...SECURED, existsFile });
-    await says(hosts, `the cluster exists according to ${existsFile}`);
-    await startOthers();
-    assert.equal(await getSurely(await joined, 'key', 0), 'value');
-  } finally {
-    await hosts.close();
-  }
-});
-
-test('a node that is damaged twice while its host runs gets a new incarnation each time', () =>
+inLongForm(test)('a node that is damaged twice while its host runs gets a new incarnation each time', () =>
   withHosts({}, async hosts => {
     const directory = join(hosts.root, C);
     const count = (text: string): number => hosts.notices.filter(notice => notice.includes(text)).length;
@@ -136,6 +140,7 @@ test('a node that is damaged twice while its host runs gets a new incarnation ea
       await until('the rebuild', () => count('votes again') === round || count('is being rebuilt') > round);
       assert.equal(DataDirectory.existing(directory).nodes[0]?.incarnation, round);
     }
-  }));
+  }),
+);
 
 test.run();

@@ -17,6 +17,7 @@ import { heardOfCluster } from '../../../src/cluster/data/empty-directory.js';
 import { renameHosts } from '../../../src/cluster/data/host-names.js';
 import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 import { getSurely, putSurely } from '../cluster-helpers.js';
 import { A, B, C, D, E, failureOf, PORT, withHosts } from './real-hosts.js';
@@ -26,7 +27,7 @@ async function replyAt(host: string, ...args: readonly string[]): Promise<string
   return JSON.stringify(plain(await connection.command(args).finally(() => connection.close())));
 }
 
-test('a host that was down learns the changes, although every host that it knew is gone', () =>
+inLongForm(test)('a host that was down learns the changes, although every host that it knew is gone', () =>
   withHosts({ snapshotEntries: 10 }, async hosts => {
     await hosts.stop(C);
     await hosts.at(A).addHost(D);
@@ -62,7 +63,8 @@ test('a host that was down learns the changes, although every host that it knew 
     await hosts.at(D).addHost(B);
     await hosts.shows(A, `${C} 2 voter`, `${D} 3 voter`, `${A} 4 voter`, `${B} 0 added`);
     assert.match((await hosts.at(D).execute('status')).text, /of 3 up.*^0 +\S+ +added/ms);
-  }));
+  }),
+);
 
 test('a removed host does not come back: not with its data, not without, and not when its address is used again', () =>
   withHosts({ nodesPerServer: 2 }, async hosts => {
@@ -88,7 +90,7 @@ test('a removed host does not come back: not with its data, not without, and not
     assert.match(await failureOf(hosts.start(C)), 'host-removed');
   }));
 
-test('a host that is killed while it joins can finish, or be removed', () =>
+inLongForm(test)('a host that is killed while it joins can finish, or be removed', () =>
   withHosts({}, async hosts => {
     const config = join(hosts.root, 'config.txt');
     writeFileSync(config, `servers: ${A} ${B} ${C}\nnum_of_nodes_in_each_aws: 1\nport_start: ${PORT}\n`);
@@ -119,7 +121,8 @@ test('a host that is killed while it joins can finish, or be removed', () =>
     await hosts.start(E, { join: B });
     await hosts.shows(A, ...founders, `${E} 3 voter`);
     assert.is(await getSurely(hosts.at(E), 'key', 3), E);
-  }));
+  }),
+);
 
 test('one host grows to three without a stop, one of them moves, and one loses the files of its node', () =>
   withHosts({ servers: [A] }, async hosts => {
@@ -169,7 +172,7 @@ test('one host grows to three without a stop, one of them moves, and one loses t
     assert.is(await getSurely(hosts.at(A), 'key', 0), 'alone');
   }));
 
-test('an empty host notes the cluster that rejects it, also at level 8', () =>
+inLongForm(test)('an empty host notes the cluster that rejects it, also at level 8', () =>
   withHosts({ servers: [A, B], maxLevel: 8 }, async hosts => {
     const abort = new AbortController();
     const rejected = failureOf(hosts.start(D, { config: { servers: [A, D] }, signal: abort.signal }));
@@ -177,7 +180,8 @@ test('an empty host notes the cluster that rejects it, also at level 8', () =>
     await eventually('the note', isNoted).finally(() => abort.abort());
     await rejected;
     assert.is(heardOfCluster(join(hosts.root, D)), DataDirectory.existing(join(hosts.root, A)).clusterId);
-  }));
+  }),
+);
 
 test('a cluster below level 8 says what it needs', () =>
   withHosts({ servers: [A, B], maxLevel: 7 }, async hosts => {

@@ -167,7 +167,7 @@ const hasProc = existsSync('/proc/self/fd');
 if (!hasProc) process.stdout.write('skipped: needs /proc\n');
 const withProc = hasProc ? test : test.skip;
 
-withProc('a series frees the disks of its stopped clusters', () =>
+inLongForm(withProc)('a series frees the disks of its stopped clusters', () =>
   inKeptThreads(threads =>
     assertLevelsOff(async fill => {
       const cluster = await threads.startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
@@ -195,7 +195,7 @@ test('a kept thread starts each cluster empty, and keeps the files of a node tha
     }
   }));
 
-withProc('a node in memory that restarts again and again leaves no removed files behind', () =>
+inLongForm(withProc)('a node in memory that restarts again and again leaves no removed files behind', () =>
   withCluster({ nodes: 1, config: { ...CONFIG, snapshotEntries: 100 } }, cluster =>
     assertLevelsOff(async fill => {
       await fill(cluster);

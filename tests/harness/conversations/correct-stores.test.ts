@@ -17,7 +17,7 @@ import { RAFTKV, type StoreTraits } from '../../../src/harness/probes/store-trai
 import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
-import { isLong } from '../../helpers/long-form.js';
+import { isLong, isLongOrSearch } from '../../helpers/long-form.js';
 import { LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } from '../../helpers/serve.js';
 import { testSeed } from '../../helpers/test-seed.js';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
@@ -150,6 +150,7 @@ for (const { name, isInstalled } of STORES)
   if (!isInstalled) process.stdout.write(`skipped: needs ${name}, which is not installed\n`);
 
 for (const [place, { name, isInstalled, start }] of STORES.entries()) {
+  if (!isLongOrSearch && !['Redis 8', 'this store'].includes(name)) continue;
   const firstSeed = SEED + place * PER_ROUND;
   (isInstalled ? test : test.skip)(`${PER_ROUND} seeds from ${firstSeed} do not accuse ${name}`, async () =>
     assertInnocent(await start(), firstSeed, SEED % 4 === 0),

@@ -7,6 +7,7 @@ import { judgeHistory } from '../../../src/harness/judge.js';
 import type { AnyWorkloadName } from '../../../src/harness/workloads/workload-names.js';
 import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.js';
 import { WatchVersions } from '../../../src/store/kv/store/watch-versions.js';
+import { isLong } from '../../helpers/long-form.js';
 import type { Tamper, Words } from '../guarantees/breaking-proxy.js';
 import { type Plant, replacing, rewriting } from '../guarantees/planted-bugs.js';
 import { virtualHistory } from '../guarantees/virtual-run.js';
@@ -188,7 +189,10 @@ const LIES: readonly (readonly [string, GuaranteeName, AnyWorkloadName, Plant])[
   ],
 ];
 
-for (const [name, breaks, workload, plant] of LIES)
+/** The short form tries the first lie against each guarantee. */
+const TRIED = LIES.filter(lie => isLong || lie === LIES.find(([, breaks]) => breaks === lie[1]));
+
+for (const [name, breaks, workload, plant] of TRIED)
   test(`${breaks} is broken if ${name}`, () => assertCaught(breaks, [workload], plant));
 
 const SILENT_EXPIRY: Mutant = {

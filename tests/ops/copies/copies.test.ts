@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import { messageOf } from '../../../src/base/text/errors.js';
+import { isLongOrSearch } from '../../helpers/long-form.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
 import { hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { skipFile } from '../../helpers/skip-file.js';
@@ -76,7 +77,10 @@ test.after(async () => {
   process.stdout.write(`\n${lines.sort().join('\n')}\n`);
 });
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + ROUTES.length; seed++) {
+/** The first four routes have a backup, a migration in each direction and an RDB file. */
+const TRIED_ROUTES = isLongOrSearch ? ROUTES.length : 4;
+
+for (let seed = FIRST_SEED; seed < FIRST_SEED + TRIED_ROUTES; seed++) {
   const [name, run] = ROUTES[seed % ROUTES.length] as Route;
   test(`TEST_SEED=${seed}: ${name}`, async () => {
     const stores = await currentStores();

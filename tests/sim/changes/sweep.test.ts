@@ -7,10 +7,13 @@ import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { Patches } from '../../../src/sim/mutants/mutant.js';
 import { Raft } from '../../../src/store/raft/raft.js';
+import { casesOf } from '../../helpers/long-form.js';
 import { CHANGES } from './changes.js';
 import { failuresOf, nameOf, trialsOf } from './trial.js';
 
-for (const change of CHANGES.filter(({ voters }) => voters <= 3)) {
+const SMALL_CHANGES = CHANGES.filter(({ voters }) => voters <= 3);
+
+for (const change of casesOf(SMALL_CHANGES, 4)) {
   for (const hasLoad of [false, true]) {
     test(nameOf(change, hasLoad), async () => {
       const trials = (await trialsOf(change, hasLoad)).filter(({ variant }) => variant % 53 === 19);

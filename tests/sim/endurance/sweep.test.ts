@@ -8,10 +8,13 @@ import { test } from 'uvu';
 import { Patches } from '../../../src/sim/mutants/mutant.js';
 import { Successors } from '../../../src/store/node/leadership/successors.js';
 import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.js';
+import { casesOf, inLongForm } from '../../helpers/long-form.js';
 import { runTrial } from './trial.js';
 import { nameOf, TRIALS } from './trials.js';
 
-for (const trial of TRIALS.filter((_, at) => at % 47 === 2))
+const SAMPLE = TRIALS.filter((_, at) => at % 47 === 2);
+
+for (const trial of casesOf(SAMPLE, 2))
   test(nameOf(trial), async () => {
     await runTrial({ ...trial, seed: 1 });
   });
@@ -29,7 +32,7 @@ async function assertFinds(name: string, failure: RegExp, plant: (patches: Patch
   }
 }
 
-test('the sweep finds the leak if a node keeps all work that waits for its full disk', () =>
+inLongForm(test)('the sweep finds the leak if a node keeps all work that waits for its full disk', () =>
   assertFinds('disk NODE full, at a follower, idle', /^memory/, patches => {
     const kept = new WeakMap<AppendPipeline, unknown[]>();
     patches.method(
@@ -42,11 +45,13 @@ test('the sweep finds the leak if a node keeps all work that waits for its full 
           push.call(this, work);
         },
     );
-  }));
+  }),
+);
 
-test('the sweep finds the stall if a leader insists on one successor', () =>
+inLongForm(test)('the sweep finds the stall if a leader insists on one successor', () =>
   assertFinds('disk NODE full, at a leader that removes a voter, idle', /^progress/, patches =>
     patches.method(Successors, 'leastTried', () => voters => voters),
-  ));
+  ),
+);
 
 test.run();

@@ -5,7 +5,7 @@ import { isExpected } from '../../../src/sim/mutants/expected-kinds.js';
 import { Patches, withMutant } from '../../../src/sim/mutants/mutant.js';
 import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
 import { Snapshots } from '../../../src/store/node/snapshots/snapshots.js';
-import { inLongForm } from '../../helpers/long-form.js';
+import { casesOf, inLongForm } from '../../helpers/long-form.js';
 import { MUTANTS_OF_SCHEDULES, RARE_MUTANTS } from './mutants.js';
 import { play, SUBJECT_NAMES, type SubjectName } from './play.js';
 import { RARE_STATES, type RareState, watchRareStates } from './rare-states.js';
@@ -67,7 +67,7 @@ async function assertCaught(subject: SubjectName, name: string): Promise<void> {
 }
 
 for (const subject of SUBJECT_NAMES)
-  for (const name of MUTANTS_OF_SCHEDULES[subject])
+  for (const name of casesOf(MUTANTS_OF_SCHEDULES[subject], 2))
     test(`schedules of ${subject} catch ${name}`, () => assertCaught(subject, name));
 
 for (const name of RARE_MUTANTS)

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { READ_COMMANDS, WRITE_COMMANDS } from '../../../../src/base/command-names.js';
 import { freePorts } from '../../../helpers/free-ports.js';
 import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
-import { isLong } from '../../../helpers/long-form.js';
+import { isLong, isLongOrSearch } from '../../../helpers/long-form.js';
 import { testSeed } from '../../../helpers/test-seed.js';
 import { Random } from '../../../store/kv/random/random.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
@@ -81,7 +81,9 @@ test('an abort is excused only after a known difference on a key that the client
   }
 });
 
-for (const version of [7, 8] as const) {
+const VERSIONS: readonly (7 | 8)[] = isLongOrSearch ? [7, 8] : [8];
+
+for (const version of VERSIONS) {
   withRedis(version)(`three nodes answer as Redis ${version} does`, () =>
     withCluster({ threads: 'one', config: { rpcTimeoutMs: HANG_MS } }, async cluster => {
       const ports = (await cluster.waitForConverged(PATIENTLY)).nodes.map(({ port }) => port ?? 0);
