@@ -8,7 +8,6 @@ import type { WantedFates } from './activities/fate-watch.js';
 import type { FollowInterest } from './activities/follow-watch.js';
 import type { WatchedKeys } from './activities/store-watch.js';
 import { isShown } from './layout/screen-layout.js';
-import { isRingShown } from './state/flights.js';
 import { isStopped } from './state/following.js';
 import { selectedKey } from './state/lists/key-list.js';
 import { isOverview } from './state/overview.js';
@@ -16,11 +15,13 @@ import type { State } from './state/state.js';
 import { openFateIds } from './state/write-fates.js';
 
 export function watchedKeysOf(state: State): WatchedKeys | null {
-  const { tour, replicas, jobs, events, mode, phase, following } = state;
-  const { status } = state.present ?? state;
+  const { replicas, jobs, events, mode, phase, following } = state;
+  const { status, tour } = state.present ?? state;
   if (status === null || phase.kind !== 'running') return null;
-  const isCompared = isOverview(state) || (isRingShown(state) && tour?.key !== undefined);
+  const isCompared = isOverview(state);
   const completesKeys = mode.kind === 'prompt' && !isForeign(status);
+  // A caption names the values as soon as the nodes have applied them.
+  const applied = tour === null ? '' : status.nodes.map(({ raft }) => raft?.applied).join();
   return {
     status,
     followed: tour?.key ?? state.followedKey,
@@ -28,7 +29,7 @@ export function watchedKeysOf(state: State): WatchedKeys | null {
     before: replicas,
     isCompared,
     isNeeded: isCompared || completesKeys || isShown(state, 'store'),
-    version: `${events.nextId} ${jobs.length} ${following?.record?.step.number} ${isCompared} ${state.focus}`,
+    version: `${events.nextId} ${jobs.length} ${following?.record?.step.number} ${isCompared} ${state.focus} ${applied}`,
   };
 }
 

@@ -15,7 +15,7 @@ import { isShown } from './layout/screen-layout.js';
 import type { SessionOptions } from './session-options.js';
 import { Silence } from './silence.js';
 import { expectedTime, willStandStill } from './state/expected-speed.js';
-import { hasSingleFlights, isRingShown } from './state/flights.js';
+import { hasSingleFlights } from './state/flights.js';
 import { type GuestFacts, type Home, homeOf, withGuest } from './state/guest.js';
 import { openMessages, watchedLink } from './state/lists/message-list.js';
 import type { SessionEvent } from './state/session-event.js';
@@ -93,8 +93,7 @@ export class LiveCluster {
       isForeign: () => isForeign(store.state.status),
       isProven: options.isProven && !store.state.facts.isAttached,
       commit: () => this.#commit,
-      isRingShown: () =>
-        hasSingleFlights(store.state) || (isRingShown(store.state) && isShown(store.state, 'links')),
+      isRingShown: () => hasSingleFlights(store.state),
       watchedKeys: () => watchedKeysOf(store.state),
       followInterest: () => followInterestOf(store.state),
       wantedFates: () => wantedFatesOf(store.state),

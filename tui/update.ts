@@ -34,8 +34,7 @@ import { ignoreKey } from './actions/questions.js';
 import { sendWaitingStep } from './actions/time-actions.js';
 import { beginText, endWord, typeKey } from './actions/typed-word.js';
 import { bindingOf } from './keys/keys.js';
-import { RESULT_LINE_ROWS } from './layout/bands.js';
-import { tourPanel, windowRoom } from './layout/screen-layout.js';
+import { windowRoom } from './layout/screen-layout.js';
 import { parseTest } from './prompt/test-command.js';
 import {
   addClusterEvents,
@@ -57,7 +56,7 @@ import {
 } from './state/following.js';
 import { placeOfSelected } from './state/lists/clients.js';
 import { withSelectedKey } from './state/lists/key-list.js';
-import { longError } from './state/long-error.js';
+import { isOverview } from './state/overview.js';
 import { actNow, showPast, showPresent, takeMeanwhile } from './state/past.js';
 import { isRestarted, nextPicture } from './state/picture.js';
 import type { CommandLanguage } from './state/prompt/command-language.js';
@@ -65,7 +64,6 @@ import { setLine } from './state/prompt/line-editor.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { Activities, Phase, State, Toast } from './state/state.js';
 import { andThen, only, type Surroundings, type Transition } from './state/step.js';
-import { newStep, type StepMessages, withMessages } from './state/step-messages.js';
 import { forgetFailed } from './state/undo.js';
 import { withFates } from './state/write-fates.js';
 import { withReplayAt } from './state/write-replay.js';
@@ -126,9 +124,9 @@ function keyPressed(state: State, key: KeyPress, around: Surroundings): Transiti
   }
 }
 
-/** On a small screen the last reply has no row of its own. It is then removed, because other messages need the same row. So is an error that covers the panels. */
+/** A long reply takes rows from the panels, so the next key removes it. */
 function withoutOldAnswer(state: State, act: (state: State) => Transition): Transition {
-  const isInTheWay = (state.rows < RESULT_LINE_ROWS && state.jobs.length === 0) || longError(state) !== null;
+  const isInTheWay = (state.toast?.text.length ?? 0) > state.columns;
   return act(isInTheWay ? { ...state, toast: null } : state);
 }
 
@@ -240,6 +238,8 @@ function outcomeOf(result: CommandResult): CommandOutcome {
   return result.hasFailed && result.fate?.outcome.kind === 'unknown' ? 'unknown' : 'done';
 }
 
+const TOAST_KINDS = { done: 'good', failed: 'bad', unknown: 'unknown' } as const;
+
 /** Cells of the result line that the command and the latency need. */
 const REPLY_MARGIN = 20;
 
@@ -255,10 +255,10 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const answer = `${lines[0] ?? ''}${more}${logPosition(result)}${took}`;
   const reason = result.kind === 'invalid' ? result.reason : undefined;
   const short = reason === undefined ? {} : { shortText: printable(reason) };
-  const toast: Toast = { kind: isDone ? 'good' : 'bad', line: shownLine(line), text: answer, ...short };
+  const outcome = outcomeOf(result);
+  const toast: Toast = { kind: TOAST_KINDS[outcome], line: shownLine(line), text: answer, ...short };
   const index = entryIndex(result);
   const stepped = recordIn(result);
-  const outcome = outcomeOf(result);
   const replied = answerCommand(state.events, id, outcome, answer, { lines, elapsedMs, index });
   // A line that was cancelled keeps the fate that it has got while it waited.
   const keepsFate = result.kind === 'invalid' || (result.kind === 'failed' && result.isUnanswered);
@@ -307,7 +307,7 @@ function takeLateReply(
   // If the call has failed or has no reply, the line with its `start` shows that outcome too.
   const started = isDone ? added : answerCommand(added, id, outcome, text);
   const events = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
-  return { ...state, events, toast: { kind: isDone ? 'good' : 'bad', line, text } };
+  return { ...state, events, toast: { kind: TOAST_KINDS[outcome], line, text } };
 }
 
 /** Takes a reply with its status, and sends the next waiting step. Waiting steps do not go past a failure or past the last event. */
@@ -330,26 +330,11 @@ function takeFates(state: State, { polled, nowMs }: Extract<SessionEvent, { kind
   return { ...state, events, eventScroll: state.eventScroll === 0 ? 0 : state.eventScroll + added };
 }
 
-/**
- * Focuses the panel of each new tour step and selects the entry that the step explains. The user's own selection is
- * kept until the next step.
- */
-function placeOfTour({ tour: before }: State, tour: TourView): Partial<State> {
-  const { entry = null } = tour;
-  const panel = tourPanel(tour);
-  const isNew = before?.scene !== tour.scene || tourPanel(before) !== panel;
-  const isMoved =
-    entry !== null && (before?.entry?.index !== entry.index || before.entry.node !== entry.node);
-  if (isMoved) return { focus: 'log', zoomed: false, node: entry.node, entry: entry.index };
-  return isNew ? { focus: panel, zoomed: false } : {};
-}
-
-/** The messages of a step stay until the action of the next step begins. */
-function stepMessagesAfter(state: State, { tour, flights }: Partial<Activities>): StepMessages {
-  if (tour?.state === 'acting' && state.tour?.state !== 'acting') return newStep(state.flights);
-  return flights == null || state.tour === null
-    ? state.stepMessages
-    : withMessages(state.stepMessages, flights);
+/** The tables have no room for all panels, so each scene focuses its own. A new step removes the last reply. */
+function placeOfTour(state: State, tour: TourView): Partial<State> {
+  const isNew = state.tour?.scene !== tour.scene || state.tour.panel !== tour.panel;
+  const focus = isOverview({ ...state, tour }) ? 'nodes' : tour.panel;
+  return { toast: null, ...(isNew ? { focus, zoomed: false } : {}) };
 }
 
 /** Whether a polled result changes nothing on the screen. A frozen view keeps its keys and its record. */
@@ -393,14 +378,7 @@ function takeActivity(state: State, changed: Partial<Activities>): State {
   };
   const isAfterTour = tour === undefined ? state.isAfterTour : tour === null && state.tour !== null;
   const front = tour == null ? {} : placeOfTour(state, tour);
-  return {
-    ...state,
-    ...changed,
-    ...place,
-    isAfterTour,
-    ...front,
-    stepMessages: stepMessagesAfter(state, changed),
-  };
+  return { ...state, ...changed, ...place, isAfterTour, ...front };
 }
 
 /** Events that come from the cluster, and not from the user. */

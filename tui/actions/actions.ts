@@ -147,10 +147,9 @@ const switchView: ActionHandler = state => {
     enlarged: null,
     focus: isThere ? state.focus : 'nodes',
   };
-  const text = 'the overview needs a live raftkv cluster without a tour or script, and 70×20 characters';
-  const toast =
-    view === 'overview' && !isOverview(next) ? ({ kind: 'note', line: '', text } as const) : state.toast;
-  return withEffect({ ...next, toast }, { kind: 'remember-view', view });
+  if (isOverview(next) === isOverview(state))
+    return note(state, 'the overview needs raftkv nodes and 70×20 characters, in the tour 70×22');
+  return withEffect(next, { kind: 'remember-view', view });
 };
 
 const freeze: ActionHandler = state =>

@@ -8,6 +8,7 @@ import { KEY_ORDERS } from '../state/lists/key-list.js';
 import { NODE_ORDERS } from '../state/lists/node-list.js';
 import { moveSelection } from '../state/lists/selection.js';
 import { nextColumn, type Order } from '../state/ordering.js';
+import { isOverview } from '../state/overview.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only } from '../state/step.js';
 
@@ -20,6 +21,8 @@ const TABLES = {
 
 function withOrder(state: State, change: (order: Order, columns: number) => Order): State | null {
   if (state.focus !== 'nodes' && state.focus !== 'store' && state.focus !== 'clients') return null;
+  // The ring has no columns, so the arrows select a node there.
+  if (state.focus === 'nodes' && isOverview(state) && state.filters.nodes === '') return null;
   const { field, columns } = TABLES[state.focus];
   return { ...state, [field]: change(state[field], columns) };
 }

@@ -15,14 +15,21 @@ import { parseScript, type Script } from '../../src/cluster/chaos/script/script.
 import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
 import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
 import { Stage } from '../../src/explain/tour/stage.js';
-import { readingMs, type SceneReport, Tour, type TourOptions } from '../../src/explain/tour/tour.js';
+import {
+  readingMs,
+  type SceneReport,
+  Tour,
+  type TourMove,
+  type TourOptions,
+} from '../../src/explain/tour/tour.js';
 import { readMessages } from '../../src/explain/view/messages.js';
 import type { LinkAt } from '../../src/explain/view/selected.js';
 import type { Cluster } from '../../src/index.js';
 import type { GuestFacts } from '../state/guest.js';
 import type { LocalCommand } from '../state/local-command.js';
 import type { PanelId, Toast } from '../state/state.js';
-import type { ScriptMove, TourMove } from '../state/step.js';
+import type { ScriptMove } from '../state/step.js';
+import { linkLines } from '../state/undo.js';
 import { ClientWatch } from './client-watch.js';
 import { FateWatch, type FateWatchContext } from './fate-watch.js';
 import { FlightWatch } from './flight-watch.js';
@@ -134,24 +141,7 @@ export class Activities {
   }
 
   moveTour(move: TourMove): void {
-    switch (move) {
-      case 'next':
-        this.#tour?.next();
-        break;
-      case 'back':
-        this.#tour?.back();
-        break;
-      case 'auto':
-        this.#tour?.toggleAuto();
-        break;
-      case 'stop':
-        this.#tour?.stop();
-        break;
-      case 'yes':
-      case 'no':
-        this.#tour?.answer(move === 'yes');
-        break;
-    }
+    this.#tour?.move(move);
   }
 
   moveScript(move: ScriptMove): void {
@@ -295,7 +285,7 @@ export class Activities {
     this.#tour = null;
     resume();
     this.load.proveIfDue();
-    this.#note(...tourResult(reports));
+    if (reports.length > 0) this.#note(...tourResult(reports));
     if (tour.beliefs.length > 0)
       this.#context.showText('Common mistakes behind your wrong answers', beliefLines(tour.beliefs));
   }
@@ -306,26 +296,26 @@ export class Activities {
    */
   #stageApart(): Pick<TourOptions, 'stageFor' | 'leave'> {
     return {
-      stageFor: async () => {
-        const guest = await this.#invite({ nodes: TOUR_NODES }, 'the tour');
-        const execute = (line: string): Promise<CommandResult> => guest.execute(line, 'tui');
-        return new Stage({ handle: guest, execute });
-      },
+      stageFor: async () => new Stage(await this.#invite({ nodes: TOUR_NODES }, 'the tour')),
       leave: () => this.#goHome(),
     };
   }
 
   async #stageHere(): Promise<Pick<TourOptions, 'stageFor' | 'leave'>> {
-    const { home, execute } = this.#context;
-    const nodes = (await home.status()).nodes.filter(node => node.state !== 'removed').length;
-    const stage = new Stage({ handle: home, execute });
+    const { home } = this.#context;
+    const before = await home.status();
+    const nodes = before.nodes.filter(node => node.state !== 'removed').length;
+    const restore = async (stage: Stage): Promise<void> => {
+      await stage.restore();
+      await stage.run(...linkLines(before.links, (await home.status()).links));
+    };
     return {
       stageFor: async ({ minNodes }) => {
         if (minNodes > nodes)
           throw new Error(`this takes at least ${count(minNodes, 'node')}; there are ${nodes}`);
-        return stage;
+        return new Stage(home);
       },
-      leave: () => stage.restore().catch(() => {}),
+      leave: () => restore(new Stage(home)).catch(() => {}),
     };
   }
 

@@ -1,4 +1,4 @@
-import { Box, Text } from 'ink';
+import { Box, Spacer, Text } from 'ink';
 import { type ComponentType, useMemo } from 'react';
 import { Caption } from '../bars/caption.js';
 import { CheckLine } from '../bars/check-line.js';
@@ -9,7 +9,7 @@ import { JobLine } from '../bars/job-line.js';
 import { KeyBar } from '../bars/key-bar.js';
 import { LoadLine } from '../bars/load-line.js';
 import { Prompt } from '../bars/prompt.js';
-import { ResultLine } from '../bars/result-line.js';
+import { Replies } from '../bars/replies.js';
 import { Welcome } from '../bars/welcome.js';
 import { LanguageContext, StateContext, ThemeContext, useAppState } from '../hooks/use-app-state.js';
 import { PanelContext } from '../hooks/use-panel.js';
@@ -71,7 +71,7 @@ function PanelBand({ band }: { readonly band: Band }) {
   );
 }
 
-/** What stands between the panels and the prompt. */
+/** What stands between the replies and the keys. */
 function Advice() {
   const state = useAppState();
   if (state.tour !== null) return <Caption tour={state.tour} />;
@@ -79,9 +79,10 @@ function Advice() {
   if (stepped !== null) return <FollowBar record={stepped} />;
   if (hasJobLine(state)) return <JobLine />;
   if (hasWelcome(state)) return <Welcome />;
+  if (!hasCheckLine(state)) return null;
   return (
     <Box height={1} paddingLeft={1} flexShrink={0} flexDirection="column">
-      {hasCheckLine(state) && <CheckLine />}
+      <CheckLine />
     </Box>
   );
 }
@@ -95,7 +96,7 @@ function Content() {
       <Text wrap="truncate-end">{`raftkv\nneeds ${MIN_COLUMNS}x${MIN_ROWS}, is ${columns}x${rows}\nq quits`}</Text>
     );
   }
-  const { bands, hasResultLine } = layout;
+  const { bands } = layout;
   const area = { width: columns, height: bands.reduce((sum, { height }) => sum + height, 0) };
   const faults = faultsOf(state);
   return (
@@ -117,10 +118,11 @@ function Content() {
           </Box>
         )}
       </Box>
+      <Replies />
+      <Spacer />
       <Advice />
-      {hasResultLine && <ResultLine width={columns} />}
-      <Prompt hasResultLine={hasResultLine} />
       <KeyBar />
+      <Prompt />
     </>
   );
 }

@@ -1,4 +1,4 @@
-import { Box, Spacer } from 'ink';
+import { Spacer } from 'ink';
 import { maskLogin } from '../../src/base/text/secrets.js';
 import { TOO_LONG } from '../actions/prompt-input.js';
 import { FitRow } from '../components/fit-row.js';
@@ -7,7 +7,6 @@ import { Styled } from '../components/styled.js';
 import { useAppState, useLanguage } from '../hooks/use-app-state.js';
 import { MAX_ASSISTED_LINE } from '../state/prompt/line-editor.js';
 import { suggestionFor } from '../state/suggestion.js';
-import { ResultLine } from './result-line.js';
 import { TextInput } from './text-input.js';
 
 /** Commands to begin with. */
@@ -22,13 +21,10 @@ const OFFERED = [
   ', status',
 ];
 
-/** Width of the label and the cursor. */
-const EMPTY_WIDTH = 3;
-
 /** The typed command, and on the right as much help as fits. */
-export function CommandLine({ hasResultLine }: { readonly hasResultLine: boolean }) {
+export function CommandLine() {
   const state = useAppState();
-  const { line, status, facts, toast, columns } = state;
+  const { line, status, facts } = state;
   const language = useLanguage();
   if (state.isLineTooLong) return <Line as="bad">{` ${TOO_LONG}`}</Line>;
   const hint =
@@ -39,14 +35,6 @@ export function CommandLine({ hasResultLine }: { readonly hasResultLine: boolean
   const input = (
     <TextInput label=": " line={{ ...line, text: maskLogin(line.text) }} suggestion={suggestion} />
   );
-  if (line.text === '' && !hasResultLine && toast !== null) {
-    return (
-      <Box height={1} flexShrink={0}>
-        {input}
-        <ResultLine width={columns - EMPTY_WIDTH} />
-      </Box>
-    );
-  }
   return (
     <FitRow flexShrink={0}>
       {input}

@@ -90,7 +90,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const block = blockOf(state);
   const term = [span(`term ${status.term}`)];
   const live = (text: string, style?: Span['style']): Row =>
-    state.replay === null ? [span(text, style)] : [];
+    state.replay === null && state.tour === null ? [span(text, style)] : [];
   const figures = [
     [span(`commit ${compact(status.commit)}`)],
     live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`),

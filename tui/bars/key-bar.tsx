@@ -71,6 +71,7 @@ const hasFirstHints = (state: State): boolean =>
   state.focus === 'nodes' &&
   state.mode.kind === 'panels' &&
   state.replay === null &&
+  state.tour === null &&
   !state.facts.isReadOnly &&
   !(state.status !== null && standsStill(state.status));
 
@@ -80,7 +81,7 @@ const hintOf = ({ footerKey, shown, footer = '', keys: [first = ''] }: KeyBindin
   first,
 ];
 
-/** The last row: as many of the valid keys as fit. The key that quits always has room. */
+/** As many of the valid keys as fit. The key that quits always has room. */
 export function KeyBar() {
   const state = useAppState();
   const { ascii } = useTheme();
@@ -96,7 +97,7 @@ export function KeyBar() {
   const show = ([name, does, press]: Hint) => (
     <KeyHint
       key={name}
-      name={ascii ? name.replace('↑↓', 'up/down') : name}
+      name={ascii ? name.replace('↑↓', 'up/down').replace('←', 'left') : name}
       does={does}
       press={press}
       as="dim"

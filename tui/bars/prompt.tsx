@@ -1,22 +1,23 @@
+import { Box } from 'ink';
 import { printable } from '../../src/base/display/text.js';
 import { maskLogin } from '../../src/base/text/secrets.js';
+import { KeyHint } from '../components/key-hint.js';
 import { Line } from '../components/line.js';
 import { Styled } from '../components/styled.js';
 import { useAppState } from '../hooks/use-app-state.js';
 import { yesKey } from '../keys/keys.js';
+import { isRecorded } from '../state/overview.js';
 import { filteredList } from '../state/state.js';
 import { CommandLine } from './command-line.js';
-import { PanelNames } from './panel-names.js';
-import { ResultLine } from './result-line.js';
 import { TextInput } from './text-input.js';
 
-/** The row for input. If nothing is typed, a small screen uses it for the last reply. */
-export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
+/** The last row, where the user types. */
+export function Prompt() {
   const state = useAppState();
-  const { mode, focus, line, toast, columns, word } = state;
+  const { mode, focus, line, columns, word } = state;
   switch (mode.kind) {
     case 'prompt':
-      return <CommandLine hasResultLine={hasResultLine} />;
+      return <CommandLine />;
     case 'confirm':
     case 'offer':
       return (
@@ -52,7 +53,11 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
           </Line>
         );
       }
-      if (!hasResultLine && toast !== null) return <ResultLine width={columns} />;
-      return <PanelNames />;
+      return (
+        <Box height={1} flexShrink={0} paddingRight={1} justifyContent="space-between">
+          <KeyHint name=":" does={isRecorded(state) ? 'type goto and a time' : 'type a command'} as="dim" />
+          {state.view === 'tables' && <KeyHint name="V" does="overview" as="dim" />}
+        </Box>
+      );
   }
 }

@@ -10,8 +10,6 @@ import { Frame } from './frame.js';
 const ALWAYS_PRESENT: readonly PanelId[] = ['store', 'clients', 'session'];
 
 interface PanelProps {
-  /** Replaces the usual name of the panel. */
-  readonly name?: string | undefined;
   /** Text after the title that says what the panel shows. */
   readonly about?: string;
   /** Text after that for the user's own choices, such as a filter or an order. */
@@ -21,13 +19,13 @@ interface PanelProps {
 }
 
 /** The frame of a panel, with its title and the digit that focuses it. */
-export function Panel({ name, about = '', chosen = '', note, children }: PropsWithChildren<PanelProps>) {
+export function Panel({ about = '', chosen = '', note, children }: PropsWithChildren<PanelProps>) {
   const { id, width, height } = usePanel();
   const { focus, mode, present } = useAppState();
   // In all other modes, the prompt or a window receives the keys.
   const isFocused = focus === id && (mode.kind === 'panels' || mode.kind === 'filter');
   const title = [
-    span(name ?? PANEL_TITLES[id], isFocused ? 'key' : 'bold'),
+    span(PANEL_TITLES[id], isFocused ? 'key' : 'bold'),
     present !== null && ALWAYS_PRESENT.includes(id)
       ? span(' now, not in the past', 'warning')
       : span(about && ` ${about}`, 'dim'),

@@ -32,6 +32,7 @@ function viewLines({ scene, scenes, title, step, caption, state, outcome }: Tour
     case 'asking':
     case 'reading':
     case 'seen':
+    case 'interrupted':
       return [];
     case 'reached':
       return [`  reached: ${outcome}`];
@@ -45,7 +46,7 @@ export async function playTour(options: TourOptions): Promise<number> {
   const { handle, scene, json, traceFile = null, print, ended } = options;
   const captions = traceFile === null ? null : new CaptionTrace(traceFile);
   const named = scene === null ? null : sceneNamed(scene);
-  const stage = new Stage({ handle, execute: line => handle.execute(line, 'tui') });
+  const stage = new Stage(handle);
   const tour = new Tour({
     scenes: named === null ? SCENES : [named],
     stageFor: async () => stage,

@@ -5,6 +5,14 @@
  */
 import type { KeyBinding } from './key-binding.js';
 
+const NEXT_STEP = {
+  keys: ['enter', 'right', 'page-down', 'n'],
+  summary: 'next step',
+  footer: 'next',
+  footerKey: 'enter',
+  shown: 'enter → pgdn n',
+};
+
 export const ACTIVITY_KEYS: readonly KeyBinding[] = [
   {
     keys: ['1', 'y'],
@@ -14,20 +22,18 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     footer: 'yes',
   },
   { keys: ['2'], scopes: ['asked'], action: 'tour-no', summary: 'no, it will not happen', footer: 'no' },
+  { ...NEXT_STEP, scopes: ['tour'], action: 'tour-next' },
+  { ...NEXT_STEP, scopes: ['past-tour'], action: 'replay-step-on' },
   {
-    keys: ['n'],
-    scopes: ['tour'],
-    action: 'tour-next',
-    summary: 'next step',
-    footer: 'next',
-  },
-  {
-    keys: ['p'],
-    scopes: ['tour', 'after-tour'],
+    keys: ['p', 'left', 'page-up'],
+    scopes: ['tour', 'past-tour', 'after-tour'],
     action: 'replay-step-back',
-    summary: 'go back one step; n goes forward',
+    summary: 'the previous text, with its picture',
     footer: 'back',
+    footerKey: '←',
+    shown: '← pgup p',
   },
+  { keys: ['E'], scopes: ['tour', 'past-tour'], action: 'explain', summary: 'explain the selected item' },
   {
     keys: ['b'],
     scopes: ['tour'],
@@ -39,7 +45,7 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     keys: ['space'],
     scopes: ['tour'],
     action: 'tour-auto',
-    summary: 'continue automatically, or wait for n',
+    summary: 'continue automatically, or wait',
     footer: 'play/wait',
   },
   {

@@ -93,6 +93,7 @@ export type KeyScope =
   | 'asked'
   | 'tour'
   | 'after-tour'
+  | 'past-tour'
   | 'replay'
   | 'past'
   | 'stopped'

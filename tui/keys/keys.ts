@@ -328,7 +328,8 @@ function scopesOf(context: KeyContext): readonly KeyScope[] {
       // Keys that act on nodes have no effect in a recording.
       if (replay !== null) {
         const past = replay.isLive === true ? (['past'] as const) : [];
-        return [...past, 'replay', ...(isNodePanel(focus) ? [] : [focus]), 'panels'];
+        const pastTour = tour === null ? [] : (['past-tour'] as const);
+        return [...pastTour, ...past, 'replay', ...(isNodePanel(focus) ? [] : [focus]), 'panels'];
       }
       return [
         ...(tour?.state === 'asking' ? (['asked'] as const) : []),
@@ -367,7 +368,10 @@ export function bindingOf(name: string, context: KeyContext): KeyBinding | null 
 
 /** Returns the keys for the bottom line, starting with those of the focused panel. */
 export function footerBindings(context: KeyContext): readonly KeyBinding[] {
-  const scopes = scopesOf(context);
+  // The tour offers no keys that would disturb it.
+  const scopes = scopesOf(context).filter(
+    scope => context.tour === null || (scope !== 'stopped' && scope !== context.focus),
+  );
   return scopes.flatMap(scope =>
     KEYS.filter(
       binding =>

@@ -22,8 +22,8 @@ export type Band =
 
 export type Layout =
   | { readonly kind: 'too-small' }
-  /** The header is above the bands. Below them are the result line (if there is room), the prompt and the keys. */
-  | { readonly kind: 'panels'; readonly bands: readonly Band[]; readonly hasResultLine: boolean };
+  /** The header is above the bands. Below them are the replies, the keys and the prompt. */
+  | { readonly kind: 'panels'; readonly bands: readonly Band[] };
 
 export interface LayoutInput {
   readonly columns: number;
@@ -39,8 +39,6 @@ export interface LayoutInput {
   readonly hasLoad: boolean;
   /** Panel beside the events on a wide screen; null: none. */
   readonly extra: PanelId | null;
-  /** Panel that the tour refers to, besides the nodes and their messages; null: the tour does not arrange the screen. */
-  readonly scene: PanelId | null;
 }
 
 const WIDE_COLUMNS = 120;
@@ -50,17 +48,14 @@ const MAX_FOR_LINKS = 0.45;
 /** Minimum width of the links panel, so that a matrix of few nodes leaves room for the description of the selected link. */
 const MIN_LINKS_WIDTH = 27;
 const WIDE_LINKS_WIDTH = 40;
-/** Minimum height of a screen with a separate row for the last reply. */
-export const RESULT_LINE_ROWS = 28;
 const MIN_EVENTS_HEIGHT = 5;
 /** Minimum height of a focused list. */
 const MIN_LIST_HEIGHT = 10;
 /** The frame and one line of headings. */
 export const TABLE_FRAME = 3;
 const LOAD_WIDTH = 60;
-/** Share of the width for the load panel, and for the ring of the tour, on a wide screen. */
+/** Share of the width for the load panel on a wide screen. */
 const PICTURE_SHARE = 0.4;
-const MIN_RING_WIDTH = 32;
 /** Rows for each node in a tall log or roles panel. */
 const TALL_ROWS = 3;
 /** Minimum width of such a panel. A narrower log would show too few of its large entries. */
@@ -145,41 +140,6 @@ function isPlaced(bands: readonly Band[], panel: PanelId): boolean {
   return bands.some(band => band.kind === 'panels' && band.panels.some(placed => placed.panel === panel));
 }
 
-/** Arranges the tour: on the right the ring, and on the left as many fit of the scene's panel, the nodes and the events. */
-function tourBand({ columns, nodes }: LayoutInput, scene: PanelId, height: number): Band {
-  const ring =
-    columns < MIN_NODES_WIDTH + MIN_LINKS_WIDTH
-      ? 0
-      : Math.max(MIN_RING_WIDTH, Math.floor(columns * PICTURE_SHARE));
-  const table = nodes + TABLE_FRAME;
-  const wanted: readonly (readonly [PanelId, number])[] = [
-    ...(scene !== 'nodes' && height >= 2 * table ? [['nodes', table] as const] : []),
-    [
-      scene,
-      scene === 'nodes'
-        ? table
-        : Math.max(table, chartHeight(nodes, columns - ring, height - table + ROOMY_EVENTS_HEIGHT) - 1),
-    ],
-  ];
-  const rest = height - wanted.reduce((sum, [, rows]) => sum + rows, 0);
-  const hasEvents = rest >= MIN_EVENTS_HEIGHT - 1;
-  const width = columns - ring;
-  const left = wanted.map(([panel, rows]) => ({
-    panel,
-    width,
-    height: panel === scene && !hasEvents ? rows + rest : rows,
-  }));
-  return {
-    kind: 'panels',
-    height,
-    panels: [
-      ...left,
-      ...(hasEvents ? [{ panel: 'events', width, height: rest } as const] : []),
-      ...(ring > 0 ? [{ panel: 'links', width: ring, height } as const] : []),
-    ],
-  };
-}
-
 /** Number of rows that a focused panel without a position of its own needs below the nodes. */
 function neededUnderNodes({ focus, nodes }: LayoutInput): number {
   return focus === 'log' || focus === 'roles' ? nodes + TABLE_FRAME : MIN_LIST_HEIGHT;
@@ -192,17 +152,15 @@ export function layoutOf(
 ): Layout {
   const { columns, rows, focus, zoomed, reserved } = input;
   if (columns < MIN_COLUMNS || rows < MIN_ROWS) return { kind: 'too-small' };
-  const hasResultLine = rows >= RESULT_LINE_ROWS;
-  const available = rows - 3 - reserved - (hasResultLine ? 1 : 0);
+  const available = rows - 3 - reserved;
   const top = topBand(input, available);
   const rest = available - top.height;
   const alone = [panels(available, [focus, columns])];
   const choices = [
     ...(arrange === undefined ? [] : [arrange(input, available)]),
-    ...(input.scene === null ? [] : [[tourBand(input, input.scene, available)]]),
     [top, ...lowerBands(input, rest)],
     ...(rest >= neededUnderNodes(input) ? [[top, panels(rest, [focus, columns])]] : []),
   ];
   const bands = zoomed ? alone : (choices.find(choice => isPlaced(choice, focus)) ?? alone);
-  return { kind: 'panels', bands, hasResultLine };
+  return { kind: 'panels', bands };
 }

@@ -3,77 +3,58 @@
  *
  * @module
  */
-import { wrap } from '../../src/base/display/text.js';
+import { printable, wrap } from '../../src/base/display/text.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
+import { type Span, span } from '../pictures/rows.js';
 import type { State } from '../state/state.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
+import { replyRowCount } from './reply-lines.js';
 
 const MAX_TEXT_WIDTH = 120;
-const WIDE_COLUMNS = 100;
-/** Narrower screens name the next key only in the bottom line. */
-const USUAL_COLUMNS = 80;
-/** Minimum number of rows for the caption and its outcome. Most captions fit, so the panels above rarely move. */
-const USUAL_ROWS = 5;
-const USUAL_WIDE_ROWS = 4;
-/** Screens with fewer rows show only the caption and one panel. */
-const SMALL_SCREEN_ROWS = 22;
+/** Rows for the caption and the replies together. Most steps fit, so the picture rarely moves. */
+const USUAL_ROWS = 10;
+/** On a lower screen, the caption gets only the rows that it needs. */
+const MIN_STEADY_ROWS = 24;
 /** Rows for the header, the prompt, the keys, and a small panel. */
-const OTHER_ROWS = 8;
-export const MARK_WIDTH = 2;
+const OTHER_ROWS = 7;
 
-/** Whether the screen is so small that only the panel of the current scene is shown. */
-export const isCrowded = ({ tour, rows }: State): boolean => tour !== null && rows < SMALL_SCREEN_ROWS;
-
-interface CaptionLines {
-  readonly caption: readonly string[];
-  readonly outcome: readonly string[];
+/** Returns the paragraphs below the explanation. */
+function endingOf({ state, result = '', outcome, guess, belief }: TourView): readonly Span[] {
+  switch (state) {
+    case 'asking':
+      return [span('What do you expect? 1 yes, 2 no', 'accent')];
+    case 'reading':
+      if (guess === 'wrong') return [span(`Wrong answer: “${belief}” is a myth.`, 'warning')];
+      return [
+        guess === 'right' ? span('Right answer.', 'good') : span('Press Enter to see it happen.', 'dim'),
+      ];
+    case 'acting':
+      return [span('Happening now …', 'dim')];
+    case 'seen':
+    case 'reached':
+      return [
+        span(result && `Result: ${result}`, 'good'),
+        span(outcome && `In this scene, ${outcome}.`, 'accent'),
+      ];
+    case 'interrupted':
+    case 'failed':
+      return [span(outcome, 'bad'), span('Press b to play the scene again, or Enter to skip it.', 'accent')];
+  }
 }
 
-export function captionLines(tour: TourView, columns: number): CaptionLines {
+export function captionLines(tour: TourView, columns: number): readonly Span[] {
   const width = Math.min(columns - FRAME_WIDTH, MAX_TEXT_WIDTH);
-  const outcome = outcomeText(tour) + (columns < USUAL_COLUMNS ? '' : nextText(tour));
-  return { caption: wrap(tour.caption, width), outcome: wrap(outcome, width - MARK_WIDTH) };
+  // Once the result is there, the explanation describes the moment before it.
+  return [span(tour.caption, tour.result === undefined ? 'bold' : 'plain'), ...endingOf(tour)]
+    .filter(({ text }) => text !== '')
+    .flatMap(({ text, style }) => wrap(printable(text), width).map(line => span(line, style)));
 }
 
 /** Returns the number of rows for the caption; 0 if there is none. */
 export function captionHeight(state: State): number {
   const { tour, rows, columns } = state;
   if (tour === null) return 0;
-  const { caption, outcome } = captionLines(tour, columns);
-  const needed = caption.length + outcome.length;
-  const usual = columns >= WIDE_COLUMNS ? USUAL_WIDE_ROWS : USUAL_ROWS;
-  const height = isCrowded(state) ? needed : Math.max(usual, needed);
-  return Math.min(height + FRAME_HEIGHT, rows - OTHER_ROWS);
-}
-
-/** Returns the verdict on the user's answer, followed by a space; empty if there is none. */
-function guessText({ guess, belief, state }: TourView): string {
-  if (guess === undefined) return '';
-  if (belief !== undefined && state === 'reading') return `wrong answer: “${belief}” is a myth; `;
-  return guess === 'right' ? 'right answer; ' : 'wrong answer; ';
-}
-
-const outcomeText = (tour: TourView): string =>
-  (tour.state === 'failed' ? '' : guessText(tour)) + stateText(tour);
-
-/** Says how to go on after the end of a scene; empty before it. */
-function nextText({ state, auto, scene, scenes }: TourView): string {
-  if (auto || (state !== 'reached' && state !== 'failed')) return '';
-  return scene < scenes ? '; n for the next scene' : '; n ends the tour';
-}
-
-function stateText({ state, auto, outcome }: TourView): string {
-  switch (state) {
-    case 'asking':
-      return 'what do you expect? 1 yes, 2 no';
-    case 'reading':
-      return 'begins soon; n begins now';
-    case 'acting':
-      return 'happening now';
-    case 'seen':
-      return `the panels now show the result; ${auto ? 'continues automatically' : 'n for the next step'}`;
-    case 'reached':
-    case 'failed':
-      return outcome;
-  }
+  const replies = replyRowCount(state);
+  const needed = captionLines(tour, columns).length + FRAME_HEIGHT + replies;
+  return Math.min(Math.max(needed, rows < MIN_STEADY_ROWS ? 0 : USUAL_ROWS), rows - OTHER_ROWS) - replies;
 }

@@ -5,6 +5,8 @@
  *
  * @module
  */
+
+import type { TourView } from '../../src/explain/view/activity-views.js';
 import type { PanelId } from '../state/state.js';
 import {
   type Band,
@@ -26,6 +28,8 @@ const MAX_RING_HEIGHT = 30;
 /** Height of the ring while a panel below it is enlarged: the minimum, and the share of the height. */
 const SMALL_RING_HEIGHT = 11;
 const SMALL_RING_SHARE = 0.42;
+const USUAL_BAR_ROWS = 5;
+const SCENE_RING_HEIGHT = 20;
 const MIN_LOWER_HEIGHT = 5;
 const MIN_RING_WIDTH = 53;
 const SMALL_RING_WIDTH = 40;
@@ -52,6 +56,10 @@ export interface OverviewChoices {
   readonly needsMatrix: boolean;
   /** Number of rows of the newest step, while the Events panel lists the steps of a followed command; otherwise null. */
   readonly stepRows: number | null;
+  /** The panel beside the events; null: none. */
+  readonly lower: PanelId | null;
+  readonly hasLoad: boolean;
+  readonly tour: TourView | null;
 }
 
 type Heights = readonly (readonly [PanelId, number])[];
@@ -62,7 +70,7 @@ const stacked = (width: number, heights: Heights): readonly PlacedPanel[] =>
 /** Divides the column beside the ring. A healthy matrix gives its room to the log, unless both fit. */
 function sideHeights(
   { nodes, focus, columns }: LayoutInput,
-  { enlarged, needsMatrix }: OverviewChoices,
+  { enlarged, needsMatrix, hasLoad }: OverviewChoices,
   height: number,
 ): Heights {
   const logHeight = nodes + TABLE_FRAME;
@@ -70,10 +78,10 @@ function sideHeights(
   const showsMatrix = isRoomy || (needsMatrix && focus !== 'log');
   const linksHeight = showsMatrix ? logHeight + 1 : LINKS_SUMMARY_HEIGHT;
   const spare = height - linksHeight;
-  const isWide = columns >= WIDE_COLUMNS;
+  const wantsLoad = hasLoad && columns >= WIDE_COLUMNS;
   if (enlarged === 'links') return [['links', height]];
   if (showsMatrix && spare < logHeight)
-    return isWide && spare >= MIN_LOAD_HEIGHT
+    return wantsLoad && spare >= MIN_LOAD_HEIGHT
       ? [
           ['links', linksHeight],
           ['load', spare],
@@ -83,8 +91,8 @@ function sideHeights(
     spare < logHeight && (height >= logHeight || spare < MIN_LOG_HEIGHT || focus === 'log');
   if (needsAllRows) return [['log', height]];
   const loadHeight = Math.min(LOAD_HEIGHT, spare - logHeight);
-  const hasLoad = isWide && enlarged !== 'log' && loadHeight >= MIN_LOAD_HEIGHT;
-  if (!hasLoad)
+  const showsLoad = wantsLoad && enlarged !== 'log' && loadHeight >= MIN_LOAD_HEIGHT;
+  if (!showsLoad)
     return [
       ['links', linksHeight],
       ['log', spare],
@@ -106,33 +114,45 @@ function sideWidth({ columns, nodes }: LayoutInput, { enlarged }: OverviewChoice
   return Math.min(Math.max(narrowest, columns - MIN_RING_WIDTH), wanted);
 }
 
-function ringHeight(enlarged: PanelId | null, available: number): number {
+function ringHeight({ rows }: LayoutInput, enlarged: PanelId | null, available: number): number {
   const tallest = available - MIN_LOWER_HEIGHT;
+  // The ring keeps its size while replies come and go.
+  const usual = rows - USUAL_BAR_ROWS;
   if (enlarged === 'nodes' || enlarged === 'links' || enlarged === 'log') return tallest;
   if (enlarged !== null)
-    return Math.min(tallest, Math.max(SMALL_RING_HEIGHT, Math.round(available * SMALL_RING_SHARE)));
+    return Math.min(tallest, Math.max(SMALL_RING_HEIGHT, Math.round(usual * SMALL_RING_SHARE)));
   return Math.min(
     tallest,
-    Math.max(MIN_RING_HEIGHT, Math.min(MAX_RING_HEIGHT, Math.round(available * RING_SHARE))),
+    Math.max(MIN_RING_HEIGHT, Math.min(MAX_RING_HEIGHT, Math.round(usual * RING_SHARE))),
   );
 }
 
-function keysWidth({ columns }: LayoutInput, enlarged: PanelId | null): number {
+function lowerWidth({ columns }: LayoutInput, { enlarged, lower }: OverviewChoices): number {
   const large = Math.floor(columns * LARGE_LOWER_SHARE);
-  if (enlarged === 'store') return large;
+  if (enlarged === lower) return large;
   if (enlarged === 'events') return columns - large;
-  return Math.floor(columns * (columns >= WIDE_COLUMNS ? 0.5 : KEYS_SHARE));
+  if (columns >= WIDE_COLUMNS) return Math.floor(columns / 2);
+  return lower === 'session' ? columns : Math.floor(columns * KEYS_SHARE);
 }
 
-function lowerBand(input: LayoutInput, enlarged: PanelId | null, height: number, needsLoad: boolean): Band {
-  const width = keysWidth(input, enlarged);
+const wholeBand = (panel: PanelId, width: number, height: number): Band => ({
+  kind: 'panels',
+  height,
+  panels: [{ panel, width, height }],
+});
+
+function lowerBand(input: LayoutInput, choices: OverviewChoices, height: number, needsLoad: boolean): Band {
+  const { enlarged, lower } = choices;
+  if (lower === null) return wholeBand('events', input.columns, height);
+  const width = lowerWidth(input, choices);
+  if (width === input.columns) return wholeBand(lower, width, height);
   const hasLoad = needsLoad && enlarged === null && height >= MIN_KEYS_HEIGHT + LOAD_HEIGHT;
   const left: Heights = hasLoad
     ? [
-        ['store', height - LOAD_HEIGHT],
+        [lower, height - LOAD_HEIGHT],
         ['load', LOAD_HEIGHT],
       ]
-    : [['store', height]];
+    : [[lower, height]];
   const events = { panel: 'events', width: input.columns - width, height } as const;
   return { kind: 'panels', height, panels: [...stacked(width, left), events] };
 }
@@ -140,9 +160,9 @@ function lowerBand(input: LayoutInput, enlarged: PanelId | null, height: number,
 function arranged(input: LayoutInput, choices: OverviewChoices, available: number): readonly Band[] {
   const { columns } = input;
   const { enlarged } = choices;
-  const top = ringHeight(enlarged, available);
+  const top = ringHeight(input, enlarged, available);
   const side = sideWidth(input, choices);
-  const isAdded = enlarged !== null && !['nodes', 'links', 'log', 'store', 'events'].includes(enlarged);
+  const isAdded = enlarged !== null && !['nodes', 'links', 'log', choices.lower, 'events'].includes(enlarged);
   const beside = sideHeights(input, choices, top);
   // An enlarged load moves to the added band, and its neighbour takes its room.
   const moved = isAdded ? beside.find(([panel]) => panel === enlarged) : undefined;
@@ -155,13 +175,16 @@ function arranged(input: LayoutInput, choices: OverviewChoices, available: numbe
   const upper: Band = { kind: 'panels', height: top, panels: [ring, ...stacked(side, heights)] };
   const rest = available - top;
   if (!isAdded) {
-    const needsLoad = columns >= WIDE_COLUMNS && beside.every(([panel]) => panel !== 'load');
-    return [upper, lowerBand(input, enlarged, rest, needsLoad)];
+    const needsLoad =
+      choices.hasLoad && columns >= WIDE_COLUMNS && beside.every(([panel]) => panel !== 'load');
+    return [upper, lowerBand(input, choices, rest, needsLoad)];
   }
   const lower =
-    rest >= MIN_LOWER_HEIGHT + MIN_ADDED_HEIGHT ? [lowerBand(input, null, MIN_LOWER_HEIGHT, false)] : [];
+    rest >= MIN_LOWER_HEIGHT + MIN_ADDED_HEIGHT
+      ? [lowerBand(input, { ...choices, enlarged: null }, MIN_LOWER_HEIGHT, false)]
+      : [];
   const height = rest - lower.length * MIN_LOWER_HEIGHT;
-  return [upper, ...lower, { kind: 'panels', height, panels: [{ panel: enlarged, width: columns, height }] }];
+  return [upper, ...lower, wholeBand(enlarged, columns, height)];
 }
 
 /** The steps get the room of the keys and of the load. The log matters more than the links, because the steps speak of its entries. */
@@ -173,10 +196,10 @@ function followingBands(
 ): readonly Band[] {
   const { columns, nodes, focus } = input;
   const usual =
-    nodes <= FEW_NODES && columns < WIDE_COLUMNS ? SMALL_RING_HEIGHT : ringHeight(null, available);
+    nodes <= FEW_NODES && columns < WIDE_COLUMNS ? SMALL_RING_HEIGHT : ringHeight(input, null, available);
   const top = Math.min(
     usual,
-    ringHeight(null, available),
+    ringHeight(input, null, available),
     Math.max(MIN_LOG_HEIGHT, available - stepRows - FRAME_HEIGHT),
   );
   const side = sideWidth(input, choices);
@@ -192,7 +215,21 @@ function followingBands(
   const height = available - top;
   return [
     { kind: 'panels', height: top, panels: [ring, ...stacked(side, heights)] },
-    { kind: 'panels', height, panels: [{ panel: 'events', width: columns, height }] },
+    wholeBand('events', columns, height),
+  ];
+}
+
+/** The caption takes the room of the keys. A narrow screen shows the log only if the caption speaks of it. */
+function sceneBands(input: LayoutInput, choices: OverviewChoices, available: number): readonly Band[] {
+  const { columns, focus } = input;
+  const hasLog =
+    columns >= WIDE_COLUMNS || focus === 'log' || choices.tour?.visible?.includes('logs') !== false;
+  const side = hasLog ? sideWidth({ ...input, nodes: 0 }, choices) : 0;
+  const height = available >= SCENE_RING_HEIGHT + MIN_LOWER_HEIGHT ? SCENE_RING_HEIGHT : available;
+  const ring = { panel: 'nodes', width: columns - side, height } as const;
+  return [
+    { kind: 'panels', height, panels: hasLog ? [ring, { panel: 'log', width: side, height }] : [ring] },
+    ...(height < available ? [wholeBand('events', columns, available - height)] : []),
   ];
 }
 
@@ -201,6 +238,7 @@ export function overviewBands(
   choices: OverviewChoices,
   available: number,
 ): readonly Band[] {
+  if (choices.tour !== null) return sceneBands(input, choices, available);
   if (choices.stepRows !== null) return followingBands(input, choices, available, choices.stepRows);
   const bands = arranged(input, choices, available);
   const hasFocused = bands.some(

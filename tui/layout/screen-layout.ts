@@ -1,23 +1,19 @@
-/**
- * Decides from the state which parts the screen shows.
- *
- * @module
- */
-import type { TourPanel, TourView } from '../../src/explain/view/activity-views.js';
 import { activeFaults, faultyLinks } from '../../src/explain/view/faults.js';
 import { steppedRecord } from '../state/following.js';
 import { shownJobs } from '../state/jobs.js';
-import { isOverview } from '../state/overview.js';
+import { isOverview, isRecorded } from '../state/overview.js';
 import type { PanelId, State } from '../state/state.js';
-import { type Layout, layoutOf, RESULT_LINE_ROWS } from './bands.js';
-import { captionHeight, isCrowded } from './caption-lines.js';
+import { type Layout, layoutOf } from './bands.js';
+import { captionHeight } from './caption-lines.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
 import { type OverviewChoices, overviewBands } from './overview-bands.js';
+import { replyRowCount } from './reply-lines.js';
 import { followBarRows, listedRecord, stepLines } from './step-lines.js';
 
 /** Minimum height of a screen with the welcome text or the line of the live check. On smaller screens the panels need every row. */
 const MIN_ROOMY_ROWS = 20;
 const WELCOME_ROWS = 3;
+const TALL_ROWS = 28;
 
 /** The welcome text disappears when the user focuses a panel that needs the room. */
 export function hasWelcome(state: State): boolean {
@@ -40,17 +36,18 @@ export function hasCheckLine(state: State): boolean {
   );
 }
 
-/** Number of rows between the panels and the command line. The row for a job or the live check stays without them, so that no panel jumps. */
-function reservedRows(state: State): number {
+/** Returns the number of rows of the caption, the followed command, a job, the welcome text or the live check. */
+function adviceRows(state: State): number {
   if (state.tour !== null) return captionHeight(state);
   const stepped = steppedRecord(state);
   if (stepped !== null) return followBarRows(state, stepped);
   if (hasJobLine(state)) return 1;
-  return hasWelcome(state) ? WELCOME_ROWS : 1;
+  return hasWelcome(state) ? WELCOME_ROWS : Number(hasCheckLine(state));
 }
 
-/** Whether the screen shows a trace, which contains no load. */
-export const isRecorded = ({ replay }: State): boolean => replay !== null && replay.isLive !== true;
+/** Number of rows between the panels and the keys. Some stay empty without content, so that the panels rarely move. */
+const reservedRows = (state: State): number =>
+  Math.max(state.rows < TALL_ROWS ? 1 : 2, adviceRows(state) + replyRowCount(state));
 
 const knownFaults = new WeakMap<object, readonly string[]>();
 
@@ -69,9 +66,12 @@ function extraPanel(state: State): PanelId | null {
   return isRecorded(state) ? null : 'load';
 }
 
-/** Returns the panel of a step of the tour. The roles over time show no logs, so they give way to a caption about logs. */
-export const tourPanel = ({ panel, visible = [] }: TourView): TourPanel =>
-  panel === 'roles' && visible.includes('logs') ? 'log' : panel;
+function lowerPanel(state: State): PanelId | null {
+  if (isRecorded(state)) return null;
+  return state.script?.state === 'running' || (state.script !== null && state.focus === 'session')
+    ? 'session'
+    : 'store';
+}
 
 function overviewChoices(state: State): OverviewChoices {
   const { status, focus, enlarged, metric, filters } = state;
@@ -80,6 +80,9 @@ function overviewChoices(state: State): OverviewChoices {
   const step = listedRecord(state)?.step;
   return {
     enlarged: enlarged === focus ? enlarged : null,
+    lower: lowerPanel(state),
+    hasLoad: !isRecorded(state),
+    tour: state.tour,
     needsMatrix: isChosen || hasFaults,
     stepRows:
       step === undefined ? null : stepLines(step.number, step.text, state.columns - FRAME_WIDTH).length,
@@ -105,14 +108,12 @@ function computeLayout(state: State): Layout {
       rows,
       nodes,
       focus,
-      zoomed: zoomed || isCrowded(state),
+      // A caption leaves room for only one table.
+      zoomed: zoomed || (state.tour !== null && !isOverview(state) && rows < TALL_ROWS),
       reserved,
       // The welcome text and the bar of a followed command go away.
-      borrowed: state.tour === null ? reserved : 0,
-      hasLoad:
-        (!hasWelcome(state) || rows >= RESULT_LINE_ROWS) && state.replay === null && state.tour === null,
-      scene:
-        state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : tourPanel(state.tour),
+      borrowed: state.tour === null ? Math.min(WELCOME_ROWS, reserved - Number(rows >= TALL_ROWS)) : 0,
+      hasLoad: (!hasWelcome(state) || rows >= TALL_ROWS) && state.replay === null && state.tour === null,
       extra: extraPanel(state),
     },
     isOverview(state)

@@ -12,6 +12,7 @@ import { plainText, type Row, rowWidth, span, type View } from '../pictures/rows
 import { isOverview } from '../state/overview.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
 import type { PanelId, State } from '../state/state.js';
+import { digitOf, PANEL_TITLES, PANELS } from '../state/state.js';
 
 const KEY_WIDTH = 18;
 const USAGE_WIDTH = 26;
@@ -93,7 +94,6 @@ const MAIN_KEYS = [
   ['q', 'quit'],
   [':', 'command'],
   ['enter', 'explain'],
-  ['1–9', 'panel'],
   ['z', 'zoom'],
   ['u', 'undo'],
   ['H', 'heal links'],
@@ -101,6 +101,7 @@ const MAIN_KEYS = [
   ['[', 'go back'],
   ['V', 'overview or tables'],
   ['C', 'cancel a job'],
+  ...PANELS.map(panel => [digitOf(panel), PANEL_TITLES[panel]] as const),
 ] as const;
 
 /** Says how to read the focused panel. */

@@ -28,11 +28,12 @@ function playRow({ name, about }: Play, mark: string | null): Row {
 
 /** The menu of the tour, its scenes and the shipped scripts. */
 export function MenuWindow({ mode, area }: OverlayProps<'menu'>) {
-  const { plays } = useAppState();
+  const { plays, facts } = useAppState();
   const { glyphs } = useTheme();
+  const heads = facts.isTraced === true ? { ...HEADS, scene: 'Scenes, on your own cluster' } : HEADS;
   const lines = plays.flatMap((play, at): { readonly row: Row; readonly at?: number }[] => {
     const isFirst = play.group !== (plays[at - 1]?.group ?? 'tour');
-    const head = isFirst ? [{ row: [] }, { row: [span(HEADS[play.group], 'bold')] }] : [];
+    const head = isFirst ? [{ row: [] }, { row: [span(heads[play.group], 'bold')] }] : [];
     return [...head, { row: playRow(play, at === mode.at ? glyphs.selected : null), at }];
   });
   const selected = lines.findIndex(({ at }) => at === mode.at);

@@ -1,9 +1,7 @@
 import { useAppState } from '../hooks/use-app-state.js';
 import type { Size } from '../layout/frame-size.js';
-import { longError } from '../state/long-error.js';
 import type { State } from '../state/state.js';
 import { CallsWindow } from './calls-window.js';
-import { ErrorWindow } from './error-window.js';
 import { HelpWindow } from './help-window.js';
 import { MenuWindow } from './menu-window.js';
 import { QuestionWindow } from './question-window.js';
@@ -11,9 +9,7 @@ import { TextWindow } from './text-window.js';
 
 /** Whether `Overlay` draws a window. */
 export const hasWindow = (state: State): boolean =>
-  state.mode.kind === 'panels'
-    ? longError(state) !== null
-    : !['prompt', 'reverse-search', 'filter'].includes(state.mode.kind);
+  !['panels', 'prompt', 'reverse-search', 'filter'].includes(state.mode.kind);
 
 /** The window of the current mode, if it has one. `area` is the size of all panels together. */
 export function Overlay({ area }: { readonly area: Size }) {
@@ -31,7 +27,6 @@ export function Overlay({ area }: { readonly area: Size }) {
     case 'text':
       return <TextWindow mode={mode} area={area} />;
     case 'panels':
-      return <ErrorWindow area={area} />;
     case 'prompt':
     case 'reverse-search':
     case 'filter':

@@ -8,8 +8,6 @@ import { usePanel } from '../hooks/use-panel.js';
 import { clusterRing, ringScene } from '../pictures/cluster-ring.js';
 import { ringKey } from '../pictures/node-label.js';
 import { span } from '../pictures/rows.js';
-import { NODE_ORDERS } from '../state/lists/node-list.js';
-import { orderText } from '../state/ordering.js';
 import { isOverview } from '../state/overview.js';
 import { replayMomentOf } from '../state/write-replay.js';
 import { NodesPanel } from './nodes-panel.js';
@@ -23,15 +21,14 @@ function valueTitle(key: string, width: number): string {
   return `${width < WIDE_NOTE_WIDTH ? 'and value of' : 'and their value of'} ${name}`;
 }
 
-/** The nodes: a ring in the overview, and a table if the user filters or sorts them, or if the ring has no room. */
+/** The nodes: a ring in the overview, and a table if the user filters them, or if the ring has no room. */
 export function ClusterPanel() {
   const state = useAppState();
   const theme = useTheme();
   const size = usePanel();
   const movingState = useMovingState();
   const scene = useMemo(() => {
-    const isPlain = state.filters.nodes === '' && orderText(NODE_ORDERS, state.nodeOrder) === '';
-    const hasRing = isOverview(state) && isPlain;
+    const hasRing = isOverview(state) && state.filters.nodes === '';
     return hasRing && state.status !== null ? ringScene({ state, theme }, state.status, size) : null;
   }, [state, theme, size]);
   if (scene === null) return <NodesPanel />;

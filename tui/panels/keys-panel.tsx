@@ -13,7 +13,7 @@ import { windowStart } from '../layout/window-start.js';
 import { replicaRows } from '../pictures/replica-table.js';
 import { span } from '../pictures/rows.js';
 import { listedKeys } from '../state/lists/key-list.js';
-import { isOverview } from '../state/overview.js';
+import { isOverview, isRecorded } from '../state/overview.js';
 import type { Replicas } from '../state/replicas.js';
 import { choiceText, isFiltered, listRemark, scopeText } from './key-list-texts.js';
 import { StorePanel, WatchedKey, watchedRows } from './store-panel.js';
@@ -86,11 +86,11 @@ function ComparedKeys({ store, replicas }: { readonly store: StoreView; readonly
 export function KeysPanel() {
   const state = useAppState();
   const { store, replicas, status } = state;
-  if (!isOverview(state)) return <StorePanel />;
+  if (!isOverview(state) && !isRecorded(state)) return <StorePanel />;
   if (store === null || replicas === null || (store.problem !== '' && status?.term === 0)) {
     return (
       <Panel>
-        <Line as="dim">reading …</Line>
+        <Line as="dim">{isRecorded(state) ? 'a trace contains no keys' : 'reading …'}</Line>
       </Panel>
     );
   }

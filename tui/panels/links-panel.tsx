@@ -14,9 +14,7 @@ import { Spans } from '../ink-workarounds/spans.js';
 import { FRAME_HEIGHT } from '../layout/frame-size.js';
 import { LINKS_SUMMARY_HEIGHT } from '../layout/overview-bands.js';
 import { LABEL_WIDTH, linkDetail, linkMatrix } from '../pictures/link-matrix.js';
-import { fitsRing, ringRows } from '../pictures/ring.js';
 import { span } from '../pictures/rows.js';
-import { isRingShown } from '../state/flights.js';
 import { isOverview } from '../state/overview.js';
 import type { LinkMetric } from '../state/state.js';
 
@@ -99,17 +97,14 @@ function Summary({ status }: { readonly status: ClusterStatus }) {
   );
 }
 
-/** The links as a matrix. In the tour and while time runs slowly, it is a ring of nodes with their messages. */
+/** The links as a matrix. */
 export function LinksPanel() {
-  const view = { state: useAppState(), theme: useTheme() };
-  const size = usePanel();
-  const { status, metric, tour } = view.state;
+  const { status, metric } = useAppState();
+  const { height } = usePanel();
   if (status === null) return <Panel about={METRIC_TITLES[metric]} />;
-  if (size.height + FRAME_HEIGHT <= LINKS_SUMMARY_HEIGHT) return <Summary status={status} />;
-  if (!isRingShown(view.state) || !fitsRing(size)) return <Matrix status={status} />;
-  return (
-    <Panel name={tour?.key && 'Value of'} about={tour?.key === undefined ? 'in flight' : printable(tour.key)}>
-      <Picture rows={ringRows(view, status, size)} />
-    </Panel>
+  return height + FRAME_HEIGHT <= LINKS_SUMMARY_HEIGHT ? (
+    <Summary status={status} />
+  ) : (
+    <Matrix status={status} />
   );
 }

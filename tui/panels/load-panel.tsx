@@ -5,10 +5,10 @@ import { Panel } from '../components/panel.js';
 import { Picture } from '../components/picture.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
-import { isRecorded } from '../layout/screen-layout.js';
 import { newestText, SERIES, type Series, seriesValues } from '../pictures/load-series.js';
 import { span } from '../pictures/rows.js';
 import { barChart } from '../pictures/sparkline.js';
+import { isRecorded } from '../state/overview.js';
 import { shownSamples } from '../state/shown-samples.js';
 
 const NAME_WIDTH = 8;

@@ -62,7 +62,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const state = useAppState();
   const theme = useTheme();
   const { width, height } = usePanel();
-  const cursor = entryCursor(state);
+  const cursor = entryCursor(state) ?? state.tour?.entry ?? null;
   const nodes = listedNodes(state, status);
   const hasRemarks = width >= MIN_REMARKED_WIDTH;
   const room = width - LABEL_WIDTH - (hasRemarks ? REMARK_WIDTH : 0);
@@ -91,7 +91,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
       </Box>
       {nodes.slice(start, start + height - 1).map(node => {
         const look = lookOf(activityOf(node));
-        const isSelected = node.node === state.node;
+        const isSelected = node.node === (cursor ?? state).node;
         const rows = picture.rows(node);
         return (
           <Box key={node.node} flexShrink={0} alignItems="center">

@@ -179,7 +179,8 @@ export function columnsFor(width: number, { replay, tour, status }: State): read
   let room = width - NAME_WIDTH;
   const chosen = new Set<Column>();
   for (const column of [...COLUMNS].sort((a, b) => rankOf(a) - rankOf(b))) {
-    if (replay !== null && !RECORDED.includes(column.head)) continue;
+    const isBasic = RECORDED.includes(column.head) || (replay === null && needed.includes(column.head));
+    if ((replay !== null || tour !== null) && !isBasic) continue;
     if (column.head === 'host' && !hasSeveralHosts) continue;
     if (column.width + 1 > room) break;
     room -= column.width + 1;

@@ -19,6 +19,17 @@ export interface Dot {
   readonly y: number;
 }
 
+export const between = (from: Dot, to: Dot, share: number): Dot => ({
+  x: from.x + (to.x - from.x) * share,
+  y: from.y + (to.y - from.y) * share,
+});
+
+export function arrowhead(from: Dot, to: Dot, isAscii: boolean): string {
+  const [x, y] = [to.x - from.x, to.y - from.y];
+  const direction = Math.abs(x) > Math.abs(y) ? Number(x < 0) : 2 + Number(y < 0);
+  return (isAscii ? '><v^' : '▸◂▾▴').charAt(direction);
+}
+
 export class Braille {
   readonly #columns: number;
   readonly #rows: number;

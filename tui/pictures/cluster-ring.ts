@@ -8,20 +8,20 @@ import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { islandsOf } from '../../src/explain/texts/islands.js';
 import { votingOf } from '../../src/explain/texts/voting.js';
 import type { Size } from '../layout/frame-size.js';
-import { flightsOf, hasSingleFlights } from '../state/flights.js';
+import { hasSingleFlights } from '../state/flights.js';
 import { steppedRecord } from '../state/following.js';
+import { isRecorded } from '../state/overview.js';
 import type { State } from '../state/state.js';
 import { replayMomentOf } from '../state/write-replay.js';
-import { Braille, type Dot } from './braille.js';
+import { Braille, between, type Dot } from './braille.js';
 import { drawReplay, drawStep } from './followed-messages.js';
 import { drawIslandFrame, type IslandFrame, islandFrames } from './island-frames.js';
 import { boxOf, cellOf, pathBetween, startOf } from './label-box.js';
-import { labelRows } from './node-label.js';
+import { labelRows, sceneLabelRows } from './node-label.js';
 import { raftHints } from './raft-hints.js';
-import { between, drawFlight, flightTextRows, type Places } from './ring.js';
 import { type Row, rowWidth, span, type View } from './rows.js';
-import { type Group, LABELS, ringSeats, rowSeats } from './seating.js';
-import { drawTraffic, type Ring } from './traffic.js';
+import { type Group, LABELS, type Places, ringSeats, rowSeats, SCENE_LABELS } from './seating.js';
+import { drawFlights, drawFollowers, drawTraffic, type Ring } from './traffic.js';
 
 /** Heights of the panel from which the text below the picture gets a second and a third row. */
 const TWO_ROWS_HEIGHT = 18;
@@ -36,9 +36,12 @@ interface Seating {
   readonly frames: readonly IslandFrame[];
 }
 
-function seatsInRing(group: Group, size: Size): Seating | null {
-  for (const label of LABELS) {
-    const places = ringSeats(group, { left: 0, top: 0, ...size }, label);
+function seatsInRing(group: Group, size: Size, labels: readonly Size[]): Seating | null {
+  const area = { left: 0, top: 0, ...size };
+  for (const label of labels) {
+    // Two rows around the leader keep the values in view if the panel is too low for a ring.
+    const isLow = label.height === 2 && size.height < 4 * label.height;
+    const places = isLow ? rowSeats(group, area, label, 2) : ringSeats(group, area, label);
     if (places !== null) return { places, label, frames: [] };
   }
   return null;
@@ -47,11 +50,12 @@ function seatsInRing(group: Group, size: Size): Seating | null {
 function seatsOnIslands(
   status: ClusterStatus,
   frames: readonly IslandFrame[],
+  labels: readonly Size[],
   maxRows: number,
 ): Seating | null {
   const leads = (node: number): boolean =>
     status.nodes[node]?.state === 'up' && status.nodes[node].raft?.role === 'leader';
-  for (const label of LABELS) {
+  for (const label of labels) {
     const seats = frames.map(({ island: { nodes }, inner }) => {
       const group = {
         nodes,
@@ -71,11 +75,17 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   const waitedMs = state.waitingSinceMs === null ? 0 : status.atMs - state.waitingSinceMs;
   const islands = isSilent ? [] : islandsOf(status, waitedMs);
   const nodes = status.nodes.filter(node => node.state !== 'removed').map(({ node }) => node);
-  const inRing = (): Seating | null => seatsInRing({ nodes, leader: isSilent ? null : status.leader }, size);
+  const labels = state.tour === null ? LABELS : SCENE_LABELS;
+  const inRing = (): Seating | null =>
+    seatsInRing({ nodes, leader: isSilent ? null : status.leader }, size, labels);
   if (islands.length <= 1) return inRing();
   const frames = islandFrames(islands, size);
   // With more than two rows, the lines of the leader pass behind other nodes.
-  return seatsOnIslands(status, frames, 2) ?? seatsOnIslands(status, frames, nodes.length) ?? inRing();
+  return (
+    seatsOnIslands(status, frames, labels, 2) ??
+    seatsOnIslands(status, frames, labels, nodes.length) ??
+    inRing()
+  );
 }
 
 function ringOf(
@@ -142,17 +152,10 @@ function drawMessages(ring: Ring, view: View): Caption {
   const stepped = steppedRecord(state);
   if (stepped !== null)
     return { row: drawStep(ring, stepped, view), isNeeded: stepped.subject.kind !== 'election' };
-  if (hasSingleFlights(state)) {
-    const flights = flightsOf(state);
-    const shown = flights.filter(({ from, to, isLost }) => !isLost || ring.sharesIsland(from, to));
-    for (const flight of shown) drawFlight(ring.canvas, ring.path(flight.from, flight.to), flight, view);
-    const [row = [span('type a command, then . follows it', 'dim')]] = flightTextRows(
-      view,
-      ring.status,
-      flights,
-      1,
-    );
-    return { row, isNeeded: true };
+  if (hasSingleFlights(state)) return { row: drawFlights(ring, view), isNeeded: true };
+  if (isRecorded(state) || (state.tour !== null && state.tour.state !== 'acting')) {
+    drawFollowers(ring, view);
+    return { row: [], isNeeded: false };
   }
   const moment = replayMomentOf(state);
   if (moment !== null) return { row: drawReplay(ring, moment, view), isNeeded: true };
@@ -187,13 +190,16 @@ export interface RingScene {
 /** Returns null if the nodes do not fit. */
 export function ringScene(view: View, status: ClusterStatus, { width, height }: Size): RingScene | null {
   const { state } = view;
-  const textHeight = 1 + Number(height >= TWO_ROWS_HEIGHT) + Number(height >= THREE_ROWS_HEIGHT);
+  const usualHeight = 1 + Number(height >= TWO_ROWS_HEIGHT) + Number(height >= THREE_ROWS_HEIGHT);
+  // The tour has its own text.
+  const textHeight = state.tour === null ? usualHeight : Number(hasSingleFlights(state));
   const size = { width, height: height - textHeight };
   const seating = seatingOf(state, status, size);
   if (seating === null) return null;
   const { places, label, frames } = seating;
   const seated = status.nodes.filter(({ node }) => places.has(node));
-  const labels = new Map(seated.map(node => [node.node, labelRows(view, node, status, label)]));
+  const rowsOf = state.tour === null ? labelRows : sceneLabelRows;
+  const labels = new Map(seated.map(node => [node.node, rowsOf(view, node, status, label)]));
   const hints = state.phase.kind === 'silent' ? [] : raftHints(state, status, frames.length > 0, width);
   return { status, size, textHeight, seating, labels, hints };
 }

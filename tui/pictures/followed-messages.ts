@@ -11,7 +11,7 @@ import { truePurpose } from '../../src/cluster/common/reasons/fact.js';
 import type { Stage } from '../state/state.js';
 import type { ReplayMoment } from '../state/write-replay.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
-import { arrowhead, between } from './ring.js';
+import { arrowhead, between } from './braille.js';
 import { type Row, span, type View } from './rows.js';
 import type { Ring } from './traffic.js';
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Braille, Dot } from './braille.js';
-import { between } from './ring.js';
+import { between } from './braille.js';
 import { type Row, rowWidth } from './rows.js';
 
 /** All values are in dots. The box includes one empty cell on its left and right. */

@@ -3,18 +3,20 @@
  *
  * @module
  */
-import { compact } from '../../src/base/display/format.js';
+import { compact, count } from '../../src/base/display/format.js';
 import { fit } from '../../src/base/display/text.js';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
+import type { VisiblePart } from '../../src/explain/view/activity-views.js';
 import { nodeFaults } from '../../src/explain/view/faults.js';
 import type { Size } from '../layout/frame-size.js';
 import { followedCopies, steppedRecord } from '../state/following.js';
-import { type ReplicatedKey, standingOf } from '../state/replicas.js';
+import { isRecorded } from '../state/overview.js';
+import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.js';
 import type { State } from '../state/state.js';
 import { entriesBehind } from './log.js';
 import { nodeLook, timerLeft } from './node-look.js';
 import { valueText } from './replica-table.js';
-import { fitRow, type Row, type Span, span, type View } from './rows.js';
+import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.js';
 import { bar } from './sparkline.js';
 
 /** A smaller lag is the normal distance between two reports. */
@@ -24,14 +26,21 @@ const HEALTHY_TIMER = 0.7;
 const URGENT_TIMER = 0.34;
 /** A narrower label marks an old value with one character. */
 const MIN_WORDY_WIDTH = 8;
+const MIN_ROLE_WIDTH = 14;
+
+const shownReplicas = (state: State): Replicas | null =>
+  state.present === null ? state.replicas : state.pastReplicas;
 
 /**
- * Returns the key whose value the ring shows: the one that the user wrote last, or else the first one. The values are those of the
- * present, so the ring of the past shows none. During an election, the roles matter more.
+ * Returns the key whose value the ring shows: that of the scene, the one that the user wrote last, or else the first one. During an
+ * election, the roles matter more.
  */
 export function ringKey(state: State): ReplicatedKey | null {
-  const { replicas, followedKey, present } = state;
-  if (replicas === null || present !== null || steppedRecord(state)?.subject.kind === 'election') return null;
+  const { tour } = state;
+  const replicas = shownReplicas(state);
+  if (replicas === null || steppedRecord(state)?.subject.kind === 'election') return null;
+  if (tour !== null && tour.visible?.includes('values') !== true) return null;
+  const followedKey = tour?.key ?? state.followedKey;
   return (
     (followedKey === null ? replicas.keys[0] : replicas.keys.find(({ key }) => key === followedKey)) ?? null
   );
@@ -39,10 +48,14 @@ export function ringKey(state: State): ReplicatedKey | null {
 
 function valueSpan({ state, theme }: View, node: number, width: number): Span | null {
   const shown = ringKey(state);
-  if (shown === null || state.replicas === null) return null;
-  const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(state.replicas, shown, node);
+  const replicas = shownReplicas(state);
+  if (shown === null || replicas === null) return null;
+  const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(replicas, shown, node);
   const mark = width >= MIN_WORDY_WIDTH ? 'old ' : theme.glyphs.differs;
-  const text = (standing === 'differs' ? mark : '') + valueText(shown.values[node]);
+  const value = shown.values[node];
+  // In the tour, a value stands between other words.
+  const quote = state.tour !== null && value != null ? '"' : '';
+  const text = (standing === 'differs' ? mark : '') + quote + valueText(value) + quote;
   const styles = { same: 'good', differs: 'warning', unknown: 'dim' } as const;
   return span(fit(text, width - 1).trimEnd(), styles[standing]);
 }
@@ -57,6 +70,12 @@ function progressOf({ state, theme: { glyphs } }: View, node: number): { mark: S
     mark: span(glyphs.entry, 'accent'),
     words: span(`has entry ${compact(copy.entry.index)}`, 'accent'),
   };
+}
+
+function timerSpan({ state, theme }: View, node: NodeStatus): Span | null {
+  const left = isRecorded(state) ? null : timerLeft(node);
+  if (left === null) return null;
+  return span(`timer ${bar(left, 6, theme.glyphs)}`, left < URGENT_TIMER ? 'warning' : 'border');
 }
 
 /** Says why a node is special, or else shows its election timer if it runs down or time is slow. */
@@ -74,9 +93,8 @@ function conditionSpan({ state, theme }: View, node: NodeStatus, status: Cluster
     const missing = Math.max(entriesBehind(node, status), status.commit - (node.raft?.lastIndex ?? 0));
     return span(missing > 0 ? `${compact(missing)} behind` : `${compact(lag)} to apply`, 'warning');
   }
-  const left = timerLeft(node);
-  if (left === null || (left > HEALTHY_TIMER && (status.speed ?? 1) === 1)) return span('');
-  return span(`timer ${bar(left, 6, theme.glyphs)}`, left < URGENT_TIMER ? 'warning' : 'border');
+  const isHealthy = (timerLeft(node) ?? 1) > HEALTHY_TIMER && (status.speed ?? 1) === 1;
+  return (isHealthy ? null : timerSpan({ state, theme }, node)) ?? span('');
 }
 
 export function labelRows(
@@ -118,4 +136,54 @@ export function labelRows(
     condition.text !== '' && condition.style !== 'border' && condition.text.length <= width;
   const second = value ?? (isPlain && isConditionTelling ? condition : role);
   return [title, fitRow([second], width)].slice(0, height);
+}
+
+function partSpan(view: View, node: NodeStatus, part: VisiblePart, width: number): Span | null {
+  const { raft } = node;
+  if (raft === null) return null;
+  switch (part) {
+    case 'terms':
+      return span(`term ${raft.term}`);
+    case 'votes':
+      if (raft.vote === null || node.state !== 'up') return null;
+      return span(`voted for ${raft.vote === node.node ? 'itself' : `n${raft.vote}`}`, 'candidate');
+    case 'timers':
+      return timerSpan(view, node);
+    case 'values':
+      return valueSpan(view, node.node, width);
+    case 'lengths':
+      return span(count(raft.lastIndex, 'entry', 'entries'));
+    case 'snapshots':
+      return span(
+        raft.snapshotIndex > 0 ? `snapshot to ${raft.snapshotIndex}` : `log ends at ${raft.lastIndex}`,
+      );
+    default:
+      return null;
+  }
+}
+
+/** The label in the tour: the role, and then what the captions speak of. */
+export function sceneLabelRows(
+  view: View,
+  node: NodeStatus,
+  _status: ClusterStatus,
+  size: Size,
+): readonly Row[] {
+  const { state, theme } = view;
+  const { glyph, word, style } = nodeLook(node);
+  const isWide = size.width >= MIN_ROLE_WIDTH;
+  const title = [
+    span(state.node === node.node ? theme.glyphs.selected : '', 'focus'),
+    span(`${theme.glyphs[glyph]}${isWide ? ` n${node.node} ${word}` : `n${node.node}`}`, style),
+  ];
+  const parts = (state.tour?.visible ?? ['terms']).flatMap(
+    part => partSpan(view, node, part, size.width) ?? [],
+  );
+  const rows: Row[] = [title, ...parts.map(part => [part])];
+  // Join rows from the bottom until the label is low enough.
+  for (let at = rows.length - 2; at >= 0 && rows.length > size.height; at--) {
+    const joined = [...(rows[at] ?? []), span(', ', 'dim'), ...(rows[at + 1] ?? [])];
+    if (rowWidth(joined) <= size.width + 1) rows.splice(at, 2, joined);
+  }
+  return rows.slice(0, size.height).map(row => fitRow(row, size.width + 1));
 }

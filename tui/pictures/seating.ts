@@ -6,7 +6,8 @@
 import type { Size } from '../layout/frame-size.js';
 import type { Dot } from './braille.js';
 import { cellOf } from './label-box.js';
-import { type Places, placesOf } from './ring.js';
+
+export type Places = ReadonlyMap<number, Dot>;
 
 /** A rectangle of cells. */
 export interface Area extends Size {
@@ -23,6 +24,19 @@ export const LABELS: readonly Size[] = [
   { width: 5, height: 1 },
   { width: 4, height: 1 },
 ];
+/** The tour says more about each node. */
+export const SCENE_LABELS: readonly Size[] = [
+  { width: 20, height: 3 },
+  { width: 16, height: 3 },
+  { width: 22, height: 2 },
+  { width: 20, height: 2 },
+  { width: 18, height: 2 },
+  { width: 14, height: 2 },
+  ...LABELS.slice(2),
+];
+/** A ring needs the width of three labels, but at most this. */
+const WIDE_RING = 48;
+/** Maximum ratio of the ring's width to its height. */
 const MAX_OVAL = 2.6;
 /** In a ring of this many nodes, the leader stands in the middle, because its lines would otherwise cross the other nodes. */
 const MIN_NODES_AROUND_LEADER = 6;
@@ -31,6 +45,21 @@ export interface Group {
   readonly nodes: readonly number[];
   /** The node from which most lines start; null: there is none. */
   readonly leader: number | null;
+}
+
+/** Returns the positions of the nodes, the first one at the top. @param canvas size in dots @param label room for a node's text, in cells */
+function placesOf(members: readonly number[], canvas: Size, label: Size): Places {
+  const angles = members.map((_, at) => (2 * Math.PI * at) / members.length - Math.PI / 2);
+  // With an odd number of nodes, none is at the very bottom of the circle.
+  const lowest = Math.max(0, ...angles.map(Math.sin));
+  const down = (canvas.height - 4 * label.height) / (1 + lowest);
+  const across = Math.min(canvas.width / 2 - label.width - 1, MAX_OVAL * down);
+  return new Map(
+    members.map((node, at) => {
+      const angle = angles[at] ?? 0;
+      return [node, { x: canvas.width / 2 + across * Math.cos(angle), y: 2 + down * (1 + Math.sin(angle)) }];
+    }),
+  );
 }
 
 function isApart(places: Places, { width, height }: Size): boolean {
@@ -49,9 +78,9 @@ const movedInto = ({ left, top }: Area, places: Places): Places =>
 
 /** Returns null if the labels do not fit. */
 export function ringSeats({ nodes, leader }: Group, area: Area, label: Size): Places | null {
-  if (area.height < 4 * label.height || area.width <= 3 * label.width) return null;
+  if (area.height < 4 * label.height || area.width <= Math.min(WIDE_RING, 3 * label.width)) return null;
   const dots = { width: 2 * area.width, height: 4 * area.height };
-  const seats = placesOf(nodes, dots, label, MAX_OVAL);
+  const seats = placesOf(nodes, dots, label);
   if (!isApart(seats, label)) return null;
   const middle = { x: dots.width / 2, y: 2 + (dots.height - 4 * label.height) / 2 };
   const aroundLeader = new Map([...seats].map(([node, place]) => [node, node === leader ? middle : place]));

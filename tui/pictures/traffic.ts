@@ -1,17 +1,23 @@
 /**
- * Draws the traffic of the links in the overview, while time runs at full speed.
+ * Draws the lines between the nodes: their traffic, single messages while time is slow, or who follows whom.
  *
  * @module
  */
 import { compact } from '../../src/base/display/format.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
+import { isRoutine, messageText, numberOf } from '../../src/explain/view/messages.js';
+import { type Flight, flightsOf, spokenOf } from '../state/flights.js';
 import type { StyleName } from '../theme/theme.js';
 import type { Braille, Dot } from './braille.js';
-import { between } from './ring.js';
+import { arrowhead, between } from './braille.js';
 import { type Row, span, type View } from './rows.js';
 
 /** Time in which a mark travels to the receiver and back. */
 const ROUND_TRIP_MS = 2_400;
+/** Length of the line behind a message, as a share of its whole path. */
+const TAIL = 0.35;
+/** Place of the arrowhead, as a share of the path. */
+const HEAD = 0.72;
 
 export interface Ring {
   readonly canvas: Braille;
@@ -67,5 +73,51 @@ export function drawTraffic(
     span(glyphs.message, 'follower'),
     span(` ${compact(messagesPerSecond)} messages/s`, 'dim'),
     span(droppedPerSecond > 0 ? `  ${glyphs.cut} ${compact(droppedPerSecond)}/s do not arrive` : '', 'bad'),
+  ];
+}
+
+/** Connects each follower with its leader. This replaces the traffic in a trace, which has no rates, and while the tour waits. */
+export function drawFollowers({ canvas, nodes, path, sharesIsland, status }: Ring, { theme }: View): void {
+  const raftOf = (node: number) => (status.nodes[node]?.state === 'up' ? status.nodes[node].raft : null);
+  for (const node of nodes) {
+    const leader = raftOf(node)?.leader ?? node;
+    if (leader === node || raftOf(leader)?.role !== 'leader' || !sharesIsland(leader, node)) continue;
+    const [start, end] = path(leader, node);
+    canvas.line(start, end, 'border', 0, 1, 2);
+    if (status.links[leader * status.nodes.length + node]?.faults.drop === 1)
+      drawMark(canvas, start, end, 0.5, theme.glyphs.cut, 'bad');
+  }
+}
+
+function styleOf({ kind, isLost, message }: Flight): StyleName {
+  if (isLost) return 'bad';
+  if (/Vote/.test(kind)) return 'candidate';
+  if (isRoutine(kind)) return 'border';
+  return kind === 'AppendEntries' && numberOf(message, 'entries') > 0 ? 'good' : 'follower';
+}
+
+function drawFlight({ canvas, path }: Ring, flight: Flight, { theme }: View): void {
+  const [from, to] = path(flight.from, flight.to);
+  const { progress, isLost, kind } = flight;
+  const style = styleOf(flight);
+  // The line of a lost message ends halfway.
+  const end = isLost ? 0.5 : progress;
+  canvas.line(from, to, style, progress === 1 ? 0 : Math.max(0, progress - TAIL), end);
+  if (isLost) canvas.write(between(from, to, end), theme.glyphs.cut, style);
+  else if (!isRoutine(kind))
+    canvas.write(between(from, to, Math.min(end, HEAD)), arrowhead(from, to, theme.ascii), style);
+}
+
+/** Draws each message in flight, and describes the newest one. */
+export function drawFlights(ring: Ring, view: View): Row {
+  const flights = flightsOf(view.state);
+  const shown = flights.filter(({ from, to, isLost }) => !isLost || ring.sharesIsland(from, to));
+  for (const flight of shown) drawFlight(ring, flight, view);
+  const spoken = spokenOf(flights);
+  if (spoken === null) return [span('type a command, then . follows it', 'dim')];
+  return [
+    span(`n${spoken.from} ${view.theme.glyphs.arrow} n${spoken.to} `, 'bold'),
+    span(`${spoken.kind} `, styleOf(spoken)),
+    span(messageText(spoken.message), 'dim'),
   ];
 }

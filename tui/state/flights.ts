@@ -34,42 +34,21 @@ const MAX_PROGRESS = 0.85;
 /** The messages that carry the requests of clients to the leader, and their replies. */
 const OF_CLIENTS = /^(?:Propose|ReadIndex)/;
 
-/** Whether the ring of messages is shown instead of the matrix: in the tour or while time runs slowly, unless the user uses the matrix. */
-export const isRingShown = (state: State): boolean => !isOverview(state) && replacesMatrix(state);
-
 /** Whether the ring of the overview shows single messages. That needs slow time, because the router then sees every message anyway. */
-export const hasSingleFlights = (state: State): boolean =>
-  isOverview(state) && state.present === null && (state.status?.speed ?? 1) < 1;
-
-const replacesMatrix = ({ status, focus, metric, replay, filters, tour }: State): boolean =>
-  status?.speed !== undefined &&
-  (status.speed < 1 || tour !== null) &&
-  status.program === undefined &&
-  replay === null &&
-  focus !== 'links' &&
-  metric === 'loss' &&
-  filters.links === '';
+export function hasSingleFlights(state: State): boolean {
+  const speed = state.status?.speed ?? 1;
+  return isOverview(state) && state.replay === null && speed < 1 && (speed > 0 || state.tour === null);
+}
 
 /**
  * Returns the messages to draw. While time is stopped, this is only the last delivered message, so that each step shows
- * one arrow. The tour keeps the messages of its step on top of the heartbeats.
+ * one arrow.
  */
-export function flightsOf({ flights, status, tour, stepMessages, check }: State): readonly Flight[] {
+export function flightsOf({ flights, status, check }: State): readonly Flight[] {
   if (flights === null || status === null) return [];
-  if (tour === null) {
-    // Without a leader, the nodes repeat the requests of a load so often that they would hide the votes.
-    const hidesRequests = check !== null && status.leader === null && !standsStill(status);
-    return recentFlights(flights, status).filter(({ kind }) => !hidesRequests || !OF_CLIENTS.test(kind));
-  }
-  const heartbeats = standsStill(status)
-    ? []
-    : recentFlights(flights, status).filter(({ kind }) => kind.startsWith('Heartbeat'));
-  const kept = stepMessages.messages.map(message =>
-    flightOf(message, message.fate === 'held' ? MAX_PROGRESS / 2 : 1),
-  );
-  // Lost messages would hide those that arrived. The text below the ring lists both.
-  const arrived = kept.filter(({ isLost }) => !isLost);
-  return [...heartbeats, ...(arrived.length > 0 ? arrived : kept)];
+  // Without a leader, the nodes repeat the requests of a load so often that they would hide the votes.
+  const hidesRequests = check !== null && status.leader === null && !standsStill(status);
+  return recentFlights(flights, status).filter(({ kind }) => !hidesRequests || !OF_CLIENTS.test(kind));
 }
 
 function recentFlights(flights: SeenMessages, status: ClusterStatus): readonly Flight[] {

@@ -6,7 +6,6 @@
 import { NO_EVENTS } from './event-lines.js';
 import { NO_PICTURE } from './picture.js';
 import type { PanelId, SessionFacts, State } from './state.js';
-import { NO_STEP_MESSAGES } from './step-messages.js';
 
 /** Parts of the state that are restored when the other cluster is closed. */
 const HOME = [
@@ -75,7 +74,6 @@ export const withGuest = (state: State, { panel, ...facts }: GuestFacts): State 
   write: null,
   following: null,
   dismissedRecord: 0,
-  stepMessages: NO_STEP_MESSAGES,
   clients: null,
   focus: panel,
   zoomed: false,

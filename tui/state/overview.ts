@@ -8,13 +8,14 @@ import type { State } from './state.js';
 
 const MIN_COLUMNS = 70;
 const MIN_ROWS = 20;
+const MIN_TOUR_ROWS = 22;
 
-/** The tour, recordings, scripts and other programs' nodes need the tables. */
-export const isOverview = ({ view, tour, replay, script, status, columns, rows }: State): boolean =>
+/** Small screens and other programs' nodes need the tables. */
+export const isOverview = ({ view, tour, status, columns, rows }: State): boolean =>
   view === 'overview' &&
-  tour === null &&
-  (replay === null || replay.isLive === true) &&
-  script?.state !== 'running' &&
   !isForeign(status) &&
   columns >= MIN_COLUMNS &&
-  rows >= MIN_ROWS;
+  rows >= (tour === null ? MIN_ROWS : MIN_TOUR_ROWS);
+
+/** Whether the screen shows a trace, which contains no keys, load or timers. */
+export const isRecorded = ({ replay }: State): boolean => replay !== null && replay.isLive !== true;

@@ -17,7 +17,10 @@ function presentOf(state: State): Present {
 }
 
 /** Shows another moment of the past. */
-export function showPast(state: State, { picture, events, tour, messages, replay }: Replayed): State {
+export function showPast(
+  state: State,
+  { picture, events, tour, messages, replay, replicas = null }: Replayed,
+): State {
   const present = state.present ?? presentOf(state);
   const none = {
     link: state.link,
@@ -30,6 +33,7 @@ export function showPast(state: State, { picture, events, tour, messages, replay
     ...picture,
     events,
     tour,
+    pastReplicas: replicas,
     messages: messages ?? none,
     replay,
     phase: { kind: 'running' },

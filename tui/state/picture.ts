@@ -5,6 +5,7 @@ import type { LinkMessages } from '../../src/explain/view/link-messages.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
 import type { EventLines } from './event-lines.js';
 import { type LinkRates, nextRates } from './link-rates.js';
+import type { Replicas } from './replicas.js';
 import { addSample, type Sample } from './samples.js';
 
 export const NO_PICTURE: Picture = {
@@ -103,6 +104,8 @@ export interface ClusterView {
   /** Event lines up to this time. */
   readonly events: EventLines;
   readonly tour: TourView | null;
+  /** The values on the nodes, during the tour. */
+  readonly replicas?: Replicas | null;
   /** Messages of the link that was shown; null: none was shown. */
   readonly messages: LinkMessages | null;
 }

@@ -72,6 +72,7 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
       waitingSteps: setsSpeed ? [] : next.waitingSteps,
       eventScroll: 0,
       welcome: false,
+      toast: isKeyCommand(action) ? null : next.toast,
     };
     const key = writtenKey(action);
     if (key !== null) next = withWrite(next, key, nowMs);
@@ -79,6 +80,14 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
     effects.push({ kind: 'execute', id, line, ...(waits ? { follows: true } : {}) });
   }
   return { state: next, effects };
+}
+
+/** Whether a command changes more than keys or the speed. */
+function isFault(line: string): boolean {
+  const action = actionOf(line);
+  return (
+    action !== null && !isKeyCommand(action) && timeEffectOf(action) === null && changeOf(line) !== 'nothing'
+  );
 }
 
 /** Sends commands that the user has requested directly. They can be undone. */
@@ -89,5 +98,7 @@ export function sendUndoable(
   follows = false,
 ): Transition {
   const sent = send(rememberBefore(state, lines), lines, nowMs, follows);
-  return sent.effects.length > 0 ? sent : { ...sent, state: { ...sent.state, undo: state.undo } };
+  if (sent.effects.length === 0) return { ...sent, state: { ...sent.state, undo: state.undo } };
+  if (state.tour === null || !lines.some(isFault)) return sent;
+  return { ...sent, effects: [{ kind: 'tour', move: 'interrupt' }, ...sent.effects] };
 }

@@ -72,6 +72,7 @@ export type SessionEvent =
       readonly picture: Picture;
       readonly events: EventLines;
       readonly tour: TourView | null;
+      readonly replicas?: Activities['replicas'];
       /** Null: the messages have been requested. */
       readonly messages: LinkMessages | null;
       readonly replay: ReplayPosition;

@@ -31,7 +31,6 @@ import { type CommandHistory, historyOf } from './prompt/command-history.js';
 import { EMPTY_LINE, type Line } from './prompt/line-editor.js';
 import type { Replicas } from './replicas.js';
 import type { Settings } from './settings.js';
-import { NO_STEP_MESSAGES, type StepMessages } from './step-messages.js';
 
 /** Panels in the order of the digits that focus them. */
 export const PANELS = [
@@ -171,7 +170,7 @@ export type Mode =
     };
 
 export interface Toast {
-  readonly kind: 'good' | 'bad' | 'note';
+  readonly kind: 'good' | 'bad' | 'unknown' | 'note';
   /** The command to which this text replies; empty: none. */
   readonly line: string;
   readonly text: string;
@@ -283,7 +282,8 @@ export interface State extends Picture, Activities {
   readonly present: Present | null;
   /** Whether the tour has ended and no other keys than those of the tour were pressed since. Its keys for going back then still work. */
   readonly isAfterTour: boolean;
-  readonly stepMessages: StepMessages;
+  /** The values at the shown moment of the past. Only the tour records them. */
+  readonly pastReplicas: Replicas | null;
 
   /** The key that the user wrote last. The ring shows its value on each node. */
   readonly followedKey: string | null;
@@ -391,7 +391,7 @@ export function initialState({
     leadersKilled: 0,
     present: null,
     isAfterTour: false,
-    stepMessages: NO_STEP_MESSAGES,
+    pastReplicas: null,
     followedKey: null,
     write: null,
     dismissedRecord: 0,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { TourMove } from '../../src/explain/tour/tour.js';
 import type { EntryAt } from '../../src/explain/view/selected.js';
 import type { LocalCommand } from './local-command.js';
 import type { CommandLanguage } from './prompt/command-language.js';
@@ -63,8 +64,6 @@ export type ReplayMove =
   | 'slower';
 
 export type ScriptMove = 'pause' | 'step' | 'stop';
-
-export type TourMove = 'next' | 'back' | 'auto' | 'stop' | 'yes' | 'no';
 
 export interface Transition {
   readonly state: State;

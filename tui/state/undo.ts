@@ -53,7 +53,8 @@ function matrixLine(links: Links): string {
   return `matrix ${rows.join('; ')}`;
 }
 
-function linkLines(before: Links, now: Links): string[] {
+/** Returns the commands that give the links their earlier faults. */
+export function linkLines(before: Links, now: Links): string[] {
   const pairs = before.flatMap(({ from, to, faults }, at) => {
     const other = now[at]?.faults;
     return from === to || other === undefined ? [] : [{ ends: `${from} ${to}`, was: faults, is: other }];

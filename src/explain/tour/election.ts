@@ -10,7 +10,7 @@ export const ELECTION: Scene = {
   title: 'Election',
   minNodes: 3,
   panel: 'nodes',
-  visible: ['timers', 'terms', 'values', 'messages'],
+  visible: ['terms', 'values'],
   key: 'tour:election',
   end: 'another node leads in a newer term, and the old leader follows it',
   play: stage => {
@@ -20,6 +20,7 @@ export const ELECTION: Scene = {
     let heartbeatMs = 0;
     return [
       {
+        visible: ['terms', 'timers'],
         caption: () =>
           'The nodes elect one leader (★), which handles all writes. The others are followers. Each follower has an election timer, which restarts ' +
           'with every heartbeat of the leader.',
@@ -34,6 +35,7 @@ export const ELECTION: Scene = {
       },
       {
         claims: () => [{ node: old, is: 'leader', term }],
+        visible: ['terms', 'votes', 'timers'],
         caption: () =>
           `n${old} leads in term ${term} and sends a heartbeat every ${heartbeatMs} ms. Each election begins a new term, and a term has at most ` +
           `one leader. Next, n${old} will be killed. The follower whose timer runs out first becomes a candidate and asks the others for votes.`,

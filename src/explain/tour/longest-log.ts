@@ -25,7 +25,7 @@ export const LONGEST_LOG: Scene = {
   title: 'Which log wins an election',
   minNodes: 3,
   panel: 'log',
-  visible: ['logs', 'terms'],
+  visible: ['logs', 'terms', 'lengths'],
   key: 'tour:long',
   end: 'a node with a shorter log was elected, and the extra entries of the longest log are gone',
   play: stage => {

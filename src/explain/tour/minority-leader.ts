@@ -12,7 +12,7 @@ export const MINORITY_LEADER: Scene = {
   title: 'A leader in the minority',
   minNodes: 3,
   panel: 'nodes',
-  visible: ['terms', 'values'],
+  visible: ['logs', 'terms', 'values'],
   key: 'tour:side',
   end: 'the write of the majority remains, and the write of the minority was never acknowledged',
   play: stage => {
@@ -63,7 +63,10 @@ export const MINORITY_LEADER: Scene = {
         act: async () => {
           await stage.run(`via ${next} put tour:side majority`, `clock ${old} 0`);
           await stage.until(`node ${old} is not leader`);
-          await Promise.all([stage.run(`expect unavailable via ${old}`), stage.givenUpBy(old, 'tour:side')]);
+          await Promise.all([
+            stage.run(`expect unavailable via ${old}`, `try via ${old} get tour:side`),
+            stage.givenUpBy(old, 'tour:side'),
+          ]);
         },
       },
       {

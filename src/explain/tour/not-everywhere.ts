@@ -65,8 +65,8 @@ export const NOT_EVERYWHERE: Scene = {
         caption: () =>
           'The write was acknowledged. Any two majorities share a node, so every later leader needs the vote of a node that has the entry (§5.4.1). ' +
           RULES.upToDate,
-        result: () => 'A read returns the value, although not all nodes have it.',
-        act: () => stage.run('expect value of tour:majority is enough'),
+        result: () => 'A read returns “enough”, although not all nodes have it.',
+        act: () => stage.read('tour:majority', 'enough'),
       },
       {
         claims: lacking,

@@ -12,7 +12,7 @@ export const OWN_MEMORY: Scene = {
   title: 'A read at a leader that is cut off',
   minNodes: 3,
   panel: 'nodes',
-  visible: ['values'],
+  visible: ['terms', 'values'],
   key: 'tour:balance',
   end: 'the old leader still had the old value in memory, but did not return it to any client',
   play: stage => {

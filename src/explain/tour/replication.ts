@@ -14,7 +14,7 @@ export const REPLICATION: Scene = {
   title: 'Logs that differ (figure 7)',
   minNodes: 3,
   panel: 'log',
-  visible: ['logs', 'terms'],
+  visible: ['logs', 'terms', 'lengths'],
   key: 'tour:log',
   end: 'all logs are equal, and only entries that were never acknowledged are gone',
   play: stage => {

@@ -14,7 +14,7 @@ async function writeMany(stage: Stage, round: number): Promise<void> {
   for (let from = 0; from < WRITES_PER_ROUND; from += WRITES_AT_ONCE) {
     await Promise.all(
       Array.from({ length: WRITES_AT_ONCE }, (_, at) =>
-        stage.quietly(`put tour:key${(from + at) % 20} ${round}`),
+        stage.run(`put tour:key${(from + at) % 20} ${round}`),
       ),
     );
   }
@@ -25,7 +25,7 @@ export const SNAPSHOT: Scene = {
   title: 'Catching up by snapshot',
   minNodes: 3,
   panel: 'log',
-  visible: ['logs'],
+  visible: ['logs', 'snapshots'],
   end: 'the node that was down has received the state of the others as a snapshot',
   play: stage => {
     let away = 0;

@@ -58,7 +58,7 @@ export const SPLIT_VOTE: Scene = {
   title: 'Several candidates at once',
   minNodes: 3,
   panel: 'nodes',
-  visible: ['timers', 'terms', 'messages'],
+  visible: ['terms', 'votes', 'timers'],
   end: 'a term ended without a leader, and a later term has one',
   play: stage => {
     let split = 0;
@@ -66,6 +66,7 @@ export const SPLIT_VOTE: Scene = {
     let delayMs = 0;
     return [
       {
+        visible: ['terms', 'timers'],
         caption: () =>
           'Election timers are random, so usually one node asks for votes first. Here the leader is killed, and all messages are held ' +
           'back. Each node asks whether the others would vote for it (◌, the pre-vote).',

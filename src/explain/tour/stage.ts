@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { messageOf } from '../../base/text/errors.js';
 import { undoLines } from '../../cluster/common/actions/undo.js';
 import type { ClusterHandle, CommandResult } from '../../cluster/control/handle.js';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
@@ -22,12 +24,14 @@ export interface SceneStep {
   readonly caption: () => string;
   /** Resolves when the result that the caption announces is reached. @throws SceneFailure */
   readonly act: () => Promise<void>;
-  /** Says what has happened. It replaces the caption after the action. */
+  /** Says what has happened. It appears below the caption after the action. */
   readonly result: () => string;
   /** What the caption and the question say about the cluster before the action. Time stands still while the user reads them. Every step but the first has claims. */
   readonly claims?: () => readonly Claim[];
   /** Panel that shows the step best; default: the panel of the scene. */
   readonly panel?: TourPanel;
+  /** Replaces the parts of the scene for this step. */
+  readonly visible?: readonly VisiblePart[];
   /** Returns the log entry that the caption explains, or null if it does not exist yet. */
   readonly entry?: () => EntryAt | null;
   /** Question to the user before the action. */
@@ -60,11 +64,7 @@ export interface Scene {
   readonly play: (stage: Stage) => readonly SceneStep[];
 }
 
-export interface StageOptions {
-  readonly handle: Pick<ClusterHandle, 'execute' | 'status'>;
-  /** Runs a command so that it appears in the events. */
-  readonly execute: (line: string) => Promise<CommandResult>;
-}
+type StagedCluster = Pick<ClusterHandle, 'execute' | 'status'>;
 
 /** Default timeout for expected conditions. */
 const WAIT_LIMIT = '20s';
@@ -73,34 +73,41 @@ const POLL_MS = 50;
 const MAX_PROBES = 3;
 
 export class Stage {
-  readonly #options: StageOptions;
+  readonly #cluster: StagedCluster;
   readonly #open = new Set<Promise<CommandResult>>();
+  #isClosed = false;
 
-  constructor(options: StageOptions) {
-    this.#options = options;
+  constructor(cluster: StagedCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Ends an action that still runs: its further commands fail without reaching the cluster. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   status(): Promise<ClusterStatus> {
-    return this.#options.handle.status();
+    return this.#cluster.status();
   }
 
   /** Runs commands one after the other. @throws SceneFailure for the first command that fails */
   async run(...lines: readonly string[]): Promise<void> {
     for (const line of lines) {
-      const result = await this.#options.execute(line);
+      const result = await this.ask(line);
       if (result.kind !== 'done') throw new SceneFailure(`${shortened(line)}: ${result.text}`);
     }
   }
 
-  /** Runs a command that does not appear in the events, for large numbers of commands. @throws SceneFailure */
-  async quietly(line: string): Promise<void> {
-    const result = await this.#options.handle.execute(line, 'tui');
-    if (result.kind !== 'done') throw new SceneFailure(`${shortened(line)}: ${result.text}`);
+  /** Runs a command and returns its result, even if it fails. The picture shows no call of the sender `api`. */
+  async ask(line: string, sender: 'tui' | 'api' = 'tui'): Promise<CommandResult> {
+    const stopped = (text: string): CommandResult => ({ kind: 'failed', text, code: 'stopped' });
+    if (this.#isClosed) return stopped('the scene is over');
+    return this.#cluster.execute(line, sender).catch((error: unknown) => stopped(messageOf(error)));
   }
 
-  /** Runs a command and returns its result, even if it fails. The scene needs the result. */
-  ask(line: string): Promise<CommandResult> {
-    return this.#options.execute(line);
+  /** Lets a client read a key through the leader. @throws SceneFailure if the key has another value */
+  read(key: string, value: string): Promise<void> {
+    return this.run(`expect value of ${key} is ${value}`, `get ${key}`);
   }
 
   /** @throws SceneFailure if the condition is not met before the timeout */
@@ -116,13 +123,13 @@ export class Stage {
 
   /** Whether the condition is met within a few seconds. */
   async comes(condition: string): Promise<boolean> {
-    const result = await this.#options.execute(`wait until ${condition} within 6s`);
+    const result = await this.ask(`wait until ${condition} within 6s`);
     return result.kind === 'done';
   }
 
   /** Runs a command without waiting for its reply. It may take long or fail, as a write that cannot commit does. */
   start(line: string): void {
-    const answer = this.#options.execute(line);
+    const answer = this.ask(line);
     this.#open.add(answer);
     void answer.finally(() => this.#open.delete(answer));
   }
@@ -145,9 +152,9 @@ export class Stage {
     // If the user has stopped time, or the cluster cannot stop it, the scene goes on as it is.
     // Stopped clocks would catch up with a log entry, which would change the logs that a scene explains.
     const isStopped =
-      speed > 0 && (await this.#options.handle.execute('speed 0 real-clocks', 'tui')).kind === 'done';
+      speed > 0 && (await this.#cluster.execute('speed 0 real-clocks', 'tui')).kind === 'done';
     return async () => {
-      if (isStopped) await this.#options.handle.execute(`speed ${speed} real-clocks`, 'tui');
+      if (isStopped) await this.#cluster.execute(`speed ${speed} real-clocks`, 'tui');
     };
   }
 
@@ -167,7 +174,7 @@ export class Stage {
    */
   async givenUpBy(node: number, key: string): Promise<void> {
     for (let probe = 0; probe < MAX_PROBES; probe++) {
-      const result = await this.#options.handle.execute(`via ${node} get ${key}`, 'tui');
+      const result = await this.ask(`via ${node} get ${key}`, 'api');
       if (result.kind !== 'failed') throw new SceneFailure(`n${node} answered ${result.text}`);
       if (result.code !== 'unknown') return this.settled();
     }
@@ -179,7 +186,8 @@ export class Stage {
     const endMs = performance.now() + withinMs;
     for (;;) {
       if (holds(await this.status())) return;
-      if (performance.now() > endMs) throw new SceneFailure(`not seen within ${withinMs} ms: ${what}`);
+      if (this.#isClosed || performance.now() > endMs)
+        throw new SceneFailure(`not seen within ${withinMs} ms: ${what}`);
       await new Promise(resolve => setTimeout(resolve, POLL_MS));
     }
   }

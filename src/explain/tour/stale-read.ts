@@ -96,7 +96,7 @@ export const STALE_READ: Scene = {
         },
         caption: () => `The checker finds that the calls are not linearizable. ${proof}`,
         result: () => 'A read through the leader returns 2, the only correct reply.',
-        act: () => stage.run(`expect value of ${KEY} is 2`),
+        act: () => stage.read(KEY, '2'),
       },
       {
         claims: () => [{ node: behind, isCutOff: true }],

@@ -25,7 +25,7 @@ export const TIMEOUT: Scene = {
           'A client writes to the leader. The other nodes store the entry on disk, but their replies to the leader are lost.',
         result: () => `All nodes have entry ${index}, but n${old} has not committed it.`,
         act: async () => {
-          await stage.restore('put tour:order none');
+          await stage.restore('put tour:order new');
           const status = await stage.status();
           old = leaderOf(status);
           const { lastIndex } = raftOf(status, old);
@@ -41,9 +41,9 @@ export const TIMEOUT: Scene = {
         entry: () => ({ node: old, index }),
         caption: () =>
           `All nodes have the entry, but n${old} does not know that. It cannot commit the entry or reply to the client. Next, n${old} will be killed.`,
-        result: () => `n${old} is down. The client got an error instead of OK.`,
+        result: () => `n${old} is down. The client got no OK: the outcome of its write is unknown.`,
         act: async () => {
-          await stage.run(`expect value of tour:order at ${old} is none`, `kill ${old}`, 'heal');
+          await stage.run(`expect value of tour:order at ${old} is new`, `kill ${old}`, 'heal');
           const result = await reported;
           if (result?.kind === 'done') throw new SceneFailure('the write was acknowledged');
         },
@@ -52,15 +52,15 @@ export const TIMEOUT: Scene = {
         claims: () => [{ node: old, is: 'down', uncommitted: index }],
         question: {
           text: () =>
-            `n${old} is down and has not committed the write. The client got an error instead of OK. Will a later read return the value of this write?`,
+            `n${old} is down and has not committed the write. The client got no OK. Will a later read return the value of this write?`,
           answer: true,
           belief: 'a timeout means that it failed',
         },
         caption: () => 'The others elect a new leader. That node has the entry. Then a client reads the key.',
-        result: () => `n${next} leads, and the read returned the value of that write.`,
+        result: () => `n${next} leads, and the read returned “placed”, the value of that write.`,
         act: async () => {
           next = await stage.successorOf(old);
-          await stage.run('expect value of tour:order is placed');
+          await stage.read('tour:order', 'placed');
         },
       },
       {

@@ -6,7 +6,7 @@
 
 import { messageOf } from '../../base/text/errors.js';
 import type { TourView } from '../view/activity-views.js';
-import { holds } from './claims.js';
+import { type Claim, holds } from './claims.js';
 import type { Scene, SceneStep, Stage } from './stage.js';
 
 export interface TourOptions {
@@ -35,7 +35,20 @@ export interface SceneReport {
   readonly text: string;
 }
 
-type Move = 'next' | 'back' | 'stop' | 'yes' | 'no';
+/**
+ * `back` restarts the scene, because a cluster does not run backwards. At the first step, it starts the previous scene. `auto` switches
+ * between automatic steps and waiting for `next`. `interrupt` says that the user has changed the cluster.
+ */
+export type TourMove = 'next' | 'back' | 'auto' | 'stop' | 'yes' | 'no' | 'interrupt';
+
+type Move = Exclude<TourMove, 'auto'>;
+
+const endsScene = (move: Move): boolean => move === 'back' || move === 'stop' || move === 'interrupt';
+
+const INTERRUPTED = 'The cluster was changed, so the text of this scene no longer describes it.';
+const FAILED = 'The cluster did not do what this scene describes.';
+/** Time between two checks of a caption that waits. */
+const CHECK_MS = 250;
 
 /** Fields that all views of a step have in common. */
 type Shown = Omit<TourView, 'state' | 'auto'>;
@@ -51,13 +64,16 @@ export class Tour {
   readonly #options: TourOptions;
   #auto: boolean;
   #view: TourView | null = null;
-  #wake: (move: Move) => void = () => {};
+  /** Null while the tour waits for the cluster between two views. */
+  #wake: ((move: Move) => void) | null = null;
   #timer: NodeJS.Timeout | null = null;
-  /** Request that the user made during the action of a step. */
+  /** Request to end the scene that came between two views. */
   #asked: Move | null = null;
   readonly #beliefs: string[] = [];
   /** Lets time go on; null: the tour has not stopped it. */
   #resumeTime: (() => Promise<void>) | null = null;
+  /** What the text on the screen says about the cluster. */
+  #claims: readonly Claim[] = [];
 
   constructor(options: TourOptions) {
     this.#options = options;
@@ -69,36 +85,19 @@ export class Tour {
     return this.#beliefs;
   }
 
-  /** Starts the next step. During an action, the next step starts when the action is over. */
-  next(): void {
-    this.#move('next');
-  }
-
-  /**
-   * Restarts the scene. At its first step, the previous scene is started instead. A scene cannot be undone step by
-   * step, because a cluster does not run backwards.
-   */
-  back(): void {
-    this.#move('back');
-  }
-
-  stop(): void {
-    this.#move('stop');
-  }
-
-  /** Answers the current question. */
-  answer(isYes: boolean): void {
-    if (this.#view?.state === 'asking') this.#wake(isYes ? 'yes' : 'no');
-  }
-
-  /** Switches between automatic steps and waiting for `next`. */
-  toggleAuto(): void {
-    this.#auto = !this.#auto;
-    if (this.#view !== null) this.#show({ ...this.#view, auto: this.#auto });
-    const state = this.#view?.state;
-    if (state === 'acting' || state === 'reading') return;
-    if (this.#auto) this.#move('next');
-    else this.#clearTimer();
+  /** `next` has no effect during an action, because the user would miss its result. */
+  move(move: TourMove): void {
+    const view = this.#view;
+    const isWaiting = view !== null && view.state !== 'acting';
+    if (move === 'auto') {
+      this.#auto = !this.#auto;
+      this.#clearTimer();
+      if (view !== null) this.#show(view, view.state);
+      if (this.#auto) this.move('next');
+    } else if (endsScene(move)) {
+      if (this.#wake !== null) this.#wake(move);
+      else if (this.#asked !== 'stop') this.#asked = move;
+    } else if (move === 'next' ? isWaiting : view?.state === 'asking') this.#wake?.(move);
   }
 
   /** @returns a report for each scene that ended, in the order of playing */
@@ -109,11 +108,13 @@ export class Tour {
     for (;;) {
       const scene = scenes[at];
       if (scene === undefined) break;
-      const { report, move } = await this.#playScene(scene, at);
-      if (this.#resumeTime !== null) await this.#goOn();
-      if (report !== null) reports.push(report);
+      let move = await this.#playScene(scene, at, report => reports.push(report));
+      await this.#goOn();
+      // After an interruption, the user watches the own fault for as long as they like.
+      while (move === 'interrupt') move = await this.#nextMove();
       if (move === 'stop') break;
-      at = move === 'back' ? Math.max(0, at - (this.#view?.step === 1 ? 1 : 0)) : at + 1;
+      const isAtStart = this.#view?.step === 1 && !['failed', 'interrupted'].includes(this.#view.state);
+      at = move === 'back' ? Math.max(0, at - Number(isAtStart)) : at + 1;
     }
     this.#clearTimer();
     await this.#options.leave();
@@ -121,111 +122,109 @@ export class Tour {
     return reports;
   }
 
-  async #playScene(
-    scene: Scene,
-    at: number,
-  ): Promise<{ readonly report: SceneReport | null; readonly move: Move }> {
-    const { scenes, stageFor } = this.#options;
+  /** @returns the move with which the user has left the scene */
+  async #playScene(scene: Scene, at: number, onEnd: (report: SceneReport) => void): Promise<Move> {
+    const { name, title, panel, visible = [], key } = scene;
     const startMs = performance.now();
-    const base = {
+    let place: Shown = {
       scene: at + 1,
-      scenes: scenes.length,
-      title: scene.title,
-      panel: scene.panel,
-      visible: scene.visible ?? [],
+      scenes: this.#options.scenes.length,
+      title,
+      panel,
+      visible,
+      step: 1,
+      steps: 1,
+      caption: '',
       outcome: '',
-      entry: null,
-      ...(scene.key === undefined ? {} : { key: scene.key }),
+      ...(key === undefined ? {} : { key }),
     };
-    const report = (text: string, steps: number, ok: boolean): SceneReport => ({
-      name: scene.name,
-      ok,
-      steps,
-      elapsedMs: performance.now() - startMs,
-      text,
-    });
-    let stage: Stage;
-    let steps: readonly SceneStep[];
+    let begun = 0;
+    const report = (ok: boolean, text: string): void =>
+      onEnd({ name, ok, steps: begun, elapsedMs: performance.now() - startMs, text });
+    let move: Move = 'next';
+    let watch: NodeJS.Timeout | undefined;
     try {
-      stage = await stageFor(scene);
-      steps = scene.play(stage);
+      const stage = await this.#options.stageFor(scene);
+      const steps = scene.play(stage);
+      place = { ...place, steps: steps.length, afterCall: (await stage.status()).calls?.at(-1)?.id ?? -1 };
+      watch = setInterval(() => void this.#checkClaims(stage), CHECK_MS);
+      for (const step of steps) {
+        place = { ...place, step: ++begun, panel: step.panel ?? panel, visible: step.visible ?? visible };
+        const shown = await this.#playStep(stage, step, steps[begun], place);
+        if (typeof shown === 'string') move = shown;
+        else if (begun < steps.length) move = await this.#present(shown, 'seen');
+        else {
+          report(true, scene.end);
+          move = await this.#present({ ...shown, outcome: scene.end }, 'reached');
+        }
+        if (endsScene(move)) break;
+      }
     } catch (error) {
-      const outcome = messageOf(error);
-      const shown = { ...base, step: 1, steps: 1, caption: '', outcome };
-      this.#show({ ...shown, state: 'failed', auto: this.#auto });
-      return { report: report(outcome, 0, false), move: await this.#gate(outcome) };
+      report(false, messageOf(error));
+      move = await this.#present({ ...place, caption: FAILED, outcome: messageOf(error) }, 'failed');
     }
-    for (const [index, step] of steps.entries()) {
-      const place = { ...base, step: index + 1, steps: steps.length, panel: step.panel ?? scene.panel };
-      const guess = await this.#prepare(step, place);
-      if (guess === 'stop' || guess === 'back') return { report: null, move: guess };
-      const shown = { ...place, ...guess, caption: step.caption(), entry: step.entry?.() ?? null };
-      this.#show({ ...shown, state: 'acting', auto: this.#auto });
-      const isLast = index === steps.length - 1;
-      let failure: string | null = null;
-      try {
-        if (this.#resumeTime !== null) await this.#goOn();
-        await step.act();
-        await this.#standStillFor(steps[index + 1], stage);
-      } catch (error) {
-        failure = messageOf(error);
-      }
-      const isOver = isLast || failure !== null;
-      const state = failure !== null ? 'failed' : isLast ? 'reached' : 'seen';
-      const outcome = failure ?? (isLast ? scene.end : '');
-      const caption = failure === null ? step.result() : shown.caption;
-      this.#show({ ...shown, caption, entry: step.entry?.() ?? null, state, outcome, auto: this.#auto });
-      const move = await this.#gate(caption + outcome);
-      if (move === 'stop' || move === 'back' || isOver) {
-        return { report: isOver ? report(outcome, index + 1, failure === null) : null, move };
-      }
-    }
-    return { report: null, move: 'next' };
+    clearInterval(watch);
+    if (move === 'interrupt') this.#show({ ...place, caption: INTERRUPTED }, 'interrupted');
+    return move;
   }
 
-  /** Waits until the cluster is as the step describes it, and stops time there. @throws SceneFailure */
-  async #standStillFor(step: SceneStep | undefined, stage: Stage): Promise<void> {
-    if (this.#options.stopsTime !== true || (step?.question ?? step?.claims) === undefined) return;
-    const claims = step?.claims?.() ?? [];
+  /**
+   * Asks the question, explains the step, and runs its action.
+   *
+   * @returns the view of the result, or the move that has ended the scene before
+   * @throws SceneFailure
+   */
+  async #playStep(
+    stage: Stage,
+    step: SceneStep,
+    next: SceneStep | undefined,
+    place: Shown,
+  ): Promise<Shown | Move> {
+    const { asks, pauseMs } = this.#options;
+    const { question } = step;
+    let shown: Shown = { ...place, caption: step.caption(), entry: step.entry?.() ?? null };
+    if (asks && question !== undefined) {
+      const move = await this.#present({ ...shown, caption: question.text() }, 'asking');
+      if (endsScene(move)) return move;
+      if (move !== 'next') shown = { ...shown, ...this.#check(move === 'yes', question) };
+    }
+    if (!this.#auto || pauseMs(shown.caption) > 0) {
+      const move = await this.#present(shown, 'reading');
+      if (endsScene(move)) return move;
+    }
+    this.#show(shown, 'acting');
+    await this.#goOn();
+    const claims = await Promise.race([this.#nextMove(), this.#act(stage, step, next)]);
+    this.#wake = null;
+    if (typeof claims === 'string') {
+      stage.close();
+      return claims;
+    }
+    if (claims.length > 0) this.#resumeTime = await stage.stopTime();
+    this.#claims = claims;
+    return { ...shown, result: step.result(), entry: step.entry?.() ?? null };
+  }
+
+  /** Runs the action, and waits until the cluster is as the next step describes it. @returns the claims for which time must stop */
+  async #act(stage: Stage, step: SceneStep, next: SceneStep | undefined): Promise<readonly Claim[]> {
+    await step.act();
+    const claims = this.#options.stopsTime === true ? (next?.claims?.() ?? []) : [];
     await stage.see('what the next caption describes', status => holds(claims, status));
-    this.#resumeTime = await stage.stopTime();
+    return claims;
+  }
+
+  /** Ends the scene if its text has become false, because the user has let time go on or another program has injected a fault. */
+  async #checkClaims(stage: Stage): Promise<void> {
+    const claims = this.#claims;
+    const status = claims.length === 0 ? null : await stage.status().catch(() => null);
+    if (status !== null && claims === this.#claims && !holds(claims, status)) this.move('interrupt');
   }
 
   async #goOn(): Promise<void> {
     const resume = this.#resumeTime;
     this.#resumeTime = null;
+    this.#claims = [];
     await resume?.();
-  }
-
-  /**
-   * Asks the question and gives the user time to read the caption. @returns the result of the question, or the move
-   * that the user requested instead
-   */
-  async #prepare(step: SceneStep, place: Omit<Shown, 'caption'>): Promise<Guessed | 'stop' | 'back'> {
-    const { asks, pauseMs } = this.#options;
-    const { question } = step;
-    let reported: Guessed = {};
-    if (asks && question !== undefined) {
-      // A request for the next step came before the question was visible, so it does not answer the question.
-      if (this.#asked === 'next') this.#asked = null;
-      const caption = question.text();
-      this.#show({ ...place, caption, entry: step.entry?.() ?? null, state: 'asking', auto: this.#auto });
-      const move = await this.#gate(caption);
-      if (move === 'stop' || move === 'back') return move;
-      if (move !== 'next') reported = this.#check(move === 'yes', question);
-    }
-    const caption = step.caption();
-    if (pauseMs(caption) === 0) return reported;
-    this.#show({
-      ...place,
-      ...reported,
-      caption,
-      entry: step.entry?.() ?? null,
-      state: 'reading',
-      auto: this.#auto,
-    });
-    const move = await this.#gate(caption, true);
-    return move === 'stop' || move === 'back' ? move : reported;
   }
 
   #check(isYes: boolean, { answer, belief }: NonNullable<SceneStep['question']>): Guessed {
@@ -234,29 +233,32 @@ export class Tour {
     return { guess: 'wrong', belief };
   }
 
-  /** Waits until the next step may begin. @param isTimed whether it begins automatically after the reading time */
-  #gate(text: string, isTimed = this.#auto): Promise<Move> {
+  /** Shows a text until the user moves on. In automatic play, the text stays for its reading time. */
+  #present(shown: Shown, state: TourView['state']): Promise<Move> {
+    if (this.#asked !== null) return this.#nextMove();
+    const move = this.#nextMove();
+    const newText = (shown.result ?? shown.caption) + shown.outcome;
+    if (this.#auto) this.#timer = setTimeout(() => this.move('next'), this.#options.pauseMs(newText));
+    this.#show(shown, state);
+    return move;
+  }
+
+  #nextMove(): Promise<Move> {
     const asked = this.#asked;
     this.#asked = null;
     if (asked !== null) return Promise.resolve(asked);
     return new Promise(resolve => {
       this.#wake = move => {
         this.#clearTimer();
-        this.#wake = () => {};
+        this.#wake = null;
         resolve(move);
       };
-      if (isTimed) this.#timer = setTimeout(() => this.#wake('next'), this.#options.pauseMs(text));
     });
   }
 
-  #move(move: Move): void {
-    if (this.#view === null || this.#view.state === 'acting') this.#asked = move;
-    else this.#wake(move);
-  }
-
-  #show(view: TourView): void {
-    this.#view = view;
-    this.#options.show(view);
+  #show(shown: Shown, state: TourView['state']): void {
+    this.#view = { ...shown, state, auto: this.#auto };
+    this.#options.show(this.#view);
   }
 
   #clearTimer(): void {

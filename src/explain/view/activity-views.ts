@@ -11,7 +11,7 @@ import type { EntryAt } from './selected.js';
 export type TourPanel = 'nodes' | 'log' | 'roles';
 
 /** A part of the picture that a caption talks about. The screen must show it at every size. */
-export type VisiblePart = 'timers' | 'terms' | 'logs' | 'values' | 'messages';
+export type VisiblePart = 'timers' | 'terms' | 'votes' | 'values' | 'logs' | 'lengths' | 'snapshots';
 
 /** Current view of the tour. */
 export interface TourView {
@@ -23,17 +23,22 @@ export interface TourView {
   readonly visible?: readonly VisiblePart[];
   readonly step: number;
   readonly steps: number;
-  /** Before and during the action, what will happen. After it, what has happened. */
+  /** The question or the explanation. In the traces of older versions, the result replaces it. */
   readonly caption: string;
+  /** What has happened; absent until the action is over. */
+  readonly result?: string;
+  /** Id of the last call that the screen leaves out, because it was sent before the scene. */
+  readonly afterCall?: number;
   /** The key that the scene writes, if its values matter. */
   readonly key?: string;
   /** Log entry that the caption explains; null or absent: none, or not yet. */
   readonly entry?: EntryAt | null;
   /**
-   * `asking`: the user predicts the result. `reading`: the step starts soon. `acting`: the step is running. `seen`: the
-   * result was reached, and the next step waits. `reached` and `failed`: the scene is over.
+   * `asking`: the user predicts the result. `reading`: the step waits for the user. `acting`: the step is running. `seen`: the
+   * result was reached, and the next step waits. `reached` and `failed`: the scene is over. `interrupted`: the user
+   * has changed the cluster, which ends the scene too.
    */
-  readonly state: 'asking' | 'reading' | 'acting' | 'seen' | 'reached' | 'failed';
+  readonly state: 'asking' | 'reading' | 'acting' | 'seen' | 'reached' | 'failed' | 'interrupted';
   /** Result of a finished scene, or the reason why it failed. Empty before the end. */
   readonly outcome: string;
   /** Present if the user has answered the question of this step. */

@@ -54,7 +54,9 @@ export class Player {
     else
       this.#speed =
         move === 'faster' ? Math.min(MAX_SPEED, this.#speed * 2) : Math.max(1 / MAX_SPEED, this.#speed / 2);
-    if (recorded.atMs >= recorded.endMs && (recorded.atMs > beforeMs || move === 'end')) this.#end();
+    const mayEnd =
+      recorded.atMs > beforeMs || move === 'end' || (recorded.tour !== null && move.startsWith('step'));
+    if (recorded.atMs >= recorded.endMs && mayEnd) this.#end();
     else this.show();
   }
 
@@ -66,8 +68,16 @@ export class Player {
   show(): void {
     const recorded = this.#recorded;
     const replay: ReplayPosition = { ...recorded.view(this.#timer !== null), speed: this.#speed };
-    const { picture, tour, messages } = recorded;
-    this.#happen({ kind: 'replayed', picture, tour, messages, events: recorded.eventLines(), replay });
+    const { picture, tour, messages, replicas = null } = recorded;
+    this.#happen({
+      kind: 'replayed',
+      picture,
+      tour,
+      messages,
+      replicas,
+      events: recorded.eventLines(),
+      replay,
+    });
   }
 
   stop(): void {

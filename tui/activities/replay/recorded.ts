@@ -7,6 +7,7 @@ import type { ReplayView, TourView } from '../../../src/explain/view/activity-vi
 import type { LinkMessages } from '../../../src/explain/view/link-messages.js';
 import type { EventLines } from '../../state/event-lines.js';
 import type { Picture } from '../../state/picture.js';
+import type { Replicas } from '../../state/replicas.js';
 
 export type Direction = 1 | -1;
 
@@ -17,6 +18,7 @@ export interface Recorded {
   /** State of the cluster at this position. */
   readonly picture: Picture;
   readonly tour: TourView | null;
+  readonly replicas?: Replicas | null;
   /** Null: the messages must be requested for each link. */
   readonly messages: LinkMessages | null;
   eventLines(): EventLines;
@@ -31,6 +33,6 @@ export interface Recorded {
   stepCaption(direction: Direction): void;
 }
 
-/** Whether two captions belong to the same step of the tour. */
+/** Whether two views of the tour show the same question or explanation. */
 export const isSameStep = (one: TourView | null, other: TourView | null): boolean =>
-  one?.scene === other?.scene && one?.step === other?.step;
+  one?.scene === other?.scene && one?.step === other?.step && one?.caption === other?.caption;

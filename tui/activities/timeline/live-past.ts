@@ -27,7 +27,8 @@ export class LivePast {
   /** Records the current state of the cluster, even while the past is shown. */
   add(state: State): void {
     const { live, events, tour, messages } = state.present ?? state;
-    this.#timeLine.add({ atMs: Date.now(), picture: live, events, tour, messages });
+    const replicas = tour === null ? null : state.replicas;
+    this.#timeLine.add({ atMs: Date.now(), picture: live, events, tour, replicas, messages });
     if (state.present !== null) return;
     this.#player?.stop();
     this.#player = null;

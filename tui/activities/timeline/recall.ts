@@ -8,6 +8,7 @@ import type { LinkMessages } from '../../../src/explain/view/link-messages.js';
 import { type EventLines, NO_EVENTS } from '../../state/event-lines.js';
 import { nextRates } from '../../state/link-rates.js';
 import { type ClusterView, NO_PICTURE, type Picture } from '../../state/picture.js';
+import type { Replicas } from '../../state/replicas.js';
 import { type Direction, isSameStep, type Recorded } from '../replay/recorded.js';
 import type { TimeLine } from './time-line.js';
 
@@ -45,6 +46,10 @@ export class Recall implements Recorded {
 
   get tour(): TourView | null {
     return this.#moment?.tour ?? null;
+  }
+
+  get replicas(): Replicas | null {
+    return this.#moment?.replicas ?? null;
   }
 
   get messages(): LinkMessages | null {
@@ -100,7 +105,8 @@ export class Recall implements Recorded {
         : moments.findIndex((moment, index) => index > at && isOther(moment));
     const found = moments[other]?.tour ?? null;
     if (other === -1 || found === null) {
-      this.stepToEvent(direction);
+      if (now === null) this.stepToEvent(direction);
+      else if (direction === 1) this.moveTo(this.endMs);
       return;
     }
     // Move to the end of the step, where the result that the caption announces is visible.

@@ -6,6 +6,7 @@
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import type { EventLine, EventLines } from '../../state/event-lines.js';
 import type { ClusterView, Picture } from '../../state/picture.js';
+import type { Replicas } from '../../state/replicas.js';
 import type { Sample } from '../../state/samples.js';
 import { listPacker, valuePacker } from './packing.js';
 
@@ -25,17 +26,19 @@ class Moment implements ClusterView {
   readonly atMs: number;
   readonly events: EventLines;
   readonly tour: ClusterView['tour'];
+  readonly replicas: Replicas | null;
   readonly #unpack: () => Packed;
   readonly #samples: () => readonly Sample[];
 
   constructor(
-    { atMs, events, tour }: Pick<ClusterView, 'atMs' | 'events' | 'tour'>,
+    { atMs, events, tour, replicas = null }: ClusterView,
     unpack: () => Packed,
     samples: () => readonly Sample[],
   ) {
     this.atMs = atMs;
     this.events = events;
     this.tour = tour;
+    this.replicas = replicas;
     this.#unpack = unpack;
     this.#samples = samples;
   }
@@ -79,7 +82,8 @@ export class TimeLine {
       (sum, { raft }) => sum + (raft?.lastIndex ?? 0) + (raft?.commit ?? 0),
       0,
     );
-    const isEventful = mark !== this.#mark || this.#events !== moment.events || last?.tour !== moment.tour;
+    const isSameScene = last?.tour === moment.tour && last.replicas === (moment.replicas ?? null);
+    const isEventful = mark !== this.#mark || this.#events !== moment.events || !isSameScene;
     const restMs = logs === this.#logs ? QUIET_MS : BUSY_MS;
     if (last !== undefined && !isEventful && moment.atMs - last.atMs < restMs) return;
     this.#mark = mark;
@@ -99,8 +103,9 @@ export class TimeLine {
     // Each moment needs a unique time, because moments are found by their time.
     const atMs = Math.max(moment.atMs, (last?.atMs ?? 0) + TICK_MS);
     const unpack = this.#pack({ picture, messages: moment.messages });
-    this.#moments.push(new Moment({ atMs, events, tour: moment.tour }, unpack, this.#packSamples(samples)));
-    const oldestMs = atMs - KEPT_MS;
+    this.#moments.push(new Moment({ ...moment, atMs, events }, unpack, this.#packSamples(samples)));
+    // A lecturer may go back to a step after a long talk.
+    const oldestMs = moment.tour === null ? atMs - KEPT_MS : 0;
     const isFull =
       this.#moments.length >= MAX_MOMENTS + TRIMMED_TOGETHER ||
       (this.#moments[TRIMMED_TOGETHER]?.atMs ?? oldestMs) < oldestMs;
@@ -109,10 +114,10 @@ export class TimeLine {
 }
 
 /**
- * Returns a text that changes with the elections, the members, the links or the speed. While time is slowed down, it
+ * Returns a text that changes with the elections, the members, the links, the calls or the speed. While time is slowed down, it
  * also changes with the election timers.
  */
-function markOf({ nodes, links, speed = 1, leader }: ClusterStatus): string {
+function markOf({ nodes, links, speed = 1, leader, calls = [] }: ClusterStatus): string {
   const marks = nodes.map(({ state, raft }) => {
     if (raft === null) return state;
     const { role, term, vote, votesGranted, electionElapsedMs } = raft;
@@ -120,5 +125,6 @@ function markOf({ nodes, links, speed = 1, leader }: ClusterStatus): string {
     return `${state}${role}${term} ${vote} ${votesGranted.length} ${timer}`;
   });
   const dropped = links.reduce((sum, { faults }, at) => sum + faults.drop * (at + 1), 0);
-  return `${leader} ${speed} ${dropped} ${marks.join()}`;
+  const replies = calls.map(({ id, reply }) => `${id}${reply?.outcome}`);
+  return `${replies.join()} ${leader} ${speed} ${dropped} ${marks.join()}`;
 }

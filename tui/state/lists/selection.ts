@@ -96,6 +96,7 @@ export function moveSelection(state: State, down: number, right: number): State 
       if (Math.abs(down) === FAR) return moveEntry(state, down);
       return right === 0 ? moveNode(state, down) : moveEntry(state, right);
     case 'nodes':
+      return moveNode(state, down + right);
     case 'roles':
     case 'load':
     case 'session':

@@ -1,0 +1,81 @@
+/**
+ * The lines below the panels: the calls of clients from their start to their reply, and the reply to the last command.
+ *
+ * @module
+ */
+import { textWidth } from '../../src/base/display/clusters.js';
+import { fit, printable, wrap } from '../../src/base/display/text.js';
+import { type ClientLine, clientLines } from '../../src/explain/texts/client-lines.js';
+import type { State, Toast } from '../state/state.js';
+
+export interface ReplyLine extends Omit<Toast, 'kind'> {
+  readonly kind: Toast['kind'] | 'waiting';
+  /** Absent if the command is no call of a client. */
+  readonly call?: Pick<ClientLine, 'client' | 'target'>;
+  /** The text that has no room in the first row. */
+  readonly more?: readonly string[];
+}
+
+const KINDS = { waiting: 'waiting', done: 'good', refused: 'bad', unknown: 'unknown' } as const;
+/** Cells for the margin, the arrow and the mark, and for the arrow and the gaps of a client. ASCII needs the most. */
+const MARKS_WIDTH = 8;
+const CLIENT_WIDTH = 6;
+export const MORE_INDENT = 3;
+/** A long command keeps at least this many cells. */
+const MIN_COMMAND_WIDTH = 24;
+/** The screen shows one call for this number of its rows, and the tour more. */
+const ROWS_PER_CALL = 13;
+const TOUR_ROWS_PER_CALL = 8;
+const MAX_CALLS = 4;
+/** Share of the screen's rows that one reply may fill. */
+const MAX_REPLY_SHARE = 0.25;
+
+function callLines({ status, tour, rows }: State): readonly ReplyLine[] {
+  if (status?.calls === undefined) return [];
+  const max = Math.min(MAX_CALLS, Math.floor(rows / (tour === null ? ROWS_PER_CALL : TOUR_ROWS_PER_CALL)));
+  const calls = status.calls.filter(({ id }) => id > (tour?.afterCall ?? -1));
+  return clientLines({ ...status, calls }, max).map(call => ({
+    call,
+    kind: KINDS[call.state],
+    line: printable(call.command),
+    text: printable(call.text),
+  }));
+}
+
+/** Shortens the command to make room for its reply, and wraps the reply into at most `maxRows` rows. */
+function fitted(reply: ReplyLine, columns: number, maxRows: number): ReplyLine {
+  const { call, shortText } = reply;
+  const room =
+    columns - MARKS_WIDTH - (call === undefined ? 0 : textWidth(call.client + call.target) + CLIENT_WIDTH);
+  const whole = reply.text.slice(0, columns * (maxRows + 1));
+  if (textWidth(reply.line + whole) <= room) return reply;
+  if (shortText !== undefined)
+    return fitted({ kind: reply.kind, line: '', text: shortText }, columns, maxRows);
+  const line = fit(reply.line, Math.max(MIN_COMMAND_WIDTH, room - textWidth(whole))).trimEnd();
+  if (maxRows === 1) return { ...reply, line, text: whole };
+  const [text = ''] = wrap(whole, Math.max(1, room - textWidth(line)));
+  const rest = wrap(whole.slice(text.length).trim(), columns - MORE_INDENT);
+  // The last row gets all remaining text, so that it ends with an ellipsis.
+  const more = [...rest.slice(0, maxRows - 2), rest.slice(maxRows - 2).join(' ')].filter(Boolean);
+  return { ...reply, line, text, more };
+}
+
+export function replyLines(state: State): readonly ReplyLine[] {
+  const { columns, rows, toast } = state;
+  const lines = [...callLines(state)];
+  if (toast !== null) {
+    // The reply to a typed call knows more than the status: the whole value, its log index and its latency.
+    const typed = lines.findLast(({ line }) =>
+      ` ${toast.line}`.toLowerCase().endsWith(` ${line.toLowerCase()}`),
+    );
+    if (typed === undefined || state.replay !== null || /\b(?:start|try) /.test(toast.line))
+      lines.push(toast);
+    else lines[lines.indexOf(typed)] = { ...typed, ...toast, line: typed.line };
+  }
+  // A long value opens in a window.
+  const maxRows = state.mode.kind === 'text' ? 1 : Math.floor(rows * MAX_REPLY_SHARE);
+  return lines.map(line => fitted(line, columns, maxRows));
+}
+
+export const replyRowCount = (state: State): number =>
+  replyLines(state).reduce((sum, { more = [] }) => sum + 1 + more.length, 0);
