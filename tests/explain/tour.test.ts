@@ -8,7 +8,7 @@ import { SCENES } from '../../src/explain/tour/scenes.js';
 import { SceneFailure, Stage } from '../../src/explain/tour/stage.js';
 
 const unused = (): never => assert.unreachable('no step runs') as never;
-const stage = new Stage({ handle: { execute: unused, status: unused }, execute: unused });
+const stage = new Stage({ execute: unused, status: unused });
 
 for (const { name, visible = [], panel, key, play } of SCENES) {
   test(`the scene ${name} declares the parts that its captions need`, () => {

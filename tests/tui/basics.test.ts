@@ -262,7 +262,7 @@ test('n never answers a question, and a wrong answer gets no tick', () => {
 
 test('always saying yes or no gets half of the questions wrong', () => {
   const unused = (): never => assert.unreachable() as never;
-  const stage = new Stage({ handle: { execute: unused, status: unused }, execute: unused });
+  const stage = new Stage({ execute: unused, status: unused });
   const answers = SCENES.flatMap(scene => scene.play(stage)).flatMap(
     ({ question }) => question?.answer ?? [],
   );

@@ -5,11 +5,13 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '../../src/index.js';
+import { LivePast } from '../../tui/activities/timeline/live-past.js';
 import { LiveCluster } from '../../tui/live-cluster.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
 import { RunningCommands } from '../../tui/running-commands.js';
 import type { EventLine } from '../../tui/state/event-lines.js';
 import type { SessionEvent } from '../../tui/state/session-event.js';
+import type { State } from '../../tui/state/state.js';
 import { StateStore } from '../../tui/state/store.js';
 import { update } from '../../tui/update.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
@@ -24,8 +26,10 @@ export class LiveScreen {
   readonly #store: StateStore;
   readonly #live: LiveCluster;
   readonly #commands: RunningCommands;
+  readonly #past = new LivePast(event => this.#happen(event));
 
-  constructor(cluster: Cluster, columns: number, rows: number) {
+  /** @param traceFile if given, the tour plays on `cluster`, and writes its captions to this file */
+  constructor(cluster: Cluster, columns: number, rows: number, traceFile: string | null = null) {
     this.#store = new StateStore({ ...stateWith([], { columns, rows }), view: 'overview' });
     this.#commands = new RunningCommands({
       opening: () => Promise.resolve(cluster),
@@ -37,13 +41,17 @@ export class LiveScreen {
       pauseLoad: async () => () => {},
     });
     this.#live = new LiveCluster(cluster, {
-      options: { access: {}, traceFile: null, isProven: false },
+      options: { access: {}, traceFile, isProven: false },
       store: this.#store,
       happen: event => this.#happen(event),
       execute: line => cluster.execute(line, 'tui'),
       serving: () => {},
     });
     this.#live.watch();
+  }
+
+  get state(): State {
+    return this.#store.state;
   }
 
   get waitingCommands(): readonly string[] {
@@ -109,7 +117,10 @@ export class LiveScreen {
   #happen(event: SessionEvent): void {
     const { state, effects } = update(this.#store.state, event, CHAOS_LANGUAGE);
     this.#store.set(state, 'input');
+    if ((state.present ?? state).tour !== null) this.#past.add(state);
     for (const effect of effects) {
+      if (effect.kind === 'tour') this.#live.activities.moveTour(effect.move);
+      if (effect.kind === 'replay') this.#past.move(effect.move);
       if (effect.kind === 'execute') this.#commands.add(effect.id, effect.line, effect.follows === true);
       if (effect.kind === 'cancel') for (const id of effect.ids) this.#commands.cancel(id);
       if (effect.kind === 'local') this.#live.activities.perform(effect.command);

@@ -20,7 +20,7 @@ test('lost writes stay lost if their clients give up before the node does', asyn
   await withVirtualCluster(
     { nodes: 3, config: { ...SLOW_ELECTIONS, rpcTimeoutMs: 6_000 } },
     async cluster => {
-      const stage = new Stage({ handle: cluster, execute: line => cluster.execute(line, 'tui') });
+      const stage = new Stage(cluster);
       stage.start = line => void cluster.execute(line, 'tui');
       for (const { act } of REPLICATION.play(stage)) await act();
       await stage.run('expect value of tour:log is f for 500ms');

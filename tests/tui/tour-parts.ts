@@ -16,10 +16,9 @@ import { Tour } from '../../src/explain/tour/tour.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
 import type { Cluster } from '../../src/index.js';
 import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.js';
-import { update } from '../../tui/update.js';
 import { unsaidPieces } from '../helpers/text-pieces.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.js';
+import { stateWith, statusOf } from './fixtures.js';
 import { screenLines } from './screen-lines.js';
 
 /** Scenes about the Raft paper. Another file plays the other scenes, so that neither takes long. */
@@ -30,12 +29,6 @@ export const PAPER_SCENES: readonly string[] = [
   'split-vote',
   'minority-leader',
 ];
-
-/** The usual size, and a wide one with other panels. */
-const USUAL_SCREENS = [
-  [80, 24],
-  [120, 35],
-] as const;
 
 const SCREENS = [
   [60, 16],
@@ -49,12 +42,9 @@ const wordsOf = (text: string): string => text.replace(/[^\p{L}\p{N}]+/gu, ' ').
 function assertWhole(tour: TourView, [columns, rows]: readonly [number, number]): void {
   const state = { ...stateWith([statusOf()], { columns, rows }), tour };
   const screen = wordsOf(screenLines(state).join(' '));
-  for (const text of [tour.caption, tour.outcome])
+  for (const text of [tour.caption, tour.result ?? '', tour.outcome])
     assert.ok(screen.includes(wordsOf(text)), `${columns}x${rows}: ${text}\n${screen}`);
 }
-
-const stageOn = (cluster: Cluster): Stage =>
-  new Stage({ handle: cluster, execute: line => cluster.execute(line, 'tui') });
 
 const ROLE_WORDS = {
   leader: '★ leader',
@@ -153,35 +143,6 @@ async function assertClaims(cluster: Cluster, tour: TourView, step: SceneStep | 
   }
 }
 
-/** Returns what a caption names but the screen does not show: nodes, panels, and the entry at the cursor. */
-function unseen(tour: TourView, status: ClusterStatus, [columns, rows]: readonly [number, number]): string {
-  const before = stateWith([status], { columns, rows });
-  const { state } = update(before, { kind: 'activity', changed: { tour } }, SMALL_LANGUAGE);
-  const screen = screenLines(state).join('\n');
-  const nodes = [...tour.caption.matchAll(/\bn(\d)\b/g)].map(([name]) => new RegExp(`${name} +[★●◐◌✖‖]`));
-  const panels = [tour.panel === 'log' ? 'Log' : tour.panel === 'roles' ? 'Roles over time' : 'Nodes'];
-  const named = ['Roles over time', 'the Log'].filter(name => tour.caption.includes(name));
-  const titles = [...panels, ...named].map(name => new RegExp(`[─━] ${name.replace('the ', '')}`));
-  const entries = [...tour.caption.matchAll(/\bentr(?:y|ies from) (\d+)/g)].map(
-    ([, index]) => new RegExp(`entry ${index} of n\\d`),
-  );
-  const missing = [...nodes, ...titles, ...entries].filter(what => !what.test(screen));
-  return missing.length === 0
-    ? ''
-    : `${columns}x${rows}: ${missing.join(', ')} for “${tour.caption}”\n${screen}`;
-}
-
-/** Waits for the captions' contents on the screen, because a report can be older than the last action. */
-async function assertSeen(cluster: Cluster, tour: TourView): Promise<void> {
-  const endMs = performance.now() + LIMIT_MS;
-  for (const size of USUAL_SCREENS) {
-    let missing = unseen(tour, await cluster.status(), size);
-    while (missing !== '' && performance.now() < endMs)
-      missing = unseen(tour, await nextStatus(cluster), size);
-    assert.is(missing, '');
-  }
-}
-
 export async function play(cluster: Cluster, scenes: readonly Scene[]): Promise<readonly string[]> {
   const said: string[] = [];
   const looks: Promise<void>[] = [];
@@ -190,10 +151,10 @@ export async function play(cluster: Cluster, scenes: readonly Scene[]): Promise<
   const look = async (view: TourView): Promise<void> => {
     if (view.state === 'acting') return;
     // The tour waits for the next move only after `show` has returned.
-    if (view.state === 'failed') return queueMicrotask(() => tour.next());
-    await assertClaims(cluster, view, steps[view.step - 1])
-      .then(() => assertSeen(cluster, view))
-      .finally(() => (view.state === 'asking' ? tour.answer(false) : tour.next()));
+    if (view.state === 'failed') return queueMicrotask(() => tour.move('next'));
+    await assertClaims(cluster, view, steps[view.step - 1]).finally(() =>
+      view.state === 'asking' ? tour.move('no') : tour.move('next'),
+    );
   };
   const tour = new Tour({
     scenes: scenes.map(scene => ({
@@ -203,17 +164,15 @@ export async function play(cluster: Cluster, scenes: readonly Scene[]): Promise<
         return steps;
       },
     })),
-    stageFor: async () => stageOn(cluster),
-    leave: () => stageOn(cluster).restore(),
+    stageFor: async () => new Stage(cluster),
+    leave: () => new Stage(cluster).restore(),
     auto: false,
     pauseMs: () => 600_000,
     stopsTime: true,
     asks: true,
     show: view => {
       if (view === null) return;
-      if (view.state === 'seen' || view.state === 'reached')
-        assert.is.not(view.caption, said.at(-2), 'the old caption stays');
-      said.push(view.caption, view.outcome);
+      said.push(view.caption, view.result ?? '', view.outcome);
       // The action has the caption that was just read, and a shorter last line.
       if (view.state !== 'acting') for (const size of SCREENS) assertWhole(view, size);
       if (view.state === 'failed' || view.state === 'reached')
@@ -255,7 +214,7 @@ export async function playParts(parts: readonly Part[]): Promise<readonly string
       results.push({
         said,
         sources: scenes
-          .flatMap(scene => scene.play(stageOn(cluster)))
+          .flatMap(scene => scene.play(new Stage(cluster)))
           .flatMap(({ caption, result, question }) => [
             String(caption),
             String(result),

@@ -38,7 +38,8 @@ function callLines({ status, tour, rows }: State): readonly ReplyLine[] {
     call,
     kind: KINDS[call.state],
     line: printable(call.command),
-    text: printable(call.text),
+    // The caption tells the cause.
+    text: tour !== null && call.state === 'unknown' ? 'outcome unknown' : printable(call.text),
   }));
 }
 

@@ -80,9 +80,10 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
     seatsInRing({ nodes, leader: isSilent ? null : status.leader }, size, labels);
   if (islands.length <= 1) return inRing();
   const frames = islandFrames(islands, size);
-  // With more than two rows, the lines of the leader pass behind other nodes.
+  // With more than two rows, the lines of the leader pass behind other nodes. In the tour, whole labels matter more.
+  const maxRows = state.tour === null ? 2 : 3;
   return (
-    seatsOnIslands(status, frames, labels, 2) ??
+    seatsOnIslands(status, frames, labels, maxRows) ??
     seatsOnIslands(status, frames, labels, nodes.length) ??
     inRing()
   );

@@ -145,6 +145,8 @@ function partSpan(view: View, node: NodeStatus, part: VisiblePart, width: number
     case 'terms':
       return span(`term ${raft.term}`);
     case 'votes':
+      // Until the election is over, a follower's timer matters more.
+      if (view.state.tour?.result === undefined && raft.role !== 'candidate') return null;
       if (raft.vote === null || node.state !== 'up') return null;
       return span(`voted for ${raft.vote === node.node ? 'itself' : `n${raft.vote}`}`, 'candidate');
     case 'timers':

@@ -37,7 +37,7 @@ export const ELECTION: Scene = {
         claims: () => [{ node: old, is: 'leader', term }],
         visible: ['terms', 'votes', 'timers'],
         caption: () =>
-          `n${old} leads in term ${term} and sends a heartbeat every ${heartbeatMs} ms. Each election begins a new term, and a term has at most ` +
+          `n${old} has won term ${term}, and a leader sends a heartbeat every ${heartbeatMs} ms. Each election begins a new term, and a term has at most ` +
           `one leader. Next, n${old} will be killed. The follower whose timer runs out first becomes a candidate and asks the others for votes.`,
         result: () => `n${old} is down. n${next} asked for votes, and won the election of term ${term}.`,
         act: async () => {
@@ -58,7 +58,7 @@ export const ELECTION: Scene = {
           `n${next} received votes from a majority and leads in term ${term}. Each node votes only once per term, so there cannot be ` +
           'two winners (Election Safety, §5.2 of the Raft paper). Writes continue.',
         result: () => `n${next} has copied a write to its followers, and a majority has stored it.`,
-        act: () => stage.run('put tour:election hello'),
+        act: () => stage.run('put tour:election hello', 'wait 400ms'),
       },
       {
         claims: () => [

@@ -41,7 +41,7 @@ export const MINORITY_LEADER: Scene = {
         },
         caption: () =>
           `${minority.length === 1 ? `n${old} is alone` : `${nodeNames(minority)} are no majority`}. n${old} appends a write to its log, but cannot commit it. ` +
-          'The client gets no result, and the outcome is unknown.',
+          'The client has to wait.',
         result: () =>
           `n${old} has appended the write, but has not committed it. Meanwhile, the majority has elected n${next}.`,
         act: async () => {
@@ -57,9 +57,10 @@ export const MINORITY_LEADER: Scene = {
           { node: next, is: 'leader' },
         ],
         caption: () =>
-          `The majority has elected n${next} in a newer term. Two nodes consider themselves the leader, but only n${next} can ` +
+          `The majority has elected n${next} in a newer term. Of the two leaders, only n${next} can ` +
           `commit. When its clock runs again, n${old} notices that no majority replies, and steps down.`,
-        result: () => `n${next} has committed a write. n${old} has stepped down, and refuses clients.`,
+        result: () =>
+          `n${next} has committed a write. n${old} has stepped down, and refuses clients. The outcome of its write is unknown.`,
         act: async () => {
           await stage.run(`via ${next} put tour:side majority`, `clock ${old} 0`);
           await stage.until(`node ${old} is not leader`);

@@ -14,7 +14,7 @@ export const REPLICATION: Scene = {
   title: 'Logs that differ (figure 7)',
   minNodes: 3,
   panel: 'log',
-  visible: ['logs', 'terms', 'lengths'],
+  visible: ['logs', 'lengths'],
   key: 'tour:log',
   end: 'all logs are equal, and only entries that were never acknowledged are gone',
   play: stage => {
@@ -64,8 +64,9 @@ export const REPLICATION: Scene = {
           await stage.run(`isolate ${behind === null ? old : `${old},${behind}`}`);
           await stage.allowElections();
           next = await stage.successorOf(old);
-          for (const value of ['a', 'b', 'c', 'd', 'e', 'f']) await stage.run(`put tour:log ${value}`);
+          for (const value of ['a', 'b', 'c', 'd', 'e']) await stage.run(`put tour:log ${value}`);
           await stage.givenUpBy(old, 'tour:log');
+          await stage.run('put tour:log f', 'wait 400ms');
         },
       },
       {

@@ -6,7 +6,7 @@
 import { followersOf, leaderOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
 const WRITES_PER_ROUND = 400;
-const WRITES_AT_ONCE = 50;
+const WRITES_AT_ONCE = 10;
 /** Maximum number of rounds. Together they write more entries than any setting keeps after a snapshot. */
 const MAX_ROUNDS = 40;
 

@@ -169,7 +169,6 @@ export class Stage {
    * The replies do not prove this: a command stops waiting after some real time, also while time stands still for the node.
    * But requests time out in their order, so the node's own refusal of a later read does.
    *
-   * @param key the key of the scene, because the user sees this read
    * @throws SceneFailure if the node executes the read, or never replies
    */
   async givenUpBy(node: number, key: string): Promise<void> {

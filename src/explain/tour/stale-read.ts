@@ -7,6 +7,7 @@
  * @module
  */
 
+import type { KvResult } from '../../cluster/common/actions/action.js';
 import { checkLinearizable, type Operation } from '../../harness/check.js';
 import { contradictionIn, contradictionText } from '../../harness/linearizability/explain.js';
 import { followersOf, type Scene, SceneFailure, type Stage } from './stage.js';
@@ -21,16 +22,16 @@ function laterNs(): number {
   return lastNs;
 }
 
-/** Runs a command and records it as the operation of a client. The data of a read is the value, as `debug value:KEY` returns it. */
+/** Runs a command and records it as the operation of a client. */
 async function call(
   stage: Stage,
   line: string,
   operation: Pick<Operation, 'client' | 'op'> & Partial<Operation>,
 ): Promise<Operation> {
   const callNs = laterNs();
-  const result = await stage.ask(line);
+  const result = await stage.ask(`as client${operation.client} ${line}`);
   if (result.kind !== 'done') throw new SceneFailure(`${line}: ${result.text}`);
-  const output = operation.op === 'get' ? { output: result.data as string | null } : {};
+  const output = operation.op === 'get' ? { output: (result.data as KvResult).value ?? null } : {};
   return { key: KEY, ok: true, ...operation, ...output, callNs, returnNs: laterNs() };
 }
 
@@ -60,12 +61,13 @@ export const STALE_READ: Scene = {
       {
         caption: () =>
           'Replies are linearizable if a single server could have given them, one call at a time (Herlihy and Wing). A call that ended ' +
-          'before another began must come first. A client writes a price.',
-        result: () => 'The client got its OK, and the price is 1.',
+          'before another began must come first. One client allows stale reads with READONLY, and another writes a price.',
+        result: () => 'Client 0 got its OK, and the price is 1.',
         act: async () => {
           await stage.restore();
           const status = await stage.status();
           behind = followersOf(status).at(-1) ?? 0;
+          await stage.run(`as client2 via ${behind} readonly`);
           history.push(await call(stage, `put ${KEY} 1`, { client: 0, op: 'put', value: '1' }));
           await stage.until(`value of ${KEY} at ${behind} is 1`);
           written = status.commit + 1;
@@ -75,15 +77,17 @@ export const STALE_READ: Scene = {
       {
         claims: () => [{ committed: written }],
         caption: () =>
-          `The price is 1. Next, n${behind} will be cut off, and the price changes to 2. Then a client reads the price from n${behind}, which does not ask the leader.`,
+          `Next, n${behind} will be cut off, and the price changes from 1 to 2. Then client 2 reads the price from n${behind}, which does not ask the leader.`,
         result: () => `The price is 2, but n${behind} has replied 1.`,
         act: async () => {
           await stage.run(`isolate ${behind}`);
           history.push(await call(stage, `put ${KEY} 2`, { client: 1, op: 'put', value: '2' }));
-          const read = await call(stage, `debug value:${KEY} ${behind}`, { client: 2, op: 'get' });
+          const read = await call(stage, `via ${behind} get ${KEY}`, { client: 2, op: 'get' });
           if (read.output !== '1') throw new SceneFailure(`n${behind} replied ${read.output} instead of 1`);
           history.push(read);
           proof = proofOf(history);
+          // The next heartbeat tells the other followers to apply the write.
+          await stage.run('wait 400ms');
         },
       },
       {

@@ -23,9 +23,10 @@ export const TIMEOUT: Scene = {
       {
         caption: () =>
           'A client writes to the leader. The other nodes store the entry on disk, but their replies to the leader are lost.',
+        entry: () => (index === 0 ? null : { node: old, index }),
         result: () => `All nodes have entry ${index}, but n${old} has not committed it.`,
         act: async () => {
-          await stage.restore('put tour:order new');
+          await stage.restore('put tour:order open');
           const status = await stage.status();
           old = leaderOf(status);
           const { lastIndex } = raftOf(status, old);
@@ -43,7 +44,7 @@ export const TIMEOUT: Scene = {
           `All nodes have the entry, but n${old} does not know that. It cannot commit the entry or reply to the client. Next, n${old} will be killed.`,
         result: () => `n${old} is down. The client got no OK: the outcome of its write is unknown.`,
         act: async () => {
-          await stage.run(`expect value of tour:order at ${old} is new`, `kill ${old}`, 'heal');
+          await stage.run(`expect value of tour:order at ${old} is open`, `kill ${old}`, 'heal');
           const result = await reported;
           if (result?.kind === 'done') throw new SceneFailure('the write was acknowledged');
         },

@@ -147,7 +147,8 @@ export class Tour {
       const stage = await this.#options.stageFor(scene);
       const steps = scene.play(stage);
       place = { ...place, steps: steps.length, afterCall: (await stage.status()).calls?.at(-1)?.id ?? -1 };
-      watch = setInterval(() => void this.#checkClaims(stage), CHECK_MS);
+      if (this.#options.stopsTime === true)
+        watch = setInterval(() => void this.#checkClaims(stage), CHECK_MS);
       for (const step of steps) {
         place = { ...place, step: ++begun, panel: step.panel ?? panel, visible: step.visible ?? visible };
         const shown = await this.#playStep(stage, step, steps[begun], place);

@@ -51,7 +51,7 @@ export function playScene(scene: Scene, { interpreter, status, onCard }: ScenePa
     execute: (line: string) => interpreter.execute(line, 'script'),
     status: async () => status(),
   };
-  const stage = new Stage({ handle, execute: handle.execute });
+  const stage = new Stage(handle);
   const tour = new Tour({
     scenes: [
       {
@@ -75,7 +75,7 @@ export function playScene(scene: Scene, { interpreter, status, onCard }: ScenePa
         title,
         step,
         steps: view.steps,
-        caption,
+        caption: view.result ?? caption,
         state,
         outcome,
         question:

@@ -6,6 +6,7 @@
  */
 import type { ClusterEvent } from '../../../src/contract/status/status.js';
 import { describeEvent, isListed } from '../../../src/explain/replay/describe-event.js';
+import { openingMs } from '../../../src/explain/replay/opening.js';
 import { Past } from '../../../src/explain/replay/past.js';
 import type { TracedEvent } from '../../../src/explain/replay/trace-events.js';
 import type { ReplayView, TourView } from '../../../src/explain/view/activity-views.js';
@@ -98,7 +99,7 @@ export class Replay implements Recorded {
       const reported = describeEvent(event);
       return reported === null ? [] : [{ position, event: { ...reported, sequence: position + 1 } }];
     });
-    this.moveTo(0);
+    this.moveTo(openingMs(events));
   }
 
   get nodes(): number {

@@ -1,0 +1,79 @@
+/** Plays every step of every scene, and looks for what its text names in the picture above the text. */
+import '../helpers/virtual/clock.js';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { SCENE_NAMES } from '../../src/explain/tour/scenes.js';
+import type { State } from '../../tui/state/state.js';
+import { assertFits, screenLines } from './screen-lines.js';
+import { statesOfScene } from './tour-reader.js';
+
+const SIZES = [
+  { columns: 80, rows: 24 },
+  { columns: 120, rows: 40 },
+];
+
+/** Words of a result or a question, and what the picture must then show. `$1` is the first group of the words. */
+const EVIDENCE: readonly (readonly [RegExp, string])[] = [
+  [/(n\d) (?:leads|is the leader|still considers itself)/g, '★ $1 leader'],
+  [/(n\d) is down/g, '✖ $1 down'],
+  [/is (?:still )?cut off/g, 'no majority|each alone'],
+  [/(?:election|votes|learned) of (term \d+)/g, '$1'],
+  [/(n\d) asked for votes/g, 'voted for $1'],
+  [/\btimers\b/g, 'timer ▰'],
+  [/(\d+ entries)/g, '$1'],
+  [/entr(?:y|ies from) (\d+)/g, 'entry $1 of n'],
+  [/ends at index (\d+)/g, 'log ends at $1'],
+  [/snapshot up to index (\d+)/g, 'snapshot to $1'],
+  [/(?:balance|price)(?: of| to| is)? (\d+)/g, '┃.*"$1"'],
+  [/got its OK|committed a write/g, 'put .* → ✓ OK'],
+  [/got no OK|is unknown/g, String.raw`put .* → \? outcome unknown`],
+  [/(?:returns|returned|replied) (?:“(\w+)”|(\d+))/g, 'get .* → ✓ "$1$2"'],
+  [/has not returned/g, 'get .*  waiting for a majority'],
+  [/but “(.+)”/g, 'get .* → ✗ $1'],
+  [/refuses clients/g, 'get .* → ✗'],
+];
+
+const usedWords = new Set<RegExp>();
+const wordsOf = (text: string): string => text.replace(/[^\p{L}\p{N}]+/gu, ' ').trim();
+
+function assertFrame(state: State): void {
+  const { tour, status, columns } = state;
+  assert.ok(tour !== null && status !== null);
+  const lines = screenLines(state);
+  const frame = lines.join('\n');
+  const [picture = '', text = ''] = lines.slice(1).join('\n').split('┌─ Tour');
+  const shows = (pattern: string): void => assert.match(picture, new RegExp(pattern), `${pattern}\n${frame}`);
+  assertFits(lines, columns);
+  assert.match(lines[state.rows - 1] ?? '', /^: type a command/);
+  for (const part of [tour.caption, tour.result ?? '', tour.outcome])
+    assert.ok(wordsOf(text).includes(wordsOf(part)), frame);
+  for (const { node } of status.nodes) shows(`[★●◐◌✖] n${node} [a-z]{4}|◌ n${node} pre-cand`);
+  assert.not.match(picture, /^┃[^┃\n]*…|^ client.*…$|\d of 5 nodes/m, `something is cut\n${frame}`);
+  if (tour.visible?.includes('values'))
+    assert.is(picture.match(/(?:"\w+"|\(none\))(?=.*┃)/g)?.length, status.nodes.length, frame);
+  // An explanation also speaks of what has not happened yet.
+  const facts = tour.state === 'asking' ? tour.caption : (tour.result ?? '');
+  for (const [words, evidence] of EVIDENCE) {
+    for (const [said] of facts.matchAll(words)) {
+      usedWords.add(words);
+      shows(said.replace(words, evidence));
+    }
+  }
+}
+
+for (const name of SCENE_NAMES) {
+  test(`each frame of the scene ${name} shows the nodes, values and replies that its text names`, async () => {
+    const states = await statesOfScene(name);
+    assert.is(states.at(-1)?.tour?.state, 'reached', states.at(-1)?.tour?.outcome);
+    for (const state of states) for (const size of SIZES) assertFrame({ ...state, ...size });
+  });
+}
+
+test('the scenes still use all the words that this test looks for', () => {
+  assert.equal(
+    EVIDENCE.filter(([words]) => !usedWords.has(words)),
+    [],
+  );
+});
+
+test.run();

@@ -1,0 +1,64 @@
+/**
+ * A reader of the tour, who presses keys on the terminal UI. The cluster runs in virtual time.
+ *
+ * @module
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Cluster } from '../../src/index.js';
+import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.js';
+import type { State } from '../../tui/state/state.js';
+import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { LiveScreen } from './live-screen.js';
+
+/** Time in which the status and the values reach the screen. */
+const LOOK_MS = 800;
+
+/** Waits until the tour has finished its action. */
+export async function settled(screen: LiveScreen): Promise<State> {
+  do await delay(100);
+  while (screen.state.tour?.state === 'acting');
+  await delay(LOOK_MS);
+  return screen.state;
+}
+
+export async function pressInTurn(screen: LiveScreen, ...keys: readonly string[]): Promise<void> {
+  for (const key of keys) {
+    screen.press(key);
+    await settled(screen);
+  }
+}
+
+/** Runs the lines on five nodes at 80×24. The last one opens a scene. */
+export async function withScene<Result>(
+  lines: readonly string[],
+  read: (screen: LiveScreen, cluster: Cluster) => Promise<Result>,
+): Promise<Result> {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkv-tour-'));
+  return withVirtualCluster({ nodes: 5, config: SLOW_ELECTIONS }, async cluster => {
+    const screen = new LiveScreen(cluster, 80, 24, join(folder, 'captions'));
+    try {
+      for (const line of lines) {
+        screen.run(line);
+        await settled(screen);
+      }
+      return await read(screen, cluster);
+    } finally {
+      await pressInTurn(screen, 'escape');
+      await screen.close();
+    }
+  }).finally(() => rmSync(folder, { recursive: true, force: true }));
+}
+
+/** Plays a scene, and returns each state in which the tour has waited. */
+export const statesOfScene = (name: string): Promise<readonly State[]> =>
+  withScene([`scene ${name}`], async screen => {
+    const states = [screen.state];
+    while (['asking', 'reading', 'seen'].includes(screen.state.tour?.state ?? '')) {
+      await pressInTurn(screen, 'enter');
+      states.push(screen.state);
+    }
+    return states;
+  });
