@@ -19,8 +19,7 @@ import { digitOf, PANEL_TITLES, PANELS, type PanelId } from './state/state.js';
 const KEPT_SECONDS = (MAX_SAMPLES * STEP_MS) / 1000;
 
 const PANEL_NOTES: Readonly<Record<PanelId, string>> = {
-  nodes:
-    'The role of each node. The overview draws a ring, and the view with tables (`V`) has one row for each node.',
+  nodes: 'The role of each node, in a ring or a table (`V`).',
   links: 'The fault of each link. The row is the sending node, and the column the receiving node.',
   events: `The last ${grouped(MAX_EVENT_LINES)} events of the cluster, such as elections, and your commands with their replies.`,
   log: 'The log of each node. Each cell is one entry, and shows the last digit of its term.',
@@ -106,11 +105,12 @@ ${frame.trimEnd()}
 \`\`\`
 
 - **The header** names the term and the leader. It says \`writable\`, or \`NO WRITES\` and the reason.
-- **Nodes** draws the nodes in a circle. During a [partition](#partitions), as here, it draws them in groups. Each node shows its value of the key that you wrote last. Here, n3 still has the \`old\` value.
+- **Nodes** draws a ring, or the groups of a [partition](#partitions). Each node shows its value of the key that you wrote last. Here, n3 still has the \`old\` value.
 - **Links** shows which links lose messages. A small screen shows the Log panel instead, until a link has a fault.
 - **The lower edge of the panels** names the active faults.
+- **Below the panels,** each call has a line from its start to its reply: \`✓\` succeeded, \`✗\` failed, \`?\` has an unknown outcome.
 
-Each [panel](#panels) has a digit in its corner. The digit enlarges the panel, and Escape shrinks it. \`z\` shows the selected panel alone. \`V\` switches between this *overview* and a view with dense tables. Enter explains the selected item in a window, which stays up to date.
+Each [panel](#panels) has a digit, which enlarges it. Escape shrinks it. \`z\` shows the selected panel alone. \`V\` switches between this *overview* and a view with dense tables. Enter explains the selected item in a window, which stays up to date.
 
 ### Partitions
 
@@ -221,7 +221,7 @@ Type \`put 3 2\` and Enter. A letter that stays alone for half a second is a key
 
 Only a named client, such as \`ann\`, keeps its connection, which \`MULTI\` and \`SUBSCRIBE\` need. \`as\` and \`start\` work as [in a chaos script](chaos-scripts.md#clients).
 
-Without \`start\`, even \`blpop jobs 0\` gives up after the config's \`rpc_timeout\` plus 3 s. With \`start\`, the reply appears later in the Events panel.
+Without \`start\`, even \`blpop jobs 0\` gives up after the config's \`rpc_timeout\` plus 3 s. With \`start\`, the reply appears later.
 
 A slow command, such as a test, runs in the background as a *job*. Pasted lines run one after the other. At most ${grouped(MAX_RUNNING)} commands can be unfinished at once. A line of more than ${grouped(MAX_LINE)} characters is rejected.
 
@@ -245,9 +245,9 @@ By default, a light background load reads and writes one key in database 15. A c
 
 \`T\` opens a menu of scenes and scripts. The whole tour takes about 15 minutes.
 
-Each scene starts five new nodes, whose election timeouts are long enough to watch. Your own cluster keeps running. The tour stops its nodes while you read an explanation, but keys still expire in real time. The Nodes panel shows each node's term and stored value: \`t2\` is term 2, and \`=90\` is the value 90.
+Each scene starts five new nodes, whose election timeouts are long enough to watch. Your own cluster keeps running. The tour stops its nodes until you press Enter, but keys still expire. A fault of your own ends the scene.
 
-With \`--trace\`, the tour uses your own cluster, so that the trace contains it.
+With \`--trace\`, the tour uses your own cluster, and restores its link faults afterwards.
 
 ## Go back in time
 
@@ -255,7 +255,7 @@ Press \`[\` to step back, by up to ten minutes. The cluster keeps running. Escap
 
 The Keys and Clients panels always show the present, and your commands always affect the present.
 
-\`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay does not show throughput, latency or election timers. A trace from \`raftkv sim\` also lacks link faults.
+\`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay opens at the first leader, and lacks keys, throughput, latency and election timers. A trace from \`raftkv sim\` also lacks link faults.
 
 ## Share a recording
 
@@ -286,7 +286,7 @@ If you slow or stop that cluster, quitting restores its speed. If the program is
 
 ## Panels
 
-The terminal needs at least ${MIN_COLUMNS}×${MIN_ROWS} characters, and the overview needs 70×20.
+The terminal needs at least ${MIN_COLUMNS}×${MIN_ROWS} characters, and the overview needs 70×20, in the tour 70×22.
 
 ${panelTable()}
 

@@ -16,7 +16,8 @@ for (const { name, visible = [], panel, key, play } of SCENES) {
       .flatMap(({ caption, result }) => [caption, result])
       .join();
     assert.ok(visible.length > 0);
-    if (/\btimers?\b/.test(captions)) assert.ok(visible.includes('timers'));
+    if (/\btimers?\b/.test(captions))
+      assert.ok(play(stage).some(step => (step.visible ?? visible).includes('timers')));
     if (panel === 'log') assert.ok(visible.includes('logs'));
     if (visible.includes('values')) assert.type(key, 'string');
   });

@@ -5,8 +5,8 @@
  */
 import { printable, wrap } from '../../src/base/display/text.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
-import { type Span, span } from '../pictures/rows.js';
 import type { State } from '../state/state.js';
+import type { StyleName } from '../theme/theme.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
 import { replyRowCount } from './reply-lines.js';
 
@@ -18,36 +18,46 @@ const MIN_STEADY_ROWS = 24;
 /** Rows for the header, the prompt, the keys, and a small panel. */
 const OTHER_ROWS = 7;
 
+interface Paragraph {
+  readonly text: string;
+  readonly style: StyleName;
+}
+
+const styled = (text: string, style: StyleName): Paragraph => ({ text, style });
+
 /** Returns the paragraphs below the explanation. */
-function endingOf({ state, result = '', outcome, guess, belief }: TourView): readonly Span[] {
+function endingOf({ state, result = '', outcome, guess, belief }: TourView): readonly Paragraph[] {
   switch (state) {
     case 'asking':
-      return [span('What do you expect? 1 yes, 2 no', 'accent')];
+      return [styled('What do you expect? 1 yes, 2 no', 'accent')];
     case 'reading':
-      if (guess === 'wrong') return [span(`Wrong answer: “${belief}” is a myth.`, 'warning')];
+      if (guess === 'wrong') return [styled(`Wrong answer: “${belief}” is a myth.`, 'warning')];
       return [
-        guess === 'right' ? span('Right answer.', 'good') : span('Press Enter to see it happen.', 'dim'),
+        guess === 'right' ? styled('Right answer.', 'good') : styled('Press Enter to see it happen.', 'dim'),
       ];
     case 'acting':
-      return [span('Happening now …', 'dim')];
+      return [styled('Happening now …', 'dim')];
     case 'seen':
     case 'reached':
       return [
-        span(result && `Result: ${result}`, 'good'),
-        span(outcome && `In this scene, ${outcome}.`, 'accent'),
+        styled(result && `Result: ${result}`, 'good'),
+        styled(outcome && `In this scene, ${outcome}.`, 'accent'),
       ];
     case 'interrupted':
     case 'failed':
-      return [span(outcome, 'bad'), span('Press b to play the scene again, or Enter to skip it.', 'accent')];
+      return [
+        styled(outcome, 'bad'),
+        styled('Press b to play the scene again, or Enter to skip it.', 'accent'),
+      ];
   }
 }
 
-export function captionLines(tour: TourView, columns: number): readonly Span[] {
+export function captionLines(tour: TourView, columns: number): readonly Paragraph[] {
   const width = Math.min(columns - FRAME_WIDTH, MAX_TEXT_WIDTH);
   // Once the result is there, the explanation describes the moment before it.
-  return [span(tour.caption, tour.result === undefined ? 'bold' : 'plain'), ...endingOf(tour)]
+  return [styled(tour.caption, tour.result === undefined ? 'bold' : 'plain'), ...endingOf(tour)]
     .filter(({ text }) => text !== '')
-    .flatMap(({ text, style }) => wrap(printable(text), width).map(line => span(line, style)));
+    .flatMap(({ text, style }) => wrap(printable(text), width).map(line => styled(line, style)));
 }
 
 /** Returns the number of rows for the caption; 0 if there is none. */
