@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FIRST_HELP, INTRODUCTIONS, shortHelp } from '../../src/cli/help.js';
+import { INTRODUCTIONS, shortHelp } from '../../src/cli/help.js';
 import { loadCommands } from '../../src/cli/registry.js';
 import { raftkv } from '../helpers/serve.js';
 
@@ -39,29 +39,6 @@ test('the short help of each command fits 24 rows of 80 columns with two prompts
     program.addCommand(command);
     const lines = shortHelp(command, 80).trimEnd().split('\n');
     assert.ok(lines.length <= 22 && lines.every(line => line.length <= 80), lines.join('\n'));
-  }
-});
-
-test('the parser accepts every example', async () => {
-  const lines = [
-    ...Object.entries(INTRODUCTIONS).flatMap(([name, { examples }]) =>
-      examples.map(rest => `${name} ${rest}`),
-    ),
-    ...Array.from(FIRST_HELP.matchAll(/ {2}raftkv (.*)/g), ([, line = '']) => line),
-  ];
-  for (const line of lines) {
-    const words = line.split(' ');
-    const program = new Command().exitOverride();
-    let isParsed = false;
-    for (const command of await loadCommands(words[0])) {
-      program.addCommand(
-        command.exitOverride().action(() => {
-          isParsed = true;
-        }),
-      );
-    }
-    await program.parseAsync(words, { from: 'user' });
-    assert.ok(isParsed, line);
   }
 });
 

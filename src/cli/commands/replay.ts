@@ -22,10 +22,10 @@ interface ReplayFlags {
 
 export const replayCommand = (): Command =>
   new Command('replay')
-    .description('Replay what --trace recorded, in the terminal or as a web page.')
+    .description('Replay a recorded trace, in the terminal or as a web page.')
     .argument(
       '<trace>',
-      'file written by --trace, also compressed with gzip, or a log with lines such as raft {"node": 0, "role": "leader", "term": 3}; - reads standard input',
+      'file from a command like `raftkv run --trace`, also compressed with gzip, or a log with lines such as raft {"node": 0, "role": "leader", "term": 3}; - reads standard input',
     )
     .option('--html <file>', 'write an HTML page that replays the trace in any browser', outputFileOf('page'))
     .option('--title <text>', 'title of the page (default: the name of the trace)')

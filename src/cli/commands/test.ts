@@ -153,17 +153,17 @@ const withOptions = (command: Command, kind: TestKind): Command =>
     .option('--clients <count>', `number of clients (default: ${kind.clients})`, wholeNumber(1, MAX_CLIENTS))
     .option(
       '--nodes <count>',
-      `number of nodes in the new cluster (default: ${DEFAULT_NODES}); in kill-nodes: number of nodes to kill`,
+      `number of nodes in the new cluster (default: ${DEFAULT_NODES})${kind === SEQUENTIAL ? '; in kill-nodes: number of nodes to kill' : ''}`,
       wholeNumber(1, 255),
     )
-    .option(
-      '--cluster-size <count>',
-      'in kill-nodes: number of nodes in the new cluster',
-      wholeNumber(1, 255),
+    .addOption(
+      new Option('--cluster-size <count>', 'in kill-nodes: number of nodes in the new cluster')
+        .argParser(wholeNumber(1, 255))
+        .hideHelp(kind !== SEQUENTIAL),
     )
     .option(
       '--rate <count>',
-      'calls per second of all clients together (default: as fast as replies arrive; with --node: as fast as the program keeps up)',
+      `calls per second of all clients together (default: as fast as replies arrive${kind === CONCURRENT ? '; with --node: as fast as the program keeps up' : ''})`,
       wholeNumber(1, MAX_RATE),
     )
     .option('--seed <number>', 'seed of all random choices', wholeNumber(0, 4_294_967_295))

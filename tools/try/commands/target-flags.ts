@@ -23,7 +23,7 @@ export const withSourceFlags = (command: Command): Command =>
   command
     .option(
       '--from <url>',
-      'begin each run with a private copy of the data of this running Redis server, which is only read; password in RAFTKV_FROM_PASSWORD',
+      'begin each run with a private copy of the data of this running Redis server, which is only read; with --database, only of that database; password in RAFTKV_FROM_PASSWORD',
     )
     .option('--match <pattern>', 'with --from: copy only the keys that match this pattern, such as user:*')
     .option(
@@ -78,7 +78,7 @@ export const withTargetFlags = (command: Command, condition = ''): Command =>
     )
     .option(
       '--database <number>',
-      'number of the database in which clients begin (default: the one in the address); --from copies only this one',
+      'number of the database in which clients begin (default: the one in the address)',
       wholeNumber(0, 99_999),
     )
     .option(
