@@ -109,7 +109,8 @@ export interface OwnNodes {
  * await cluster.partition([[0, 1], [2]]);
  * await cluster.stop();
  *
- * @throws an error with `code`: `bad-program`, `bad-options`, `no-toolchain`, `does-not-compile`, `node-ended` if no node is ready, `directory-locked`
+ * @throws RangeError for an invalid option of the cluster; an error with one of these in `code`:
+ *   `bad-program`, `bad-options`, `no-toolchain`, `does-not-compile`, `node-ended` if no node is ready, `directory-locked`
  */
 export async function startOwnNodes(options: OwnNodesOptions): Promise<OwnNodes> {
   warnOfUnknownOptions('startOwnNodes', options, OWN_OPTIONS);

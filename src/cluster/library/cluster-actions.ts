@@ -103,7 +103,7 @@ export abstract class ClusterActions {
    * @example
    * await cluster.partition([[0], [1, 2]]);
    *
-   * @throws ControlError `bad-node` for a node that does not exist
+   * @throws ControlError `bad-node` for a node that does not exist; NodeGone after `stop`
    */
   async partition(groups: readonly (readonly number[])[]): Promise<void> {
     const { nodes } = await this.status();
@@ -182,7 +182,7 @@ export abstract class ClusterActions {
    * @example
    * await cluster.setSpeed(0.1);
    *
-   * @throws ControlError `bad-value`; `unsupported` if the nodes are external programs
+   * @throws ControlError `bad-value` unless the speed is 0, or 0.001 to 1; `unsupported` if the nodes are external programs
    */
   setSpeed(speed: number, options: { readonly realClocks?: boolean } = {}): Promise<void> {
     warnOfUnknown('setSpeed', options, { realClocks: true });
@@ -196,7 +196,7 @@ export abstract class ClusterActions {
    * await cluster.setSpeed(0);
    * const end = await cluster.step('term'); // { kind: 'term', node: 2, term: 5 }
    *
-   * @throws ControlError `timeout` if no such event happens, `unsupported` for a cluster on several hosts
+   * @throws ControlError `bad-value`; `timeout` if no such event happens; `unsupported` for a cluster on several hosts
    */
   async step(until: StepUntil['kind'] = 'message'): Promise<StepEnd> {
     demandChoice('step', until, ['message', 'term']);
@@ -225,7 +225,8 @@ export abstract class ClusterActions {
    * @example
    * await cluster.addNode(3);
    *
-   * @throws ControlError `node-up`, `no-leader`, `timeout`, `bad-node`
+   * @throws ControlError `bad-node` if the number skips a node; `node-up` if the node exists; `port-in-use`; `no-leader`;
+   *   `timeout` if the node does not catch up
    */
   addNode(node: number, host?: string): Promise<void> {
     return this.perform({ kind: 'add', node, host: host ?? null }, LONGEST_TIMER_MS);
@@ -295,7 +296,7 @@ export abstract class ClusterActions {
    * @example
    * await cluster.transferLeadership(1);
    *
-   * @throws ControlError `no-leader`, `bad-node`, `timeout` if that node cannot take over
+   * @throws ControlError `no-leader`; `bad-node` unless the node is a voter; `timeout` if it does not take over
    */
   transferLeadership(to: number): Promise<void> {
     return this.perform({ kind: 'transfer', node: to }, LONGEST_TIMER_MS);
@@ -308,7 +309,7 @@ export abstract class ClusterActions {
    * @example
    * const { index } = await cluster.snapshot(0);
    *
-   * @throws ControlError `node-down`, `refused`
+   * @throws ControlError `bad-node`; `node-down` for a dead or paused node; `refused`
    */
   async snapshot(node: number): Promise<{ readonly index: number }> {
     return {
@@ -322,7 +323,7 @@ export abstract class ClusterActions {
    * @example
    * const log = await cluster.debug('log', 0);
    *
-   * @throws ControlError `bad-value` with a list of the variables, `node-down`
+   * @throws ControlError `bad-value` with a list of the variables; `bad-node`; `node-down` for a dead or paused node
    */
   debug(variable: string, node: number): Promise<unknown> {
     return this.perform({ kind: 'debug', node, variable });

@@ -59,6 +59,7 @@ export interface ClusterOptions {
    * one character per byte. Default: `latin1`.
    */
   readonly encoding?: TextEncoding;
+  /** Default: the supervisor restarts a crashed node. */
   readonly restartPolicy?: Partial<RestartPolicy>;
   /**
    * `one`: all nodes share one thread. Replies are faster for a few clients but slower for many, and a long command or
@@ -77,7 +78,7 @@ export interface ClusterOptions {
   readonly users?: readonly UserAccount[];
   /** The database in which clients of the gateways begin. Default: 0. */
   readonly firstDatabase?: number;
-  /** Maximum heap size of each node. A node that exceeds it crashes and is restarted. Default: see `planMemory`. */
+  /** Maximum heap size of each node. A node that exceeds it crashes and is restarted. Default: its share of the machine's memory. */
   readonly maxHeapMb?: number;
   /**
    * The config's server on which this process runs. Only the nodes of this server are started. Default: start all nodes

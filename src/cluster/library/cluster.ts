@@ -33,6 +33,11 @@ import { decodeResult, encodeArgument, encodingNamed, type TextEncoding } from '
 type Runtime = Pick<RuntimeProcess, 'rpc' | 'ended' | 'stop'> &
   Partial<Pick<RuntimeProcess, 'unresolvedPops'>>;
 
+/**
+ * A running cluster, from `startCluster`. Besides its own errors, a method that acts on the cluster can reject with these codes of
+ * `ControlError`: `node-down` after `stop`, `timeout` if no answer comes, and `refused` for any other failure. After `timeout`, the change
+ * may still take effect. With several hosts, `hosts-missed` means that a fault has not reached all of them yet.
+ */
 export class Cluster extends ClusterActions implements ClusterHandle {
   /** Clients that are connected to the nodes, and the faults between them. */
   readonly clients: ClusterClients;
@@ -71,7 +76,8 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    * @example
    * await cluster.checkHostStop('10.0.0.2');
    *
-   * @throws ControlError `refused` if the majority needs the host; `no-leader`; `bad-value` for an unknown host
+   * @throws ControlError `refused` if the majority needs the host; `no-leader`; `bad-value` for an unknown host; NodeGone after
+   *   `stop`
    */
   async checkHostStop(host: string): Promise<void> {
     const { leader, nodes, hosts = [] } = await this.status();
@@ -166,8 +172,8 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    * @example
    * const { ok, text } = await cluster.command(['INCR', 'visits']);
    *
-   * @throws ControlError `bad-value` for text that the encoding does not support, `node-down` if the node, or every
-   *   node, is down, `refused` beyond 4,096 open calls. The command was then not executed
+   * @throws ControlError `bad-value` for text that the encoding does not support; `bad-node`; `node-down` if the node, or every
+   *   node, is down; `refused` beyond 4,096 open calls. The command was then not executed
    */
   async command(args: readonly (string | Uint8Array)[], node?: number): Promise<KvResult> {
     const words = args.map(arg => encodeArgument(arg, this.#encoding));
@@ -264,7 +270,7 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    * await cluster.isolate(await cluster.waitForLeader());
    * const next = await cluster.waitForLeader();
    *
-   * @throws ControlError `timeout`
+   * @throws ControlError `timeout`; NodeGone after `stop`
    */
   async waitForLeader(options: WaitOptions = {}): Promise<number> {
     const status = await this.waitFor(hasReachableLeader, {
@@ -282,7 +288,7 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    * await cluster.heal();
    * await cluster.waitForConverged();
    *
-   * @throws ControlError `timeout`
+   * @throws ControlError `timeout`; NodeGone after `stop`
    */
   waitForConverged(options: WaitOptions = {}): Promise<ClusterStatus> {
     const underLoad = new CaughtUp();

@@ -53,8 +53,8 @@ type OpenOptions = Pick<
  * await cluster.waitForLeader();
  * await cluster.stop();
  *
- * @throws an error with `code`: `port-in-use`, `directory-locked`, `bad-matrix`, or the code of a node's disk error.
- *   All nodes are stopped by then
+ * @throws RangeError for an invalid option; ControlError `bad-matrix`; DirectoryLocked; DataDirectoryError; the reason of an aborted
+ *   `signal`; an error with the `code` `port-in-use`, or with that of a node's disk error. All nodes are stopped by then
  */
 export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   warnOfUnknownOptions('startCluster', options);

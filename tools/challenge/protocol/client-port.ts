@@ -37,6 +37,7 @@ export interface Past {
   readonly keysOfOthers: readonly string[];
 }
 
+/** The `clients` of `startOwnNodes`. After the cluster has stopped, each method rejects with the `code` `node-ended`. */
 export interface ClientPort {
   /** `n0`, `n1` … */
   readonly nodeIds: readonly string[];
@@ -52,8 +53,10 @@ export interface ClientPort {
   /** Sends `body` to every node, and later to each restarted node right after its `init`. */
   greet(body: RpcBody, timeoutMs: number): Promise<void>;
 
+  /** Counts the messages since the start. */
   counts(): Promise<MessageCounts>;
 
+  /** Tells which keys earlier requests may have written. */
   past(): Promise<Past>;
 
   /** Rules of consensus that nodes broke, according to their own reports. Empty if they report nothing. */

@@ -62,7 +62,7 @@ export interface KvResult {
   readonly text: string;
   /** The reply as data. `Cluster.command` returns all of it; other calls may truncate it. Absent if the store has not replied. */
   readonly reply?: RecordedReply;
-  /** String reply of the store, with one character per byte (latin1). Null for nil and for all other types of reply. */
+  /** String reply of the store: one character per byte, or text under the library's `encoding: 'utf8'`. Null for nil and for all other types of reply. */
   readonly value: string | null;
   /** Original bytes of `value`. Only in clusters that were started with `encoding: 'utf8'`. */
   readonly bytes?: Uint8Array;

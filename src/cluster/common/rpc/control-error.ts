@@ -24,6 +24,7 @@ export type ControlErrorCode =
   /** The change was made on this host, but not on all other hosts. */
   | 'hosts-missed';
 
+/** Thrown if an operation on a running cluster fails. `code` names the reason. */
 export class ControlError extends Error {
   override readonly name = 'ControlError';
   readonly code: ControlErrorCode;

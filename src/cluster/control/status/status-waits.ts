@@ -12,6 +12,7 @@ import { MIN_STATUS_INTERVAL_MS } from './status-feed.js';
 import type { Subscriptions } from './subscriptions.js';
 
 export interface WaitOptions {
+  /** Default: 10 s. */
   readonly timeoutMs?: number;
   /** Description of the condition, for the error message. */
   readonly what?: string;

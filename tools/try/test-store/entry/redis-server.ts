@@ -48,12 +48,13 @@ export interface HoldOptions {
   readonly withinMs?: number;
 }
 
+/** A running store, from `startRedis`. */
 export class RedisServer {
   /** Connection URL for any client: `redis://127.0.0.1:PORT`. */
   readonly url: string;
   /** One URL for each node. All nodes hold the same data. */
   readonly urls: readonly string[];
-  readonly host = HOST;
+  readonly host: '127.0.0.1' = HOST;
   /** Port of the first node, as in `url`. */
   readonly port: number;
   readonly ports: readonly number[];
@@ -92,7 +93,7 @@ export class RedisServer {
    * await server.advance(3_600_000);
    * await redis.get('session'); // null
    *
-   * @throws ControlError `bad-value` if the time is negative, too long or not a number
+   * @throws ControlError `bad-value` if the time is negative, too long or not a number; `unsupported` with `target` or `spawn`
    */
   advance(ms: number): Promise<void> {
     return this.#thread.call('advance', ms);
@@ -106,7 +107,8 @@ export class RedisServer {
    * const server = await startRedis({ nodes: 3 });
    * const [leader] = await Promise.all([server.failover(), program(server.url)]);
    *
-   * @throws ControlError `refused` with fewer than three nodes, because the remaining nodes are not a majority
+   * @throws ControlError `refused` with fewer than three nodes, because the remaining nodes are not a majority; `unsupported`
+   *   with `target` or `spawn`
    */
   failover(): Promise<number> {
     return this.#thread.call('failover');
@@ -180,7 +182,8 @@ export class RedisServer {
    * });
    *
    * @throws ExploreError with an explanation and a `schedule` that replays the failure, or if no fault struck; the error
-   * of the function if it fails without faults; ControlError `bad-value` for invalid options
+   * of the function if it fails without faults; ControlError `bad-value` for invalid options, and `refused` while another
+   * `explore` runs
    */
   async explore(body: () => unknown, options: ExploreOptions = {}): Promise<ExploreCoverage> {
     if (this.#isExploring) {
