@@ -223,6 +223,12 @@ for (const { commit, level: before } of releasesToTry(1)) {
       assert.is(await ask('SWAPDB', '0', '1'), 'OK');
       assert.is(await ask('GET', 'n'), null);
       await servers[2]?.end('SIGTERM');
+      if (before === NEWEST_LEVEL) {
+        servers[2] = await start(HOSTS[2] ?? '', released ?? '');
+        await servers[0]?.end('SIGTERM');
+        assert.is(await ask('INCR', 'n'), 1, 'the downgraded host is a part of the majority');
+        return;
+      }
       const refusal = await start(HOSTS[2] ?? '', released ?? '').then(
         () => 'it started',
         (error: Error) => error.message,

@@ -70,6 +70,8 @@ const FIRST_OPCODE_OF_TENTH_LEVEL = 921;
 const FIRST_OPCODE_OF_ELEVENTH_LEVEL = 924;
 /** The twelfth and the thirteenth level added no command. */
 const FIRST_OPCODE_OF_FOURTEENTH_LEVEL = 925;
+/** No command has such an opcode yet. The first one needs a new format level. */
+const FIRST_OPCODE_OF_FIFTEENTH_LEVEL = 929;
 const OLDEST_RAFT_OPCODES: ReadonlySet<number> = new Set([1000, 1001]);
 
 /** Returns the level from which a command may be in the log. */
@@ -83,7 +85,8 @@ export function levelOfOpcode(opcode: number): number {
   if (opcode < FIRST_OPCODE_OF_NINTH_LEVEL) return 8;
   if (opcode < FIRST_OPCODE_OF_TENTH_LEVEL) return 9;
   if (opcode < FIRST_OPCODE_OF_ELEVENTH_LEVEL) return 10;
-  return opcode < FIRST_OPCODE_OF_FOURTEENTH_LEVEL ? 11 : 14;
+  if (opcode < FIRST_OPCODE_OF_FOURTEENTH_LEVEL) return 11;
+  return opcode < FIRST_OPCODE_OF_FIFTEENTH_LEVEL ? 14 : 15;
 }
 
 /** Returns null if the store has reached the level that the command needs, otherwise the error reply. */
