@@ -5,7 +5,7 @@
  * ```
  * {"raftkvMigration":2,"from":"…","to":"…"}    the two stores
  * {"pid":7,"startedAt":"…","place":"…"}        a run has begun
- * {"runId":"…","overwrite":false,"sample":[]}  the run has checked the target, and copies from this process of the source
+ * {"runId":"…","overwrite":false,…}            the run has checked the target, and copies from this process of the source
  * "…"                                          the fingerprints of a page as base64, durable before the page is written
  * ```
  *
@@ -55,6 +55,8 @@ interface Run {
 interface Copy {
   readonly runId?: string | undefined;
   readonly overwrite: boolean;
+  /** Set if the run has deleted all copied keys that the source lacked. With `overwrite`, a run of 0.12.0 may have kept them. */
+  readonly hasFollowed?: true;
   /** Hashes of some key names from the whole source, because a run may copy only the first keys. */
   readonly sample: readonly string[];
 }
@@ -70,14 +72,14 @@ export interface EarlierRuns {
 const NEWLINE = 0x0a;
 
 export class MigrationCheckpoint {
-  readonly #file: string;
+  readonly file: string;
   readonly #from: string;
   readonly #to: string;
   /** Size of the file as this run has last seen it, or null if there was no file. Another size means that another run uses the file. */
   #size: number | null = null;
 
   constructor(file: string, from: string, to: string) {
-    this.#file = file;
+    this.file = file;
     this.#from = from;
     this.#to = to;
   }
@@ -93,11 +95,11 @@ export class MigrationCheckpoint {
     const [header, ...lines] = valuesIn(content);
     if (!isHeader(header))
       throw new InvalidOperation(
-        `${this.#file}: expected a checkpoint of raftkv migrate; use another --checkpoint`,
+        `${this.file}: expected a checkpoint of raftkv migrate; use another --checkpoint`,
       );
     if (header.from !== this.#from || header.to !== this.#to) {
       throw new InvalidOperation(
-        `${this.#file} belongs to the migration from ${header.from} to ${header.to}; delete it, or use another --checkpoint`,
+        `${this.file} belongs to the migration from ${header.from} to ${header.to}; delete it, or use another --checkpoint`,
       );
     }
     const last = lines.findLast(isRun);
@@ -137,16 +139,16 @@ export class MigrationCheckpoint {
 
   /** Leaves the file to another run that has taken over. */
   remove(): void {
-    if (statSync(this.#file, { throwIfNoEntry: false })?.size === this.#size)
-      rmSync(this.#file, { force: true });
+    if (statSync(this.file, { throwIfNoEntry: false })?.size === this.#size)
+      rmSync(this.file, { force: true });
   }
 
   #content(): Buffer | null {
     try {
-      return readFileSync(this.#file);
+      return readFileSync(this.file);
     } catch (error) {
       if (codeOf(error) === 'ENOENT') return null;
-      throw new InvalidOperation(`${this.#file}: ${messageOf(error)}; use another --checkpoint`);
+      throw new InvalidOperation(`${this.file}: ${messageOf(error)}; use another --checkpoint`);
     }
   }
 
@@ -155,12 +157,12 @@ export class MigrationCheckpoint {
     const size = (this.#size ?? 0) + Buffer.byteLength(text);
     let file: number | undefined;
     try {
-      file = openSync(this.#file, isNew ? 'ax' : constants.O_WRONLY | constants.O_APPEND, 0o600);
+      file = openSync(this.file, isNew ? 'ax' : constants.O_WRONLY | constants.O_APPEND, 0o600);
       if (fstatSync(file).size !== (this.#size ?? 0)) throw this.#takenOver();
       writeFileSync(file, text);
       fsyncSync(file);
       if (fstatSync(file).size !== size) throw this.#takenOver();
-      if (isNew) syncDirectory(dirname(this.#file));
+      if (isNew) syncDirectory(dirname(this.file));
       this.#size = size;
     } catch (error) {
       if (error instanceof MigrationStopped) throw error;
@@ -176,7 +178,7 @@ export class MigrationCheckpoint {
 
   #takenOver(): MigrationStopped {
     return new MigrationStopped(
-      `${this.#file} has been changed or removed, probably by another run of this migration. Unless that run succeeds, run the same command again`,
+      `${this.file} has been changed or removed, probably by another run of this migration. Unless that run succeeds, run the same command again`,
     );
   }
 }

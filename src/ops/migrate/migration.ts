@@ -65,8 +65,8 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   progress.update(null, `listing the keys of ${from.name}`);
   const keys = await listKeys(from);
   const known = new Set(keys);
-  const { warnings, keepsStale } = await removeStale(options, earlier, known);
-  checkpoint.beginCopy({ runId: from.runId, overwrite, sample: sampleOf(keys) });
+  const { warnings, keepsLibraries } = await removeStale(options, earlier, known);
+  checkpoint.beginCopy({ runId: from.runId, overwrite, hasFollowed: true, sample: sampleOf(keys) });
   const resumedAfter = await copy(options, earlier, keys);
   const { hasExpiringFields, rounded, ...result } = await compareStores(options, keys, count =>
     progress.update(HALF + (HALF * count) / keys.length, `compared ${count} of ${keys.length} keys`),
@@ -90,7 +90,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
     );
   const extra = overwrite ? undefined : (await listKeys(to)).find(key => !known.has(key));
   if (extra !== undefined) throw writerAtTarget(`a key that the source does not have: ${shown(extra)}`);
-  const copied = await copyLibraries(options, keepsStale ? null : earlier);
+  const copied = await copyLibraries(options, keepsLibraries ? null : earlier);
   checkpoint.remove();
   return { ...result, ...copied, resumedAfter, notMoved: census?.otherDatabases ?? [], warnings };
 }
@@ -115,20 +115,20 @@ async function removeStale(
   options: MigrationOptions,
   earlier: EarlierRuns | null,
   keys: ReadonlySet<string>,
-): Promise<{ warnings: string[]; keepsStale: boolean }> {
-  if (earlier === null) return { warnings: [], keepsStale: false };
+): Promise<{ warnings: string[]; keepsLibraries: boolean }> {
+  if (earlier === null) return { warnings: [], keepsLibraries: false };
   const { to, checkpoint, progress, overwrite } = options;
   progress.update(null, `checking the keys of ${to.name}`);
   const target = await examineTarget(options, earlier, keys, overwrite);
-  const { foreign } = target;
+  const { foreign, stale } = target;
   const loss = await suspectedLoss(options, earlier, target, keys);
   // The message about foreign keys promises that --overwrite keeps the other keys, so the message about a deletion comes first.
-  const mayDeleteOnlyCopy = loss !== null && target.stale.length > 0;
+  const mayDeleteOnlyCopy = loss !== null && stale.length > 0;
   if (foreign.length > 0 && !overwrite && !mayDeleteOnlyCopy) throw foreignKeys(options, earlier, foreign);
-  if (loss !== null && !overwrite) throw lostKeys(options, loss, foreign);
   // A flag that the command had before the loss is no consent to delete the only copy.
-  const keepsStale = loss !== null && earlier.copies.some(copy => copy.overwrite);
-  const [stale, kept] = keepsStale ? [[], [...target.stale, ...foreign]] : [target.stale, foreign];
+  const lacksConsent = loss !== null && earlier.copies.some(copy => copy.overwrite);
+  if (mayDeleteOnlyCopy && lacksConsent) throw lostKeys(options, loss, foreign, checkpoint.file);
+  if (loss !== null && !overwrite) throw lostKeys(options, loss, foreign);
   if (stale.length > 0) options.onDelete?.({ keys: stale });
   for (let at = 0; at < stale.length; at += DELETED_AT_ONCE) {
     checkpoint.add([]);
@@ -137,8 +137,8 @@ async function removeStale(
       stale.slice(at, at + DELETED_AT_ONCE).map(key => ['DEL', key]),
     );
   }
-  const warning = `the target keeps ${plainCount(kept.length, 'key')} that the source does not have, such as ${shown(kept[0] ?? '')}`;
-  return { warnings: kept.length === 0 ? [] : [warning], keepsStale };
+  const warning = `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(foreign[0] ?? '')}`;
+  return { warnings: foreign.length === 0 ? [] : [warning], keepsLibraries: lacksConsent };
 }
 
 /** Writes each key that the target lacks or has with another value. Returns the number of keys that an earlier run has finished. */

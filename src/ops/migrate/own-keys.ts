@@ -108,13 +108,18 @@ export async function suspectedLoss(
   { stale, shared }: TargetKeys,
   sourceKeys: ReadonlySet<string>,
 ): Promise<Loss | null> {
+  // A run that has followed the source has settled all earlier restarts and deletions.
+  const followedAt = copies.findLastIndex(
+    ({ runId, overwrite, hasFollowed = !overwrite }) => runId !== undefined && hasFollowed,
+  );
+  const runIds = copies.slice(Math.max(0, followedAt)).flatMap(({ runId }) => runId ?? []);
+  const hasRestarted = runIds.some(runId => runId !== stores.from.runId);
+  // Workers may drain a queue, so the number of deletions says nothing about a Redis that has kept running.
+  if (runIds.length > 0 && !hasRestarted && sourceKeys.size > 0) return null;
   // After an early interruption, a few deletions can be most of the copied keys.
   if (stale.length > shared.length && !hasKeptMost(copies, sourceKeys))
     return { sign: 'most-keys', keys: stale };
-  // A run without `overwrite` has passed this check, so the restarts before that run have lost nothing.
-  const checkedAt = copies.findLastIndex(({ runId, overwrite }) => runId !== undefined && !overwrite);
-  const recent = copies.slice(Math.max(0, checkedAt));
-  if (recent.every(({ runId }) => runId === undefined || runId === stores.from.runId)) return null;
+  if (!hasRestarted) return null;
   // A source that has loaded an older dump also has older values.
   const keys = [...stale];
   for await (const page of pagesOf(stores.from, shared, 'source')) {
@@ -131,16 +136,21 @@ export const someKeys = (keys: readonly string[]): string =>
     .map(key => shown(key))
     .join(', ')}${keys.length > 3 ? ', …' : ''})`;
 
+/** @param checkpointFile given if --overwrite would not delete the keys */
 export function lostKeys(
   { from }: Stores,
   { sign, keys }: Loss,
   foreign: readonly string[],
+  checkpointFile?: string,
 ): MigrationStopped {
   const cause = sign === 'restart' ? 'has restarted with other data' : 'lacks most of the copied keys';
   const others = foreign.length === 0 ? '' : `The target also has ${someKeys(foreign)} of unknown origin. `;
+  const remedy =
+    checkpointFile === undefined
+      ? 'To delete or replace that copy, run the same command with --overwrite'
+      : `To keep the keys that the source lacks, delete ${checkpointFile}. To drop them, delete them in the target, with FLUSHDB if it has no other data. Then run the same command with --overwrite`;
   return new MigrationStopped(
-    `${from.name} ${cause}, so the target may have the only copy of ${someKeys(keys)}. ${others}Nothing was changed. ` +
-      'To delete or replace that copy, run the same command with --overwrite',
+    `${from.name} ${cause}, so the target may have the only copy of ${someKeys(keys)}. ${others}Nothing was changed. ${remedy}`,
   );
 }
 

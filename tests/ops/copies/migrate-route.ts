@@ -52,7 +52,7 @@ export class MigrateRoute {
       ended = await this.#trial.terminal.run(this.#command());
     }
     await this.#demandForeignKept();
-    await this.#demandExact(ended);
+    await this.#demandExact();
     if (this.#stalled !== null) await this.#resumeAfterRetry(this.#stalled);
     demandSame('the source has changed', await this.#contents(this.#from), this.#source);
   }
@@ -132,9 +132,18 @@ export class MigrateRoute {
         follow: overwrite,
       },
       'source lacks most keys': {
-        said: /lacks most of the copied keys.* run the same command with --overwrite$/m,
+        said: /lacks most of the copied keys.* replace that copy, run the same command with --overwrite$/m,
         isTrue: () => this.#deleted.size > 0,
         follow: overwrite,
+      },
+      'target keeps lost keys': {
+        said: /lacks most of the copied keys.* delete them in the target, with FLUSHDB/,
+        isTrue: () => this.#deleted.size > 0 && this.#overwrite,
+        follow: async () => {
+          await this.#to.reader.call('FLUSHDB');
+          const left = await this.#contents(this.#to);
+          this.#foreign = new Map([...this.#foreign].filter(([name]) => left.has(name)));
+        },
       },
       'earlier run is alive': {
         said: new RegExp(
@@ -203,13 +212,11 @@ export class MigrateRoute {
     );
   }
 
-  async #demandExact({ said }: Ended): Promise<void> {
+  async #demandExact(): Promise<void> {
     const found = await this.#contents(this.#to);
     const drawn = new Set(this.#data.keys.map(keyName));
     // `--overwrite` may have replaced a key before the source has lost it.
     const kept = [...this.#foreign].filter(([name]) => found.has(name) || !drawn.has(name));
-    if (this.#overwrite && said.includes('warning: the target keeps'))
-      kept.push(...[...found].filter(([name]) => this.#deleted.has(name)));
     const sources = [this.#source, ...(this.#formerSource === null ? [] : [this.#formerSource])];
     demandSame(
       'exit 0, but the copy is not exact',

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -129,7 +129,8 @@ const SOURCES: readonly (readonly [string, readonly string[], string, RegExp, st
   ['has deleted some keys', ['DEL a b', 'SET c new'], 'first', /^done/, 'ab'],
   ['has restarted with all data', ['DEL z'], 'second', /^done/, ''],
   ['is empty', ['FLUSHALL'], 'first', /^from lacks most .* 4 keys/, 'abcd'],
-  ['has only new keys', ['FLUSHALL', 'MSET 1 v 2 v 3 v 4 v 5 v'], 'first', /^from lacks most/, 'abcd'],
+  ['has only new keys', ['FLUSHALL', 'MSET 1 v 2 v 3 v 4 v 5 v'], 'second', /^from lacks most/, 'abcd'],
+  ['has drained most keys', ['DEL a b c d'], 'first', /^done/, 'abcd'],
   ['has only one old key', ['FLUSHALL', 'SET a 1'], 'second', /^from lacks most .* 3 keys/, 'bcd'],
   ['has loaded a dump without a key', ['DEL d'], 'second', /^from has restarted .* 1 key \("d"\)/, 'd'],
   ['has loaded a dump with an older value', ['SET b 0'], 'second', /^from has restarted .*"b"/, ''],
@@ -163,12 +164,38 @@ for (const overwrite of [false, true]) {
   });
 }
 
-test('a command that always had overwrite keeps the keys that the source has lost', async () => {
+test('a command that always had overwrite follows a Redis that has drained its queue', async () => {
   await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
   await interruptAfter(4, true);
-  await from.write([['FLUSHALL']]);
+  await from.write(['DEL a b c d'.split(' ')]);
   assert.is(await run({}, true), 'done');
-  assert.equal(await valuesOf(to), COPIED);
+  assert.equal(await to.read([['KEYS', '*']]), [['z']]);
+});
+
+for (const [line, runId] of [
+  ['FLUSHALL', 'first'],
+  ['DEL d', 'second'],
+] as const)
+  for (const keeps of [true, false])
+    test(`a command that always had overwrite fails after ${line} in the ${runId} process, until the user ${keeps ? 'keeps' : 'drops'} the keys`, async () => {
+      await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+      await interruptAfter(4, true);
+      await from.write([line.split(' ')]);
+      for (const overwrite of [true, false, true])
+        assert.match(await run({ from: { runId } }, overwrite), `the source lacks, delete ${file}.`);
+      assert.equal([await valuesOf(to), existsSync(file)], [COPIED, true]);
+      if (keeps) rmSync(file);
+      else await to.write([['FLUSHDB']]);
+      assert.is(await run({ from: { runId } }, true), 'done');
+      assert.equal(await valuesOf(to), keeps ? COPIED : await valuesOf(from));
+    });
+
+test('a run of 0.12.0 that has kept lost keys does not settle the restart', async () => {
+  await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+  await interruptAfter(4, true);
+  await from.write([['DEL', 'd']]);
+  appendFileSync(file, '{"runId":"second","overwrite":true,"sample":[]}\n');
+  assert.match(await run({ from: { runId: 'second' } }, true), /has restarted/);
 });
 
 test('a foreign key in the target does not hide that overwrite would delete the only copy', async () => {
@@ -180,16 +207,17 @@ test('a foreign key in the target does not hide that overwrite would delete the 
   assert.equal(await valuesOf(to), COPIED);
 });
 
-test('a restart that an earlier run has found harmless does not stop a rerun', async () => {
-  await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
-  await interruptAfter(4);
-  const restarted = { runId: 'second' };
-  const write = () => Promise.reject(new OperationFailed('the connection was closed'));
-  assert.match(await run({ from: restarted, to: { write } }), /connection was closed/);
-  await from.write([['DEL', 'd']]);
-  assert.is(await run({ from: restarted }), 'done');
-  assert.equal(deletions, [{ keys: ['d'] }]);
-});
+for (const overwrite of [false, true])
+  test(`a restart that an earlier run has accepted does not stop a rerun, overwrite: ${overwrite}`, async () => {
+    await from.write(['MSET a 1 b 2 c 3 d 4 z 5'.split(' ')]);
+    await interruptAfter(4);
+    const restarted = { runId: 'second' };
+    const write = () => Promise.reject(new OperationFailed('the connection was closed'));
+    assert.match(await run({ from: restarted, to: { write } }, overwrite), /connection was closed/);
+    await from.write([['DEL', 'd']]);
+    assert.is(await run({ from: restarted }, overwrite), 'done');
+    assert.equal(deletions, [{ keys: ['d'] }]);
+  });
 
 test('half a line at the end of the checkpoint loses nothing', async () => {
   await from.write([['MSET', 'a', '1', 'b', '2']]);
