@@ -1,6 +1,6 @@
 /**
  * The one deadline of everything that a test does after its load. It moves on while the store answers, so a slow store gets all the time
- * that it needs. A store that is dead or frozen, or Ctrl-C, ends the test in two stages: first `waiting`, then `working` and `checking`.
+ * that it needs. A store that is dead or frozen, or Ctrl-C after the load, ends the test in two stages: first `waiting`, then `working` and `checking`.
  *
  * @module
  */

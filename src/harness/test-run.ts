@@ -46,7 +46,10 @@ export interface TestOptions {
   readonly faults?: FaultMix | undefined;
   /** Time that the nodes have to converge after the last fault; default 30 s. */
   readonly convergeMs?: number;
+  /** Ends the load. */
   readonly signal: AbortSignal;
+  /** Ends the final reads, the check and the clean-up within 5 s. Abort it with or after `signal`. Default: `signal`. */
+  readonly stopSignal?: AbortSignal;
   /** Deletes the keys at the end, for stores that other programs continue to use. */
   readonly cleanUp: boolean;
   /** Set if the run measures a store that may be overloaded. A small share of acknowledged calls is then a result. */
@@ -146,6 +149,7 @@ export class TestRun {
   readonly nemesis: Nemesis | null;
   /** Asks the store a last question, within the deadline. */
   afterFinalReads: (() => Promise<void>) | null = null;
+  hasLoadEnded = false;
   readonly #deadline = new Deadline();
   /** Resolves when the test's last command that sets or removes a fault has ended. */
   #faultCommands: Promise<unknown> = Promise.resolve();
@@ -204,12 +208,19 @@ export class TestRun {
     this.#deadline.working.addEventListener('abort', () => cluster.abandonLease?.());
     if (options.signal.aborted) this.#interrupt();
     options.signal.addEventListener('abort', this.#interrupt, { once: true });
+    options.stopSignal?.addEventListener('abort', this.#interrupt, { once: true });
   }
 
   readonly #interrupt = (): void => {
     this.load.stop();
-    this.#deadline.interrupt();
+    if (this.options.stopSignal?.aborted === false) this.#deadline.start(this.#patienceMs);
+    else this.#deadline.interrupt();
   };
+
+  /** Whether the deadline has ended the check, so that the history may prove more than the result. */
+  get isCheckStopped(): boolean {
+    return this.#deadline.checking.aborted;
+  }
 
   get #patienceMs(): number {
     const { timeoutMs, convergeMs = 0 } = this.options;
@@ -249,6 +260,7 @@ export class TestRun {
 
   /** Starts the deadline, and moves it on during the work for as long as the store serves reads. */
   async #awaitStore<Result>(work: Promise<Result>): Promise<Result> {
+    this.hasLoadEnded = true;
     this.#deadline.start(this.#patienceMs);
     const ended = new AbortController();
     const [result] = await Promise.all([
@@ -325,6 +337,7 @@ export class TestRun {
     } finally {
       // All runs of a series share one signal.
       this.options.signal.removeEventListener('abort', this.#interrupt);
+      this.options.stopSignal?.removeEventListener('abort', this.#interrupt);
       this.#deadline.close();
     }
   }

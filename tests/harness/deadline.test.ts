@@ -69,6 +69,21 @@ for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
         assert.is(verdictLine(result), 'UNDECIDED: the test was interrupted');
       }));
 
+  test(`after Ctrl-C has ended only the load, a store that ${failure} gets its verdict in time`, () =>
+    withOutage(fail, async (store, state) => {
+      const interrupt = new AbortController();
+      const startMs = performance.now();
+      setTimeout(() => Object.assign(state, { isDown: true }), 200);
+      setTimeout(() => interrupt.abort(), 300);
+      const signals = { signal: interrupt.signal, stopSignal: new AbortController().signal };
+      const result = await runVirtualTest({ ...store, controls: null }, SEQUENTIAL, {
+        ...signals,
+        durationMs: 60_000,
+      });
+      assert.ok(performance.now() - startMs < 30_000);
+      assert.match(verdictLine(result), /^FAIL: \d+ keys could not be read at the end/);
+    }));
+
   test(`a store that ${failure} after the load, and returns after 21 s, passes`, () =>
     withOutage(fail, async (store, state) => {
       const onLoadEnd = async (): Promise<void> => {
@@ -165,6 +180,21 @@ test('after Ctrl-C, the test deletes its keys from a store that recovers too lat
     const options = { onLoadEnd, signal: interrupt.signal };
     const result = await runVirtualTest({ ...store, controls: null }, SEQUENTIAL, options);
     assert.equal([result.isUndecided, result.leftKeys], [true, undefined]);
+  }));
+
+test('after Ctrl-C has ended only the load, the test takes its time to find lost writes', () =>
+  withOutage(FAILURES.freezes, async (store, state) => {
+    const interrupt = new AbortController();
+    setTimeout(() => interrupt.abort(), 300);
+    const onLoadEnd = async (): Promise<void> => {
+      await store.ask('FLUSHALL');
+      state.isDown = true;
+      setTimeout(() => Object.assign(state, { isDown: false }), 10_000);
+    };
+    const signals = { signal: interrupt.signal, stopSignal: new AbortController().signal };
+    const result = await runVirtualTest(store, SEQUENTIAL, { ...signals, onLoadEnd, durationMs: 60_000 });
+    assert.match(verdictLine(result), /^FAIL: .*writes are lost/);
+    assert.equal([result.leftKeys, await store.ask('DBSIZE')], [undefined, 0]);
   }));
 
 test('a signal ends an endless computation', async () => {

@@ -38,7 +38,7 @@ export function withProxiedStore<Result>(
 
 interface VirtualTest
   extends Partial<ExperimentOptions>,
-    Partial<Pick<TestOptions, 'signal' | 'onLoadEnd' | 'timeoutMs' | 'convergeMs'>> {
+    Partial<Pick<TestOptions, 'signal' | 'stopSignal' | 'onLoadEnd' | 'timeoutMs' | 'convergeMs'>> {
   readonly experiment?: 'static' | 'dynamic';
   /** Gets the name of each phase when the phase begins. */
   readonly onPhase?: (name: string) => void;

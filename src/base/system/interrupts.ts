@@ -29,6 +29,34 @@ export function honourNohup(): void {
 export const stopSignals = (): readonly NodeJS.Signals[] =>
   ignoresHangup ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
+/** `npx` and `timeout` pass a signal on to a program that has already got it with its process group. */
+const SAME_SIGNAL_MS = 250;
+
+/**
+ * Like `onInterrupt`, for a command that stops in stages. Only a signal after the last stage ends the program.
+ *
+ * @param advance returns whether another stage remains
+ */
+export function onEachInterrupt(advance: () => boolean): () => void {
+  const signals = stopSignals();
+  let lastAtMs: number | null = null;
+  let hasStage = true;
+  const release = (): void => {
+    for (const signal of signals) process.off(signal, handle);
+  };
+  const handle = (signal: NodeJS.Signals): void => {
+    if (lastAtMs !== null && (signal === 'SIGHUP' || performance.now() - lastAtMs < SAME_SIGNAL_MS)) return;
+    if (hasStage) hasStage = advance();
+    else {
+      release();
+      process.kill(process.pid, signal);
+    }
+    lastAtMs = performance.now();
+  };
+  for (const signal of signals) process.on(signal, handle);
+  return release;
+}
+
 /**
  * Calls `cancel` at a signal that asks to stop. A second SIGINT or SIGTERM ends the program. A second SIGHUP does not, because a closing
  * terminal and its shell each send one.

@@ -17,8 +17,9 @@ import {
 } from '../../../tools/challenge/commands/own-node-flags.js';
 import { OperationFailed, RefusedOption } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
-import { onInterrupt } from '../../base/system/interrupts.js';
+import { printError } from '../../base/console/terminal.js';
 import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
+import { shellCommand } from '../../base/text/shell.js';
 import { THREADS } from '../../cluster/common/threads/threads.js';
 import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../contract/faults/fault-kinds.js';
 import { wholeNumber } from '../../flags/arguments.js';
@@ -62,6 +63,7 @@ import {
   timingText,
   workloadsIn,
 } from '../test-flags.js';
+import { TestInterrupts } from '../test-interrupts.js';
 import { showResult } from '../test-output.js';
 import { namesTarget, openTarget, startUnderFaults } from '../test-target.js';
 import { printNotes, unusedFileNotes } from '../unused-files.js';
@@ -257,18 +259,17 @@ const run = async (experiment: Experiment, flags: Flags, kind: TestKind): Promis
     );
   if (flags.threads !== undefined && flags.simulated === true)
     throw new RefusedOption('--threads needs real threads, and cannot be used with --simulated');
-  const cancelling = new AbortController();
-  const release = onInterrupt(() => cancelling.abort());
+  const interrupts = new TestInterrupts();
   try {
     const { node } = flags;
     if (typeof experiment !== 'string' || isSeries(experiment, flags)) {
       const { runSeriesCommand } = await import('../series/series-command.js');
       const given = typeof experiment === 'string' ? experiment : readSeriesScript(experiment.scriptPath);
-      await runSeriesCommand(given, flags, kind, cancelling.signal);
-    } else if (node === undefined) await testStore(experiment, flags, kind, cancelling.signal);
-    else await testProgram(node, experiment, flags, cancelling.signal);
+      await runSeriesCommand(given, flags, kind, interrupts.signal);
+    } else if (node === undefined) await testStore(experiment, flags, kind, interrupts);
+    else await testProgram(node, experiment, flags, interrupts.signal);
   } finally {
-    release();
+    interrupts.release();
   }
 };
 
@@ -304,7 +305,7 @@ const testStore = async (
   experiment: ExperimentName,
   flags: TestFlags,
   kind: TestKind,
-  signal: AbortSignal,
+  interrupts: TestInterrupts,
 ): Promise<void> => {
   const workloads = flags.workload === undefined ? kind.workloads : workloadsIn(flags.workload);
   const seed = flags.seed ?? newSeed();
@@ -323,6 +324,7 @@ const testStore = async (
       : await startUnderFaults(own, startOptionsOf(flags, seed));
   const durationMs = 1000 * (flags.seconds ?? kind.seconds);
   const progress = flags.json ? SILENT : progressLine(process.stderr);
+  let isStopped = false;
   try {
     checkFaultsFit(flags, target.cluster.nodes.length);
     const testRun = new TestRun(target.cluster, {
@@ -334,7 +336,8 @@ const testStore = async (
       valueBytes: flags.valueSize,
       faultIntervalMs: flags.faultsEvery,
       faults: faultMixOf(flags, own === undefined ? 'basic' : 'all'),
-      signal,
+      signal: interrupts.signal,
+      stopSignal: interrupts.stopSignal,
       cleanUp: target.livesOn,
       onProgress: now => progress.update(Math.min(1, now.elapsedMs / durationMs), progressText(now)),
       onLoadEnd: async () => {
@@ -342,9 +345,11 @@ const testStore = async (
         if (process.stderr.isTTY) progress.update(null, AFTER_LOAD);
       },
     } satisfies TestOptions);
+    interrupts.running = { testRun, progress };
     const runIt = () => experimentOf(experiment, testRun, flags, workloads, durationMs);
     const result = await (target.guard?.watch(testRun, runIt) ?? runIt());
     progress.end();
+    isStopped = interrupts.stopSignal.aborted || testRun.isCheckStopped;
     const { startingFaults = [] } = result;
     const warmUp = own === undefined ? COLD_CLIENTS : COLD_CLUSTER;
     const circumstances = runMetadataOf(startedAt, {
@@ -353,12 +358,15 @@ const testStore = async (
       ...(own === undefined ? {} : { timers: timingText(own.config) }),
       ...(startingFaults.length === 0 ? {} : { 'starting faults': faultList(startingFaults) }),
     });
-    const described = describe(experiment, flags, kind, target.cluster, seed, files.history);
+    const isKept = isStopped || flags.history !== undefined || flags.report !== undefined;
+    const history = isKept ? files.history : '(not saved; use --history FILE)';
+    const described = describe(experiment, flags, kind, target.cluster, seed, history);
     showResult({ ...described, warmUp, circumstances }, result, flags, noteRows);
+    if (isStopped) printError(`check the whole history with: ${shellCommand(['raftkv', 'check', history])}`);
   } finally {
     progress.end();
     await target.close();
-    files.remove();
+    if (!isStopped) files.remove();
   }
 };
 
@@ -419,18 +427,15 @@ const describe = (
   cluster: { readonly label: string; readonly nodes: readonly unknown[] },
   seed: number,
   history: string,
-): Omit<TestDescription, 'circumstances'> => {
-  const kept = flags.history !== undefined || flags.report !== undefined;
-  return {
-    title: `${kind.command} ${experiment}`,
-    command: commandWithSeed(flags, seed),
-    store: cluster.label,
-    nodes: cluster.nodes.length,
-    clients: flags.clients ?? kind.clients,
-    seed,
-    history: kept ? history : '(not saved; use --history FILE)',
-  };
-};
+): Omit<TestDescription, 'circumstances'> => ({
+  title: `${kind.command} ${experiment}`,
+  command: commandWithSeed(flags, seed),
+  store: cluster.label,
+  nodes: cluster.nodes.length,
+  clients: flags.clients ?? kind.clients,
+  seed,
+  history,
+});
 
 const settingsOf = (
   experiment: ExperimentName,

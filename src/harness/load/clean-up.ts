@@ -31,7 +31,8 @@ export async function deleteKeys(
   deadline: Deadline,
 ): Promise<LeftKeys | null> {
   let deleted = 0;
-  let error = 'the store accepts no connection';
+  let error: string | undefined;
+  let isRefused = false;
   // After Ctrl-C, the test has not waited for the cluster to recover from its last fault.
   const mayRecover = (): boolean =>
     deadline.waiting.aborted && !deadline.hasGivenUp && !deadline.working.aborted;
@@ -42,6 +43,7 @@ export async function deleteKeys(
       timeoutMs: TIMEOUT_MS,
       signal: deadline.working,
     });
+    if (connection === null && !deadline.working.aborted) isRefused = true;
     while (connection !== null && deleted < keys.length) {
       const outcome = await connection.execute(['DEL', ...keys.slice(deleted, deleted + BATCH)]);
       if (outcome.kind !== 'ok') {
@@ -53,5 +55,6 @@ export async function deleteKeys(
     }
     connection?.close();
   }
+  error ??= isRefused ? 'the store accepts no connection' : 'the time for the clean-up ran out';
   return deleted < keys.length ? { count: keys.length - deleted, prefix, error } : null;
 }
