@@ -176,7 +176,7 @@ async function run(
       signal,
       seed: args.seed ?? undefined,
       ignoresConfig: facts.isAttached,
-      isSingleLine: isLasting && script.statements.length === 1,
+      isLasting,
       onBegin: line => {
         test = script.tests.get(line);
       },

@@ -158,13 +158,21 @@ test('an attached script names the lines that describe another cluster', async (
   assert.match(output, /line 1: `nodes 5` was ignored.*\n.*line 2: `config reads` was ignored/);
 });
 
-test('`--exec` with one command builds on other single lines', async () => {
+test('`--exec` with any number of commands builds on other single lines', async () => {
   const { host, port } = (await cluster.status()).nodes[0] ?? assert.fail();
-  for (const line of ['let n = leader', 'workload counter rate 50', 'workload stop']) {
+  for (const line of ['let n = leader', 'workload counter rate 50; status', 'workload stop']) {
     const { isPass, output } = program([], TUI, '--connect', `${host}:${port}`, '--exec', line);
     assert.ok(isPass && !output.includes('note:'), output);
   }
   assert.equal((await cluster.execute('expect leader is $n')).kind, 'done');
+});
+
+test('the workload of an attached script ends with the script', async () => {
+  const { isPass, output } = await ENTRIES.attached(['workload counter rate 200', 'wait 100ms']);
+  assert.ok(isPass, output);
+  await cluster.execute('wait until converged');
+  await cluster.execute('let before = commit');
+  assert.equal((await cluster.execute('expect commit = $before for 300ms')).kind, 'done');
 });
 
 test('a false line fails the run of one test of a suite', () => {

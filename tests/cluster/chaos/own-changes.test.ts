@@ -65,6 +65,15 @@ for (const [name, lines] of Object.entries({
     'transfer 0; wait 1s; pause followers; kill follower,follower; expect node 0 is up',
   'a leader whose followers are paused is not isolated as a follower':
     'transfer 0; wait 1s; pause followers; isolate follower; resume all; wait 3s; expect leader is 0',
+  '`converged within` accepts a slow replica too':
+    'transfer 0; workload counter rate 10; delay 0 1 1500ms; wait 3s; expect converged within 10s',
+  'a leader whose followers are paused is not one of `followers`':
+    'transfer 0; wait 1s; pause followers; kill followers; expect node 0 is up',
+  'a dead leader has lost its role': 'kill leader; revive follower',
+  'faults reach a cluster without a running node':
+    'kill all; clock random +10m; disk random slow 5ms; isolate random 2; delay random follower 5ms; partition random | follower,random',
+  'a random kill ends no pause':
+    'pause all; random kill every 100ms for 1s; expect node 0 is paused; expect node 1 is paused; expect node 2 is paused',
   'a wait outlasts an election': 'pause leader; wait until available via leader',
   'single lines build on each other':
     'let n = follower; workload counter rate 50; kill $n; wait 1s; expect linearizable',
@@ -72,8 +81,27 @@ for (const [name, lines] of Object.entries({
 }))
   simulated(name, ({ chaos }) => chaos(lines));
 
-simulated('a follower that stays seconds behind has not converged', async ({ script }) => {
-  for (const limit of ['within 8s', 'for 1s']) {
+for (const [stopped, chosen] of [
+  ['followers', /^\D*[12]\b/],
+  ['1', /^\D*2\b/],
+] as const)
+  simulated(
+    `after \`kill ${stopped}\`, a follower is not the leader, and runs if possible`,
+    async ({ chaos, handle }) => {
+      await chaos(`transfer 0; wait 1s; kill ${stopped}`);
+      for (let round = 0; round < 5; round++)
+        for (const line of [
+          'clock follower +1s',
+          'disk follower slow 1ms',
+          'isolate follower',
+          'delay follower * 1ms',
+        ])
+          assert.match((await handle.execute(line)).text, chosen);
+    },
+  );
+
+simulated('a follower has not converged while it lacks the earlier entries', async ({ script }) => {
+  for (const limit of ['within 2s', 'for 1s']) {
     const { failure } = await script(
       `transfer 0; workload counter rate 20; delay 0 1 3s; wait 1s; expect converged ${limit}`,
     );

@@ -35,8 +35,8 @@ export interface RunOptions extends Partial<Pick<ScriptContext, 'signal' | 'slee
   readonly ignoresConfig?: boolean;
   /** Default: `script`. The terminal UI fetches the replies to open calls itself, and each can be fetched once. */
   readonly source?: OwnedSource['source'];
-  /** Set if the script is one command that shares the variables and the workload of all single lines. */
-  readonly isSingleLine?: boolean;
+  /** Set if the script shares the variables and the workload of all single lines, which outlast it. */
+  readonly isLasting?: boolean;
   /** Replaces the way in which the lines of the script reach the cluster. */
   readonly execute?: (line: string, sender: OwnedSource) => Promise<CommandResult>;
   /** Called after the last line, while the workload of the script and its history still exist. */
@@ -84,7 +84,7 @@ export async function runOnCluster(
   file: Pick<ScriptFile, 'path' | 'script'>,
   options: RunOptions,
 ): Promise<ScriptOutcome> {
-  const clients = new ScriptClients(cluster, options.source, options.isSingleLine);
+  const clients = new ScriptClients(cluster, options.source, options.isLasting);
   try {
     const outcome = await runWithClients(cluster, clients, file, options);
     await options.beforeEnd?.(outcome, clients.sender);

@@ -27,10 +27,10 @@ export class ScriptClients {
   constructor(
     cluster: Pick<ClusterHandle, 'execute'>,
     source: OwnedSource['source'] = 'script',
-    isSingleLine = false,
+    isLasting = false,
   ) {
     this.#cluster = cluster;
-    this.sender = { source, owner: isSingleLine ? '' : `run-${++runs}` };
+    this.sender = { source, owner: isLasting ? '' : `run-${++runs}` };
   }
 
   /** If the step has started a call, `onReply` gets its outcome: when it arrives, or else at `end`. */

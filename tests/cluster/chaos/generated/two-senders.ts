@@ -183,24 +183,23 @@ class Session {
   /**
    * Sends a line, and checks the nodes with which its answer begins. Returns null if the line has rightly failed.
    *
-   * @param roles the nodes that a role may mean
    * @param allowed the nodes to which the command applies
+   * @param preferred a role means one of these nodes, as long as one of them fits
    */
   async #choose(
     sender: Sender,
     line: string,
     selectors: readonly string[],
-    roles = this.#model.inState(0),
     allowed = this.#model.members,
+    preferred = this.#model.inState(0),
   ): Promise<readonly number[] | null> {
     const { leader } = statusAt(sender.server);
     const options = selectors.map(word => {
-      if (word === 'random') return roles;
-      if (word === 'follower' || word === 'leader')
-        return roles.filter(node => (node === leader) === (word === 'leader'));
+      if (word === 'random') return allowed;
+      if (word === 'follower') return this.#followersIn(allowed, sender);
+      if (word === 'leader') return allowed.filter(node => node === leader);
       return allowed.filter(node => node === (word === '$n' ? sender.variable : Number(word)));
     });
-    if (/^(kill|isolate) /.test(line)) this.#addPausedFollowers(sender, selectors, options);
     const isPossible =
       options.every(({ length }) => length > 0) && new Set(options.flat()).size >= options.length;
     const { kind, text } = await this.#ask(sender, line);
@@ -212,40 +211,33 @@ class Session {
       chosen.every((node, at) => options[at]?.includes(node)),
       `the candidates are ${JSON.stringify(options)}`,
     );
+    for (const [at, node] of chosen.entries()) {
+      const better = options[at]?.find(other => preferred.includes(other) && !chosen.includes(other));
+      assert.ok(preferred.includes(node) || better === undefined, `node ${better} fits better`);
+    }
     return chosen;
   }
 
-  /** Lets `follower` mean a paused node if its list leaves no running follower. `random` chooses last. */
-  #addPausedFollowers(sender: Sender, selectors: readonly string[], options: (readonly number[])[]): void {
-    const { leader, nodes } = statusAt(sender.server);
-    const follows = (node: number): boolean => nodes[node]?.raft?.role !== 'leader';
-    const paused = this.#model.inState(PAUSED).filter(node => node !== leader);
-    const first = selectors[0] === 'random' ? [] : (options[0] ?? []).filter(follows);
-    for (const [at, word] of selectors.entries()) {
-      const running = options[at] ?? [];
-      const taken = at > 0 && first.length === 1 ? first : [];
-      if (word === 'follower' && running.filter(follows).every(node => taken.includes(node)))
-        options[at] = [...running, ...paused];
-    }
+  #followersIn(candidates: readonly number[], { server }: Sender): readonly number[] {
+    const { nodes } = statusAt(server);
+    return candidates.filter(node => nodes[node]?.state === 'down' || nodes[node]?.raft?.role !== 'leader');
   }
 
   async #onNodes(sender: Sender): Promise<void> {
     const model = this.#model;
-    const [verb, roles, allowed = roles] = this.#any<[string, readonly number[], (readonly number[])?]>(
-      ['kill', model.inState(0), model.inState(0, PAUSED)],
+    const [verb, allowed] = this.#any<[string, readonly number[]]>(
+      ['kill', model.inState(0, PAUSED)],
       ['pause', model.inState(0)],
       ['revive', model.inState(KILLED)],
       ['resume', model.inState(PAUSED)],
-      ['isolate', model.inState(0), model.members],
+      ['isolate', model.members],
       ['heal', model.members],
     );
     const one = this.#selector(sender);
     const set = this.#any(one, one, one, `random,${one}`, `${one},follower`, 'random 2', 'followers', 'all');
-    const followers = (verb === 'kill' || verb === 'isolate' ? allowed : roles).filter(
-      node => node !== statusAt(sender.server).leader,
-    );
+    const followers = this.#followersIn(allowed, sender);
     const selectors = { all: allowed, followers, 'random 2': ['random', 'random'] }[set] ?? set.split(',');
-    const nodes = await this.#choose(sender, `${verb} ${set}`, selectors.map(String), roles, allowed);
+    const nodes = await this.#choose(sender, `${verb} ${set}`, selectors.map(String), allowed);
     if (nodes !== null && nodes.length > 0) model.apply(`${verb} ${nodes.join()}`);
   }
 
@@ -287,15 +279,14 @@ class Session {
       ['clock', '0'],
     );
     const selector = this.#selector(sender);
-    const { leader } = statusAt(sender.server);
-    const broken = model.members.filter(
-      node => model.valueOf(`${verb} ${node}`) > 0 && (selector === 'random' || node !== leader),
-    );
+    const fitting = selector === 'random' ? model.members : this.#followersIn(model.members, sender);
+    const broken = fitting.filter(node => model.valueOf(`${verb} ${node}`) > 0);
     const findsFault = (value === 'ok' || value === '0') && selector !== 'leader' && broken.length > 0;
     const nodes = await this.#choose(
       sender,
       `${verb} ${selector} ${value}`,
       [selector],
+      model.members,
       findsFault ? broken : undefined,
     );
     if (nodes !== null) model.apply(`${verb} ${nodes.join()} ${value}`);
@@ -304,7 +295,9 @@ class Session {
   async #let(sender: Sender): Promise<void> {
     const { kind } = await this.#ask(sender, `expect $n = ${sender.variable ?? 0}`);
     assert.equal(kind, sender.variable === null ? 'invalid' : 'done');
-    sender.variable = (await this.#choose(sender, 'let n = random', ['random']))?.[0] ?? sender.variable;
+    sender.variable =
+      (await this.#choose(sender, 'let n = random', ['random'], this.#model.inState(0)))?.[0] ??
+      sender.variable;
   }
 
   /** The command holds its first fault until something ends it. */

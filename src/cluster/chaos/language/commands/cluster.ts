@@ -67,7 +67,7 @@ export const CLUSTER_COMMANDS = {
     run: async (action, context) => {
       // The node may not exist yet, so its number is not checked against the existing nodes.
       const pick = action.node ?? { kind: 'node', node: nextNode(context) };
-      const node = pick.kind === 'node' ? pick.node : resolvePick(pick, context, { command: 'add' });
+      const node = pick.kind === 'node' ? pick.node : resolvePick(pick, context, { among: 'add' });
       await context.control.perform({ ...action, node });
       await untilItVotes(node, context);
       return { text: `node ${node} is a member` };
@@ -90,7 +90,7 @@ export const CLUSTER_COMMANDS = {
     },
     print: ({ node, force }) => words('remove', printPick(node), force === true ? 'force' : ''),
     run: async (action, context) => {
-      const node = resolvePick(action.node, context);
+      const node = resolvePick(action.node, context, { among: 'member' });
       await context.control.perform({ ...action, node });
       return { text: `node ${node} is removed` };
     },

@@ -36,6 +36,7 @@ export const resolveLink = (ends: Ends, context: ExecutionContext) => {
   const nodes = resolvePicks(
     [ends.from, ends.to].filter(end => end !== null),
     context,
+    { among: 'member' },
   );
   const from = ends.from === null ? null : (nodes.at(0) ?? null);
   const to = ends.to === null ? null : (nodes.at(-1) ?? null);

@@ -32,10 +32,7 @@ const readDiskAction = (reader: ArgumentReader): DiskAction => {
 
 const damageDisk = async (action: Picked<'damage'>, context: ExecutionContext): Promise<CommandAnswer> => {
   const { damage } = action;
-  const node = resolvePick(action.node, context, {
-    command: 'damage',
-    prefers: ({ state }) => state === 'up',
-  });
+  const node = resolvePick(action.node, context, { among: 'member' });
   await context.control.perform({ ...action, node });
   return {
     text: `disk of ${node}: ${damage === 'lose' ? 'lost' : 'corrupted'}`,
@@ -63,10 +60,10 @@ interface VerbRule {
 }
 
 const VERBS: Readonly<Record<Verb, VerbRule>> = {
-  kill: { from: CANDIDATES.kill.all, otherwise: 'node-down', done: 'killed' },
-  revive: { from: CANDIDATES.revive.all, otherwise: 'node-up', done: 'revived' },
-  pause: { from: CANDIDATES.pause.all, otherwise: 'node-down', done: 'paused' },
-  resume: { from: CANDIDATES.resume.all, otherwise: 'node-up', done: 'resumed' },
+  kill: { from: CANDIDATES.kill, otherwise: 'node-down', done: 'killed' },
+  revive: { from: CANDIDATES.revive, otherwise: 'node-up', done: 'revived' },
+  pause: { from: CANDIDATES.pause, otherwise: 'node-down', done: 'paused' },
+  resume: { from: CANDIDATES.resume, otherwise: 'node-up', done: 'resumed' },
 };
 
 const onNodes = async (verb: Verb, set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
@@ -220,6 +217,7 @@ export const NODE_COMMANDS = {
     run: async (action, context) => {
       const isRepair = action.offsetMs === 0 && action.rate === 1;
       const node = resolvePick(action.node, context, {
+        among: 'member',
         prefers: ({ clockOffsetMs, clockRate = 1 }) => isRepair && (clockOffsetMs !== 0 || clockRate !== 1),
       });
       await context.control.perform({ ...action, node });
@@ -250,6 +248,7 @@ export const NODE_COMMANDS = {
       if (action.kind === 'damage') return damageDisk(action, context);
       const { fault } = action;
       const node = resolvePick(action.node, context, {
+        among: 'member',
         prefers: ({ diskFault }) => fault.kind === 'ok' && diskFault !== null,
       });
       await context.control.perform({ ...action, node });

@@ -43,7 +43,7 @@ export const runClients = async (action: ClientAction, context: ExecutionContext
 };
 
 const patternOf = ({ node, ...texts }: ClientPick, context: ExecutionContext): ClientPattern =>
-  node === undefined ? texts : { ...texts, node: resolvePick(node, context) };
+  node === undefined ? texts : { ...texts, node: resolvePick(node, context, { among: 'member' }) };
 
 const nobody = (pick: ClientPick): string => `no client ${printClientPick(pick)}`.trimEnd();
 

@@ -145,6 +145,7 @@ class RandomRun implements RunningRandom {
   async #apply(fault: RandomFault): Promise<AppliedFault> {
     const { control } = this.#context;
     const { links, leader } = control.status();
+    mustKillOnlyRunning(fault, this.#context);
     const drawnLine = faultLine(withNamedNode(leader === null ? withoutLeader(fault) : fault, this.#context));
     const layer = newLayerName();
     const layered = this.#context.child(inLayer(control, layer));
@@ -190,6 +191,15 @@ export function stopRandomFaults({ randomRuns }: ExecutionContext): CommandAnswe
   if (randomRuns.size === 0) throw new ControlError('refused', 'no random command is running');
   for (const run of randomRuns) void run.stop();
   return { text: 'the random faults end' };
+}
+
+/** `kill random` takes a paused node if too few run, and its repair would end that pause. @throws ControlError */
+function mustKillOnlyRunning(
+  { kind, words: [, , count = 1] }: RandomFault,
+  { control }: ExecutionContext,
+): void {
+  if (kind === 'kill' && control.status().nodes.filter(({ state }) => state === 'up').length < Number(count))
+    throw new ControlError('bad-value', 'too few nodes are up');
 }
 
 /** The answers of `cut` and `clog` have no line that repeats them, so their node is chosen here. */

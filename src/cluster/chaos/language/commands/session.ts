@@ -213,7 +213,7 @@ export const SESSION_COMMANDS = {
       }
       const { condition, withinMs } = action;
       if (readsStatus(condition)) await awaitFreshStatus(context);
-      const result = await pollFor(condition, withinMs, 'holds', context, caller, true);
+      const result = await pollFor(condition, withinMs, 'holds', context, caller);
       if (result.holds) return { text: `${result.seen} after ${Math.round(result.elapsedMs)} ms` };
       const wanted = `${printCondition(condition)} within ${printDuration(withinMs)}`;
       throw new ControlError(

@@ -47,7 +47,7 @@ export const partition = async (shape: PartitionShape, context: ExecutionContext
 };
 
 export const isolate = async (set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
-  const nodes = resolveSet(set, context, 'isolate');
+  const nodes = resolveSet(set, context, 'member');
   await onEveryLink(nodes, { drop: 1 }, context);
   return {
     text: `isolated: ${nodes.join(',')}`,
@@ -145,7 +145,7 @@ const resolveGroups = (
   context: ExecutionContext,
   members: readonly number[],
 ): readonly (readonly number[])[] => {
-  const nodes = resolvePicks(groups.flat(), context);
+  const nodes = resolvePicks(groups.flat(), context, { among: 'member' });
   const resolved = groups.map(group => [...new Set(nodes.splice(0, group.length))]);
   const taken = new Set<number>();
   for (const node of resolved.flat()) {

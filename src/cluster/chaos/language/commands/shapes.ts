@@ -167,7 +167,7 @@ export const SHAPE_COMMANDS = {
       const members = membersOf(context);
       if (members.length < 3) throw needs('a bridge', 3);
       const middle = members[Math.floor(members.length / 2)] ?? 0;
-      const bridge = node === null ? middle : resolvePick(node, context);
+      const bridge = node === null ? middle : resolvePick(node, context, { among: 'member' });
       await setMatrix(size => bridgeMatrix(size, members, bridge), context);
       return {
         text: `two halves see each other only through node ${bridge}`,
@@ -205,7 +205,7 @@ export const SHAPE_COMMANDS = {
         await context.control.perform({ kind: 'heal' });
         return { text: 'all links are perfect' };
       }
-      const nodes = resolveSet(set, context, 'heal');
+      const nodes = resolveSet(set, context, 'member');
       await onEveryLink(nodes, PERFECT_LINK, context);
       return { text: `links of ${nodes.join(',')} are perfect` };
     },

@@ -12,7 +12,7 @@ import { reportsReach } from '../../../control/status/conditions.js';
 import type { Condition } from '../condition.js';
 import { checkCondition } from './check-condition.js';
 import type { ExecutionContext } from './execution-context.js';
-import { LaggingReplicas } from './lagging-replicas.js';
+import { willCatchUp } from './lagging-replicas.js';
 import { type Observation, undecided } from './observation.js';
 import { VacantRole } from './resolve-nodes.js';
 import type { Caller } from './session-clients.js';
@@ -107,8 +107,6 @@ function ofSilence({ kind }: Condition, seen: string): Observation {
  * Checks a condition of the command language until it holds, or until it fails.
  *
  * A check that is open at the end of the time is no evidence. If its answer can change the result, the poll waits for that answer.
- *
- * @param allowsAnyLag whether `converged` needs only the entries from before the poll. A test's final wait must not accuse a slow replica.
  */
 export async function pollFor(
   condition: Condition,
@@ -116,11 +114,10 @@ export async function pollFor(
   until: Until,
   context: ExecutionContext,
   caller: Caller,
-  allowsAnyLag = false,
 ): Promise<PollResult> {
   // `within` promises a reply in time. Only a write that fails may need its whole timeout.
   const takesLateAnswers = until === 'fails' || condition.kind === 'unavailable';
-  const poll = new Poll(checkOf(condition, until, context, caller, allowsAnyLag), until, context);
+  const poll = new Poll(checkOf(condition, until, context, caller), until, context);
   const silence = (seen: string): PollResult => ({
     ...ofSilence(condition, seen),
     elapsedMs: poll.elapsedMs,
@@ -148,20 +145,17 @@ function checkOf(
   until: Until,
   context: ExecutionContext,
   caller: Caller,
-  allowsAnyLag: boolean,
 ): () => Promise<Observation> {
-  const underLoad = condition.kind === 'converged' ? new LaggingReplicas(context) : null;
-  const sinceStart = allowsAnyLag ? new CaughtUp() : null;
-  const applied = underLoad !== null && until === 'holds' ? context.control.appliedIndex?.() : undefined;
+  const isOfReplicas = condition.kind === 'converged';
+  const sinceStart = new CaughtUp();
+  const applied = isOfReplicas && until === 'holds' ? context.control.appliedIndex?.() : undefined;
   const isFresh = applied === undefined ? () => true : reportsReach(applied);
   return async () => {
     if (applied !== undefined) await applied;
     if (!isFresh(context.control.status())) return STALE;
     const observation = await checkCondition(condition, context, caller).catch(notYet);
-    if (observation.holds || underLoad === null) return observation;
-    const index =
-      sinceStart?.look(context.control.status()) ??
-      (until === 'holds' ? underLoad.haveCaughtUp() : await underLoad.willCatchUp());
+    if (observation.holds || !isOfReplicas) return observation;
+    const index = until === 'holds' ? sinceStart.look(context.control.status()) : await willCatchUp(context);
     if (index === null) return observation;
     const at = index === 0 ? '' : `, and their states were equal at entry ${index}`;
     return { holds: true, seen: `all have applied what was committed before${at}` };

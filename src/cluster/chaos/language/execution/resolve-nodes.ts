@@ -1,5 +1,6 @@
 /**
- * Chooses the nodes of every command. A role means a running member, and the roles of one list mean different nodes.
+ * Chooses the nodes of every command. A role means a running member. If none fits, it means a stopped one on which the command can act.
+ * The roles of one list mean different nodes.
  *
  * @module
  */
@@ -20,35 +21,22 @@ const DEAD: readonly NodeState[] = ['down', 'faulty'];
 const ALIVE: readonly NodeState[] = ['up', 'starting', 'paused'];
 const MEMBER: readonly NodeState[] = [...ALIVE, ...DEAD];
 
-interface Candidates {
-  /** The states of the nodes that `all` means. */
-  readonly all: readonly NodeState[];
-  /** The states of the nodes that a role means. Only a command that ends a fault or damages files looks beyond the running nodes. */
-  readonly roles: readonly NodeState[];
-  /** Default: `roles`. */
-  readonly followers?: readonly NodeState[];
-  /** What `follower` means if no free follower runs. `random` has no such fallback, so a random fault never ends a pause. */
-  readonly fallback?: readonly NodeState[];
-  readonly skipsLeader?: true;
-}
-
+/** The states of the nodes on which a command can act. */
 export const CANDIDATES = {
-  any: { all: MEMBER, roles: RUNNING },
-  kill: { all: ALIVE, roles: RUNNING, followers: ALIVE, fallback: ['paused'] },
-  isolate: { all: MEMBER, roles: RUNNING, followers: MEMBER, fallback: ['paused'] },
-  pause: { all: RUNNING, roles: RUNNING },
-  timeout: { all: RUNNING, roles: RUNNING, skipsLeader: true },
-  revive: { all: DEAD, roles: DEAD },
-  resume: { all: ['paused'], roles: ['paused'] },
-  heal: { all: MEMBER, roles: MEMBER },
-  damage: { all: MEMBER, roles: MEMBER },
-  add: { all: ['removed'], roles: ['removed'] },
-} satisfies Readonly<Record<string, Candidates>>;
+  running: RUNNING,
+  member: MEMBER,
+  kill: ALIVE,
+  pause: RUNNING,
+  timeout: RUNNING,
+  revive: DEAD,
+  resume: ['paused'],
+  add: ['removed'],
+} satisfies Readonly<Record<string, readonly NodeState[]>>;
 
 interface Choice {
-  /** Default: `any`. */
-  readonly command?: keyof typeof CANDIDATES;
-  /** If such members exist, `follower` and `random` choose one of them, whatever its state. */
+  /** Default: `running`. */
+  readonly among?: keyof typeof CANDIDATES;
+  /** If such candidates exist, `follower` and `random` choose one of them, whatever its state. */
   readonly prefers?: (node: NodeStatus) => boolean;
 }
 
@@ -66,25 +54,21 @@ export const leaderOf = (context: ExecutionContext): number => {
 export function resolvePick(
   pick: NodePick,
   context: ExecutionContext,
-  { command = 'any', prefers = () => false }: Choice = {},
+  { among = 'running', prefers = () => false }: Choice = {},
   taken: readonly number[] = [],
 ): number {
   const { nodes, leader } = context.control.status();
   if (pick.kind === 'node') return existing(pick.node, nodes);
   if (pick.kind === 'name') return existing(context.valueOf(pick.name), nodes);
   if (pick.kind === 'leader') return leaderOf(context);
-  const isFree = ({ node }: NodeStatus): boolean =>
-    !taken.includes(node) && (pick.kind === 'random' || node !== leader);
-  const preferred = nodes.filter(node => isMember(node) && prefers(node) && isFree(node));
-  const free = preferred.length > 0 ? preferred : candidatesOf(command, 'roles', context).filter(isFree);
-  // Without a running majority, the status names no leader, although a node may still have that role.
-  const lacksFollower = pick.kind === 'follower' && free.every(({ raft }) => raft?.role === 'leader');
-  const { fallback = [] }: Candidates = CANDIDATES[command];
-  const others = lacksFollower ? nodes.filter(node => fallback.includes(node.state) && isFree(node)) : [];
-  const [drawn] = context.draw(others.length > 0 ? others : free, 1);
+  const free = candidatesOf(among, context).filter(
+    status => !taken.includes(status.node) && (pick.kind === 'random' || !leads(status, leader)),
+  );
+  const preferred = free.filter(prefers);
+  const [drawn] = preferred.length > 0 ? context.draw(preferred, 1) : drawRunningFirst(free, 1, context);
   if (drawn === undefined) {
     const wanted = `${taken.length > 0 ? 'further ' : ''}${pick.kind === 'random' ? 'node' : 'follower'}`;
-    const states = CANDIDATES[command].roles.join(' or ');
+    const states = CANDIDATES[among].join(' or ');
     throw new VacantRole('bad-node', `there is no node this applies to: no ${wanted} is ${states}`);
   }
   context.chosen.set(pick, { kind: 'node', node: drawn.node });
@@ -116,34 +100,43 @@ export function resolvePicks(
 export function resolveSet(
   set: NodeSet,
   context: ExecutionContext,
-  command: keyof typeof CANDIDATES = 'any',
+  among: keyof typeof CANDIDATES = 'running',
 ): readonly number[] {
-  if (set.kind === 'picks') return [...new Set(resolvePicks(set.picks, context, { command }))];
+  if (set.kind === 'picks') return [...new Set(resolvePicks(set.picks, context, { among }))];
   const { leader } = context.control.status();
-  const fitting = candidatesOf(command, set.kind === 'random-count' ? 'roles' : set.kind, context).map(
-    ({ node }) => node,
-  );
-  if (set.kind !== 'random-count') return fitting.filter(node => set.kind === 'all' || node !== leader);
+  const fitting = candidatesOf(among, context);
+  if (set.kind !== 'random-count')
+    return fitting.filter(status => set.kind === 'all' || !leads(status, leader)).map(({ node }) => node);
   if (fitting.length < set.count) {
     const found = `only ${fitting.length} of the ${set.count} nodes asked for`;
     throw new ControlError('bad-value', `this applies to ${found}`);
   }
-  const chosen = context.draw(fitting, set.count);
+  const chosen = drawRunningFirst(fitting, set.count, context).map(({ node }) => node);
   context.chosen.set(set, { kind: 'picks', picks: chosen.map(node => ({ kind: 'node', node })) });
   return chosen;
 }
 
-function candidatesOf(
-  command: keyof typeof CANDIDATES,
-  selector: 'all' | 'roles' | 'followers',
-  { control }: ExecutionContext,
-): readonly NodeStatus[] {
+function candidatesOf(among: keyof typeof CANDIDATES, { control }: ExecutionContext): readonly NodeStatus[] {
   const { nodes, leader } = control.status();
-  const row: Candidates = CANDIDATES[command];
+  const states: readonly NodeState[] = CANDIDATES[among];
+  // The leader has no election timer that could run out.
   return nodes.filter(
-    ({ node, state }) =>
-      (row[selector] ?? row.roles).includes(state) && !(row.skipsLeader && node === leader),
+    ({ node, state }) => states.includes(state) && !(among === 'timeout' && node === leader),
   );
+}
+
+/** Without a running majority, the status names no leader, although a node may still have that role. */
+const leads = ({ node, state, raft }: NodeStatus, leader: number | null): boolean =>
+  node === leader || (raft?.role === 'leader' && ALIVE.includes(state));
+
+function drawRunningFirst(
+  nodes: readonly NodeStatus[],
+  count: number,
+  context: ExecutionContext,
+): readonly NodeStatus[] {
+  const running = nodes.filter(({ state }) => state === 'up');
+  const stopped = nodes.filter(({ state }) => state !== 'up');
+  return [...context.draw(running, count), ...context.draw(stopped, count - running.length)];
 }
 
 const existing = (node: number, nodes: readonly NodeStatus[]): number => {
