@@ -7,9 +7,11 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { InvalidOperation } from '../base/console/cli-error.js';
+import { printError } from '../base/console/terminal.js';
 import { textOfBytes } from '../base/stored-text.js';
 import { readProc } from '../base/system/proc-files.js';
 import { closest } from '../base/text/closest.js';
+import { keyPlaces } from '../store/kv/execution/key-places.js';
 
 /** Options of redis-cli that choose the server, the database or the user, with what replaces them here. Each takes a value. */
 const OF_REDIS_CLI: ReadonlyMap<string, string> = new Map([
@@ -35,17 +37,27 @@ const OWN_ARITIES: ReadonlyMap<string, number> = new Map([
   ['cas', 4],
   ['scan', 1],
 ]);
+/** What may stand before a key command in a line of `chaos`, with its number of words. */
+const PREFIXES: ReadonlyMap<string, number> = new Map([
+  ['try', 1],
+  ['as', 2],
+  ['via', 2],
+  ['start', 1],
+  ['redis', 1],
+]);
 const AS_DATA = 'If it is a key or a value, put -- before it';
 
 export const takesOperation = (command: Command): boolean => ['client', 'chaos'].includes(command.name());
 
 /**
  * Returns the words after the name of the command as `OPTIONS -- OPERATION`.
- * @throws InvalidOperation for a word that the user has probably not meant as data
+ * @param warn gets a line for each word that resembles an option, but is data
+ * @throws InvalidOperation if such a word would be a key, or no argument at all
  */
 export async function withOptionsFirst(
   command: Command,
   words: readonly string[],
+  warn: (line: string) => void = printError,
 ): Promise<readonly string[]> {
   demandText(words);
   const [options, operands]: [string[], string[]] = [[], []];
@@ -69,16 +81,22 @@ export async function withOptionsFirst(
       throw new InvalidOperation(`unknown option ${name} (did you mean ${meant}?). ${AS_DATA}`);
   }
   if (operands.length > nameAt + 1) refuseQuestion(command, options);
+  for (const { name, meant } of suspects)
+    warn(`warning: ${name} is sent as data (did you mean ${meant}?). Put -- before it to hide this warning`);
   return [...options, '--', ...operands];
 }
 
-/** A word is data if the operation would be incomplete without it, as in `put KEY --data`. So is the value of SET, which rejects stray words. */
+/** A word is data if it is a value, or if the operation would be incomplete without it, as in `get --data`. */
 async function isData(operation: readonly string[], at: number): Promise<boolean> {
   const name = operation[0]?.toLowerCase() ?? '';
-  if (name === 'set' && at === 2) return true;
+  const skipped = PREFIXES.get(name);
+  if (skipped !== undefined) return at >= skipped && isData(operation.slice(skipped), at - skipped);
   // This module is loaded late, because it imports the whole store.
   const { commandNamed } = await import('../store/kv/commands/all-commands.js');
-  return operation.length === Math.abs(OWN_ARITIES.get(name) ?? commandNamed(name)?.arity ?? 0);
+  const { arity = 0, keys = null } = commandNamed(name) ?? {};
+  if (operation.length === Math.abs(OWN_ARITIES.get(name) ?? arity)) return true;
+  const takesValues = arity < 0 && keys !== null;
+  return takesValues && !keyPlaces(keys, place => operation[place], operation.length).includes(at);
 }
 
 /** Returns null if the word resembles no option. An abbreviation or an option of redis-cli counts only with a value that fits. */

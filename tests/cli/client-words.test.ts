@@ -9,8 +9,8 @@ import { withOptionsFirst } from '../../src/cli/operation-words.js';
 import { printedReply } from '../../src/cli/remote/printed-reply.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 
-const sorted = async (line: string): Promise<string> =>
-  (await withOptionsFirst(clientCommand(), line.split(' '))).join(' ');
+const sorted = async (line: string, warnings: string[] = []): Promise<string> =>
+  (await withOptionsFirst(clientCommand(), line.split(' '), text => warnings.push(text))).join(' ');
 const atEachPlace = (words: string): string[] => [
   `${words} unlink cart`,
   `unlink ${words} cart`,
@@ -60,7 +60,23 @@ test('a word like an option is data where the operation needs it', async () => {
     'set k --data ex 9',
   ])
     assert.is(await sorted(`${line} --json`), `--json -- ${line}`);
-  for (const line of ['put k v --data 2', 'scan --jsno', 'flushdb --db2', 'rpush l a --jsno', 'del -n 2'])
+  for (const line of ['put k v --data 2', 'scan --jsno', 'flushdb --db2', 'del -n 2'])
+    await rejects(sorted(line), /put -- before it/, line);
+});
+
+test('a word like an option is a value with a warning, but no key', async () => {
+  for (const line of [
+    'rpush args -p 80',
+    'sadd s a --jsonl',
+    'mset a 1 b --jsno',
+    'eval s 1 k -n 2',
+    'as ann redis rpush l -p 80',
+  ]) {
+    const warnings: string[] = [];
+    assert.is(await sorted(line, warnings), `-- ${line}`);
+    assert.match(warnings.join('\n'), /^warning: -\S+ is sent as data.*$/);
+  }
+  for (const line of ['rpush -p 80 l a', 'mset a 1 --databse 2', 'eval s 2 k -n 2', 'redis del a -n 2'])
     await rejects(sorted(line), /put -- before it/, line);
 });
 

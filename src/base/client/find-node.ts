@@ -38,7 +38,7 @@ const ROUND_PAUSE_MS = 50;
 /**
  * Resolves with the first reply.
  *
- * @throws ClientError: immediately if all nodes refuse the connection or have a certificate error, or if the error would be the same at every node, such as a wrong password.
+ * @throws ClientError: immediately if all nodes refuse the connection, have a certificate error or redirect to one other node, or if the error would be the same at every node, such as a wrong password.
  * After a timeout: the most informative error
  */
 export async function findNode(options: FindOptions): Promise<FoundNode> {
@@ -71,6 +71,7 @@ export async function findNode(options: FindOptions): Promise<FoundNode> {
         }
       }
       if (nodes.every(node => ['refused', 'untrusted'].includes(failures.get(node)?.code ?? ''))) break;
+      if (redirectAlike(nodes.map(node => failures.get(node)))) break;
       await pause(ROUND_PAUSE_MS, over.signal);
     }
     const [answer = mostInformative(nodes, failures, withinMs)] = answers;
@@ -81,6 +82,10 @@ export async function findNode(options: FindOptions): Promise<FoundNode> {
     over.abort();
   }
 }
+
+/** If all nodes name the same leader, that leader is none of them. */
+const redirectAlike = (errors: readonly (ClientError | undefined)[]): boolean =>
+  errors.every(error => error?.replyCode === 'MOVED' && error.message === errors[0]?.message);
 
 async function askOnce(
   node: NodeAddress,

@@ -5,7 +5,7 @@
  */
 
 import { Command } from 'commander';
-import { ClientError, type ClientReply, plain } from '../../base/client/index.js';
+import { plain } from '../../base/client/index.js';
 import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { print, printData, printJson, printValue } from '../../base/console/terminal.js';
@@ -13,18 +13,16 @@ import { tableLines } from '../../base/display/table.js';
 import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
 import { plainCount } from '../../base/text/count.js';
 import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.js';
-import { casRefusal, kvArguments } from '../../cluster/chaos/language/commands/kv.js';
 import type { KvAction } from '../../cluster/chaos/language/kv-action.js';
-import { lineOfWords, runLine, withStoppedTimeHint } from '../remote/command-line.js';
-import { askNode, explained, type LocatedCluster } from '../remote/connection.js';
-import { runKeyCommand } from '../remote/key-command.js';
+import { lineOfWords, runLine } from '../remote/command-line.js';
+import { askNode, type LocatedCluster } from '../remote/connection.js';
+import { runKeyOperation } from '../remote/key-operation.js';
 import {
   type LocationFlags,
   locateCluster,
   splitConfig,
   withLocationOptions,
 } from '../remote/locate-cluster.js';
-import { printedReply } from '../remote/printed-reply.js';
 
 interface OutputFlags extends LocationFlags {
   readonly json?: true;
@@ -42,9 +40,8 @@ interface Operation {
 }
 
 const get: Operation['run'] = async (config, [key = ''], flags) => {
-  const reply = await explained(() => runKeyCommand(config, ['GET', bytesOfText(key)], flags.db));
-  if (reply.kind === 'nil') throw new OperationFailed(`there is no key ${key}`);
-  const bytes = String(plain(reply));
+  const { value: bytes } = await runKeyOperation(config, { kind: 'get', key: bytesOfText(key) }, flags.db);
+  if (bytes === null) throw new OperationFailed(`there is no key ${key}`);
   if (!flags.json) return printValue(bytes, flags.raw);
   const value = Buffer.from(bytes, 'latin1');
   const exact = textOfBytes(bytes) === null ? { base64: value.toString('base64') } : {};
@@ -52,7 +49,7 @@ const get: Operation['run'] = async (config, [key = ''], flags) => {
 };
 
 const put: Operation['run'] = async (config, [key = '', value = ''], flags) => {
-  await explained(() => runKeyCommand(config, ['SET', key, value].map(bytesOfText), flags.db));
+  await runKeyOperation(config, { kind: 'put', key: bytesOfText(key), value: bytesOfText(value) }, flags.db);
   if (flags.json) printJson({ key, value, ok: true });
   else print('OK');
 };
@@ -86,26 +83,9 @@ const onKeys =
     const pasted = args.find(word => TYPOGRAPHIC_QUOTE.test(word));
     if (pasted !== undefined)
       throw new InvalidOperation(`${pasted} begins with a typographic quote: use ' or " instead`);
-    const action = actionOf(args.map(bytesOfText));
-    const words = kvArguments(action);
-    const choices = { keepsTypes: true, failsWhenFull: true };
-    const reply = await withStoppedTimeHint(config, async () => {
-      const answer = await explained(() =>
-        runKeyCommand(config, words, flags.db, choices).catch(asErrorReply),
-      );
-      if (answer.kind === 'error') throw new OperationFailed(printedReply(words, answer));
-      return answer;
-    });
-    if (action.kind === 'cas' && reply.kind === 'nil') throw new OperationFailed(casRefusal(action));
-    printText(printedReply(words, reply), flags);
+    const { text } = await runKeyOperation(config, actionOf(args.map(bytesOfText)), flags.db);
+    printText(text, flags);
   };
-
-/** Throws the error again, unless it is a reply with a certain outcome. */
-function asErrorReply(error: unknown): ClientReply {
-  if (error instanceof ClientError && error.code === 'reply' && error.certain)
-    return { kind: 'error', text: error.message };
-  throw error;
-}
 
 const OPERATIONS: Readonly<Record<string, Operation>> = {
   get: { usage: 'get KEY', summary: 'print a value', takes: [1], run: get },
@@ -167,7 +147,7 @@ const operationsHelp = (): string => {
 };
 
 const EXIT_HELP = `
-Put -- before a key or a value that looks like an option.
+Put -- before a key that looks like an option.
 
 Exit status: 0 done; 1 missing key, failed cas, error reply, no connection or
 unknown outcome; 2 invalid arguments or config. To tell a missing key from a

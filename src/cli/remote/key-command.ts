@@ -4,17 +4,27 @@
  * @module
  */
 import { type ClusterClientOptions, mayFailAfterWriting } from '../../base/client/cluster-client.js';
-import { type ClientReply, ClusterClient } from '../../base/client/index.js';
+import { ClientError, type ClientReply, ClusterClient } from '../../base/client/index.js';
 import { clientAccess } from '../../base/config/client-access.js';
 import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
+import { NO_KEYS } from '../../cluster/control/control-port.js';
 import { ANSWER_MARGIN_MS, findServing, type LocatedCluster, nodesOf } from './connection.js';
 
 /** Changes nothing, but only a node that accepts writes executes it. */
 const ACCEPTS_WRITES = ['SCRIPT', 'EXISTS', ''];
 
+/** Thrown when the known addresses lead only to a control port, or to followers that redirect. The command has not run. */
+export class KeysElsewhere extends Error {}
+
+function explainSearch(error: unknown): never {
+  if (error instanceof ClientError && (error.replyCode === 'MOVED' || error.message.endsWith(NO_KEYS)))
+    throw new KeysElsewhere(error.message.replace(/^ERR /, ''));
+  throw error;
+}
+
 /**
  * Never resends a write that may have run. The arguments and the reply have one character per byte.
- * @throws ClientError
+ * @throws ClientError, KeysElsewhere
  */
 export async function runKeyCommand(
   config: LocatedCluster,
@@ -23,11 +33,11 @@ export async function runKeyCommand(
   choices: Pick<ClusterClientOptions, 'keepsTypes' | 'failsWhenFull'> = {},
 ): Promise<ClientReply> {
   const access = { ...clientAccess(config, process.env), ...choices, database, encoding: 'latin1' } as const;
-  const [name = '', ...args] = words.map(word => word.toLowerCase());
-  const waitMs = blockingMsOf(name, args);
+  const waitMs = blockingMsOf(words);
   // The search sends a slow command to all nodes, so KEYS or a script would stall the whole cluster.
-  if (name === 'get') return (await findServing(config, access, words)).reply;
-  const { node } = await findServing(config, access);
+  if (words[0]?.toLowerCase() === 'get')
+    return (await findServing(config, access, words).catch(explainSearch)).reply;
+  const { node } = await findServing(config, access).catch(explainSearch);
   const others = nodesOf(config).filter(({ host, port }) => host !== node.host || port !== node.port);
   const client = new ClusterClient({
     ...access,
@@ -45,7 +55,8 @@ export async function runKeyCommand(
 }
 
 /** Returns how long the command may wait for data. The node rejects an invalid timeout at once. */
-function blockingMsOf(name: string, args: readonly string[]): number {
+export function blockingMsOf(words: readonly string[]): number {
+  const [name = '', ...args] = words.map(word => word.toLowerCase());
   const inMs = (text: string | undefined, unitMs: number): number =>
     Number(text) > 0 ? Number(text) * unitMs : Number.POSITIVE_INFINITY;
   if (/^b[lz]mpop$/.test(name)) return inMs(args[0], 1_000);

@@ -40,7 +40,13 @@ import { damagesLinks, parse, wordsOf } from './language/parse.js';
 import { remarkOn, remarkOnNames } from './language/remark.js';
 import { CommandSyntaxError } from './language/syntax-error.js';
 import { LineReport, logKindOf } from './line-report.js';
-import { callOfReplyRequest, END_REQUEST, LIFT_REQUEST, splitOwner } from './owner-requests.js';
+import {
+  callOfReplyRequest,
+  END_REQUEST,
+  LIFT_REQUEST,
+  RECORD_REQUEST,
+  splitOwner,
+} from './owner-requests.js';
 import { Recorder, recordingText } from './script/recorder.js';
 
 export type { InterpreterOptions } from './language/execution/execution-context.js';
@@ -139,6 +145,11 @@ class LineInterpreter implements Interpreter {
       return DONE;
     }
     try {
+      if (line.startsWith(RECORD_REQUEST)) {
+        const action = parse(line.slice(RECORD_REQUEST.length));
+        if (action !== null) this.#recorder.begin(action)?.(DONE, null);
+        return { kind: 'done', text: '', data: this.#recorder.path !== null };
+      }
       const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
       caller.ends.push(...ends);
       const call = callOfReplyRequest(line);

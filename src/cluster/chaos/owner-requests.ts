@@ -20,6 +20,9 @@ export function callOfReplyRequest(line: string): number | null {
 /** Followed by the name of a lease. Its holder is about to lift the earlier faults for a while, which is no repair. */
 export const LIFT_REQUEST = '--lift ';
 
+/** Replies with whether `record` runs. A line that follows has run elsewhere, and is only recorded. A server before 0.13.0 answers `invalid`. */
+export const RECORD_REQUEST = '--record';
+
 export interface RemoteSender extends OwnedSource {
   /** Whether the named client of the line has sent a command before. A server that does not know it has restarted, or is another host. */
   readonly isClientOld?: boolean;

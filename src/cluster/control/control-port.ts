@@ -6,6 +6,9 @@
 import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import type { ClusterHandle } from './handle.js';
 
+/** The error for a command on keys. `raftkv client` recognizes the port by this text. */
+export const NO_KEYS = 'this port takes commands for the whole cluster; keys are at the ports of the nodes';
+
 export interface ControlPort {
   close(): Promise<void>;
 }

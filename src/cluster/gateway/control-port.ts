@@ -10,7 +10,7 @@ import { controlEndpointsOf } from '../../base/config/cluster-config.js';
 import type { Engine, Outcome } from '../../store/engine/engine.js';
 import { NEWEST_LEVEL } from '../../store/kv/level.js';
 import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import type { ControlPort } from '../control/control-port.js';
+import { type ControlPort, NO_KEYS } from '../control/control-port.js';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
 import { Gateway } from './gateway.js';
 import type { GatewayAdmin } from './gateway-command.js';
@@ -73,8 +73,6 @@ function createGateway(
   };
   return new Gateway(tls === null ? options : { ...options, tls }, withoutStore(), admin);
 }
-
-const NO_KEYS = 'this port takes commands for the whole cluster; keys are at the ports of the nodes';
 
 /** Returns an engine that refuses every command on keys. */
 function withoutStore(): Engine {

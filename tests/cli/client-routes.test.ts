@@ -1,0 +1,82 @@
+/** @module Tests that the operations of `raftkv client` work at every port of a server, and enter its recording. */
+import { rejects } from 'node:assert/strict';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { loadConfig } from '../../src/base/config/load-config.js';
+import { type LocatedCluster, runOnControl } from '../../src/cli/remote/connection.js';
+import { runKeyOperation } from '../../src/cli/remote/key-operation.js';
+import type { Recording } from '../../src/cluster/chaos/language/execution/execution-context.js';
+import { type Cluster, startCluster } from '../../src/index.js';
+import { freePorts } from '../helpers/free-ports.js';
+import { LASTING_LEADER, PATIENT_REQUESTS, workspace } from '../helpers/serve.js';
+
+const test = suite('routes of raftkv client');
+const FOLLOWER = await freePorts(4);
+const CONTROL = FOLLOWER + 3;
+const settings = [
+  PATIENT_REQUESTS,
+  ...LASTING_LEADER,
+  'follower_writes: redirect',
+  `control_port: ${CONTROL}`,
+];
+const space = workspace(3, FOLLOWER, settings);
+const { config } = loadConfig({ path: space.config });
+let cluster: Cluster;
+
+test.before(async () => {
+  cluster = await startCluster({ config, threads: 'one' });
+  if ((await cluster.waitForLeader()) !== 2) await cluster.transferLeadership(2);
+});
+test.after(async () => {
+  await cluster.stop();
+  space.remove();
+});
+
+/** Behind a tunnel, the client knows only one address. */
+const onlyAt = (port: number): LocatedCluster => ({
+  ...config,
+  reported: { nodes: config.servers.map(host => ({ host, port })), control: [] },
+});
+
+const run = async (at: LocatedCluster, line: string, database = 0): Promise<string> =>
+  (await runKeyOperation(at, { kind: 'redis', args: line.split(' ') }, database)).text;
+
+for (const [key, port] of Object.entries({ follower: FOLLOWER, control: CONTROL }))
+  test(`each command runs once through the ${key} port`, async () => {
+    const at = onlyAt(port);
+    const value = '$a "\xff'.repeat(5_000);
+    await runKeyOperation(at, { kind: 'put', key, value }, 0);
+    assert.is((await runKeyOperation(at, { kind: 'get', key }, 0)).value, value);
+    assert.is(await run(at, `set ${key} 1`), 'OK');
+    await rejects(run(at, `incr ${key}`, 2));
+    await rejects(run(at, 'blpop none 0'), /connect to the leader/);
+    assert.is(await run(at, `incr ${key}`), '(integer) 2');
+  });
+
+test('a script runs once, although its error looks like a redirection', async () => {
+  await rejects(
+    run(config, "eval redis.call('incr',KEYS[1]);return{err='MOVED\\0321\\32a:1'} 1 runs"),
+    /MOVED/,
+  );
+  assert.is((await cluster.get('runs')).value, '1');
+});
+
+test('a recording has each operation once', async () => {
+  await runOnControl(config, 'record session.chaos');
+  await runKeyOperation(config, { kind: 'put', key: 'a', value: '$x' }, 0);
+  await run(onlyAt(CONTROL), 'rpush jobs 1');
+  await run(config, 'blpop jobs 0');
+  await run(config, 'set b 2', 3);
+  await rejects(run(config, 'lpop a'));
+  const { script } = (await runOnControl(config, 'record stop')).data as Recording;
+  assert.equal(script.replaceAll(`-${process.pid}`, '').match(/(?<=^at \S+ ).*/gm), [
+    'put a "$x"',
+    'redis rpush jobs 1',
+    'as client start redis blpop jobs 0',
+    'as client select 3',
+    'as client redis set b 2',
+    'try redis lpop a',
+  ]);
+});
+
+test.run();
