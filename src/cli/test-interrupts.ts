@@ -11,8 +11,8 @@ import type { TestRun } from '../harness/test-run.js';
 export class TestInterrupts {
   readonly #ending = new AbortController();
   readonly #stopping = new AbortController();
-  readonly signal = this.#ending.signal;
-  readonly stopSignal = this.#stopping.signal;
+  readonly signal: AbortSignal = this.#ending.signal;
+  readonly stopSignal: AbortSignal = this.#stopping.signal;
   /** Null until the test begins. */
   running: { readonly testRun: TestRun; readonly progress: ProgressLine } | null = null;
 
