@@ -307,7 +307,7 @@ export class Gateway {
     };
   }
 
-  /** Returns the same totals with the number of clients, the executed commands, and the latencies since the last call. */
+  /** Returns the same totals with the number of clients, the executed commands, and their latencies. */
   metrics(): GatewayReport {
     const metrics = this.#metrics;
     return {
@@ -315,8 +315,7 @@ export class Gateway {
       clients: this.#connections.size,
       writes: metrics.writes,
       reads: metrics.reads,
-      writeLatency: metrics.writeLatency.take(),
-      readLatency: metrics.readLatency.take(),
+      durations: { write: metrics.writeDurations.totals(), read: metrics.readDurations.totals() },
     };
   }
 

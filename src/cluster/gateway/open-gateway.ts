@@ -56,6 +56,7 @@ export const openGateway: OpenNodeGateway = async context => {
     port: spec.hasGateway ? gateway.port : 0,
     clientCount: () => gateway.clientCount,
     counters: () => gateway.counters(),
+    durations: () => gateway.metrics().durations,
     clients: gateway.clients,
     connection: (action, onSent) => local.perform(action, onSent),
     hold: isHeld => gateway.hold(isHeld),

@@ -40,7 +40,9 @@ export type WireNodeReport = Omit<NodeReport, 'writeLatency'> & {
 
 const BUCKETS = 128;
 
-export function encodeNodeReport(report: NodeReport): WireNodeReport {
+/** Leaves out what only the metrics of the node's own host need. */
+export function encodeNodeReport(whole: NodeReport): WireNodeReport {
+  const { durations: _durations, dataLimitShare: _share, ...report } = whole;
   const { writeLatency } = report;
   if (writeLatency === null) return { ...report, writeLatency };
   const counts: (readonly [number, number])[] = [];

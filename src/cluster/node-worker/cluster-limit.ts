@@ -149,6 +149,18 @@ export class ClusterLimit implements StoreLimit {
     return member && statusOf(member, full !== undefined);
   }
 
+  /** Returns the highest used share of any member's limit. It is at least 1 in a full store. */
+  usedShare(): number {
+    let share = this.#fullMember() === undefined ? 0 : 1;
+    for (const member of this.#deciding) {
+      const { node, limitBytes } = member;
+      if (limitBytes === 0) continue;
+      const usedBytes = node === this.#node ? this.#own.usedBytes() : limitBytes - this.#freeBytes(member);
+      share = Math.max(share, usedBytes / limitBytes);
+    }
+    return share;
+  }
+
   refusal(): ErrorReply | null {
     const full = this.#fullMember();
     if (full === undefined) return null;

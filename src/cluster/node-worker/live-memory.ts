@@ -37,10 +37,18 @@ export class LiveMemory {
   }
 
   isAtLeast(bytes: number, counted: number): boolean {
-    const added = counted - this.#counted;
     // The estimate can be too high. So the limit only counts as reached if the total memory in use, including garbage,
     // is also above it.
-    return this.#bytes + added * this.#factor >= bytes && inUse() >= bytes;
+    return this.#estimate(counted) >= bytes && inUse() >= bytes;
+  }
+
+  /** Returns the most bytes for which `isAtLeast` holds. This is too slow for each write. */
+  usedBytes(counted: number): number {
+    return Math.min(this.#estimate(counted), inUse());
+  }
+
+  #estimate(counted: number): number {
+    return this.#bytes + (counted - this.#counted) * this.#factor;
   }
 
   /** Stops the thread for a full garbage collection. */

@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import type { Random } from '../../base/random.js';
 import { addressSpaceLimit } from '../../base/system/address-space.js';
 import type { EventDetail } from '../../contract/status/event-detail.js';
-import { LatencyHistogram } from '../../store/engine/latency-histogram.js';
+import { SyncTimes } from './sync-times.js';
 import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
 import {
   type Disk,
@@ -35,7 +35,7 @@ const LOOK_INTERVAL_MS = 250;
 
 export interface NodeDisk {
   readonly disk: Disk;
-  readonly syncs: LatencyHistogram;
+  readonly syncs: SyncTimes;
   setFault(fault: DiskFault): void;
   /** Whether the node's files were deleted, moved, replaced or truncated. The disk then rejects writes like a full one, until the files are back. */
   readonly lacksFiles: boolean;
@@ -78,7 +78,7 @@ export function openNodeDisk(
     random: () => random.unit(),
     schedule: (delayMs, action) => void time.later(action, delayMs),
   });
-  const syncs = new LatencyHistogram();
+  const syncs = new SyncTimes();
   let given: DiskFault | null = null;
   let lacksFiles = false;
   let lookedAtMs = Number.NEGATIVE_INFINITY;
@@ -111,7 +111,7 @@ export function openNodeDisk(
 }
 
 interface Meters {
-  readonly syncs: LatencyHistogram;
+  readonly syncs: SyncTimes;
   readonly activity: NodeActivity;
   /** Milliseconds of a clock that never goes back. It may stand still while the thread works. */
   readonly now: () => number;

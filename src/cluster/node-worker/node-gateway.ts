@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { CallDurations } from '../../contract/status/durations.js';
 import type { GatewayCounters } from '../../contract/status/status.js';
 import type { Engine } from '../../store/engine/engine.js';
 import type { StoreLimit } from '../../store/kv/limits.js';
@@ -20,6 +21,7 @@ export interface NodeGateway {
   readonly port: number;
   readonly clientCount: () => number;
   readonly counters: () => GatewayCounters;
+  readonly durations: () => CallDurations;
   readonly clients: NodeClients;
   /** @param onSent called when the command of a call enters the node */
   readonly connection: (

@@ -40,13 +40,15 @@ export const memoryForData = (usedBytes: number): number =>
 export interface NodeLimit {
   /** True if this node has no room for more data. */
   isReached(): boolean;
+  /** Returns the size that the node compares with its limit. */
+  usedBytes(): number;
   /** Returns undefined if the node has no limit. */
   room(): DataRoom | undefined;
   /** Stops the measurement. */
   close?(): void;
 }
 
-type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'measureNow' | 'close'>;
+type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'usedBytes' | 'measureNow' | 'close'>;
 type NodeProgress = Pick<NodeDriver, 'isCatchingUp'>;
 
 /** The limit `auto`. */
@@ -80,6 +82,11 @@ export class MeasuredLimit implements NodeLimit {
     // Copies of a value share their memory, but only until the node restarts from a snapshot. So the estimate must fit too.
     this.#isNodeFull = memoryBytes >= threshold || this.#usesAtLeast(threshold, memoryBytes);
     return this.#isNodeFull || this.#process.isFull;
+  }
+
+  usedBytes(): number {
+    const { memoryBytes } = this.#machine;
+    return Math.max(memoryBytes, this.#memory.usedBytes(memoryBytes));
   }
 
   room(): DataRoom {
@@ -119,12 +126,13 @@ export function nodeLimitOf(
   machine: StateMachine,
   progress: NodeProgress,
 ): NodeLimit {
-  if (setting === 0) return { isReached: () => false, room: () => undefined };
+  const usedBytes = (): number => machine.chargedBytes;
+  if (setting === 0) return { isReached: () => false, usedBytes, room: () => undefined };
   if (setting === 'auto') {
     const memory = new LiveMemory(() => machine.memoryBytes);
     const whole = processMemory(plan.processMb * MIB);
     return new MeasuredLimit(autoLimitBytes(plan), machine, memory, whole, progress);
   }
   const room: DataRoom = { limitBytes: setting * MIB, kind: 'fixed' };
-  return { isReached: () => machine.chargedBytes >= room.limitBytes, room: () => room };
+  return { isReached: () => machine.chargedBytes >= room.limitBytes, usedBytes, room: () => room };
 }

@@ -8,7 +8,6 @@ import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
 import type { HealthProblem } from '../../contract/status/node-health.js';
 import type { EmbeddedEngines } from '../../store/engine/embedded.js';
-import { LatencySum } from '../../store/engine/latency-histogram.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import type { NodeDriver } from '../../store/node/driver.js';
 import type { NodePhase } from '../../store/node/phase.js';
@@ -36,8 +35,6 @@ const TIMER_REPORT_MS = 200;
 const SLOWED_REPORT_MS = 100;
 /** Minimum interval between two hashes of the state under load. Each hash covers all writes since the previous one. */
 const HASH_INTERVAL_MS = 500;
-/** Number of reports over which the sync times are calculated. */
-const SYNC_REPORTS = 20;
 
 interface ReporterParts {
   readonly place: NodePlace;
@@ -62,8 +59,6 @@ export class NodeReporter {
   readonly #flags: NodeFlags;
   /** Report interval of a busy node. */
   readonly #intervalMs: number;
-  readonly #recentSyncs: Uint32Array[] = [];
-  readonly #syncTimes = new LatencySum();
   #mark = '';
   #lookedAtMs = 0;
   #reportedAtMs = 0;
@@ -174,7 +169,7 @@ export class NodeReporter {
     const { raft, mailboxDepth, keys, dataBytes } = this.#driver.status();
     this.#isTimerRunningOut = raft.role !== 'leader' && raft.electionElapsedMs >= TIMER_REPORT_MS;
     const { heapBytes, busy } = this.#threadUsage();
-    this.#takeSyncs();
+    const syncs = this.#parts.disk.syncs.sample(this.#reportedAtMs);
     return {
       raft,
       phase: this.#driver.phase,
@@ -186,8 +181,8 @@ export class NodeReporter {
       dataBytes,
       stateHash: this.#hash.stateHash,
       hashedIndex: this.#hash.hashedIndex,
-      syncMsP50: this.#syncTimes.percentileMs(0.5),
-      syncMsP99: this.#syncTimes.percentileMs(0.99),
+      syncMsP50: syncs.percentileMs(0.5),
+      syncMsP99: syncs.percentileMs(0.99),
       writes: engines.writes,
       reads: engines.reads,
       writeLatency: engines.writeLatency.take(),
@@ -198,7 +193,16 @@ export class NodeReporter {
       ...(timerLagMs !== undefined && { timerLagMs }),
       ...(snapshotError !== null && { snapshotError }),
       ...(problem !== undefined && { trouble: problem }),
+      ...(gateway !== null && this.#metricsFigures(gateway)),
     };
+  }
+
+  /** Nobody scrapes a simulated node. */
+  #metricsFigures(gateway: NodeGateway): Pick<NodeReport, 'durations' | 'dataLimitShare'> {
+    const { place, disk, clusterLimit } = this.#parts;
+    if (place.rig !== undefined) return {};
+    const durations = { sync: disk.syncs.totals(), ...gateway.durations() };
+    return clusterLimit.bytes === 0 ? { durations } : { durations, dataLimitShare: clusterLimit.usedShare() };
   }
 
   /** A simulated node has no thread to measure, and its reports must repeat with the seed. */
@@ -228,14 +232,5 @@ export class NodeReporter {
     const isStarved = this.#parts.timerLag.lagMs !== undefined;
     const limit = JSON.stringify(this.#parts.clusterLimit.status());
     return `${this.#driver.progressMark} ${limit} ${writes} ${reads} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
-  }
-
-  #takeSyncs(): void {
-    const counts = this.#parts.disk.syncs.take();
-    if (counts === null) return;
-    this.#recentSyncs.push(counts);
-    this.#syncTimes.add(counts);
-    const oldest = this.#recentSyncs.length > SYNC_REPORTS ? this.#recentSyncs.shift() : undefined;
-    if (oldest !== undefined) this.#syncTimes.add(oldest, -1);
   }
 }

@@ -118,6 +118,7 @@ export class ClusterRuntime {
     this.board = new StatusBoard(
       {
         startedAtMs: time.wallMs(),
+        clusterId: placement.clusterId,
         seed: spec.seed,
         durable: placement.durable,
         electionTimeoutMs: spec.config.electionTimeoutMaxMs,

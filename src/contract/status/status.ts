@@ -12,6 +12,7 @@ import type { ClientFault } from '../calls/client-fault.js';
 import type { LinkFaults } from '../link-faults.js';
 import type { ClientCall } from './client-call.js';
 import type { DataLimitStatus } from './data-limit.js';
+import type { NodeDurations } from './durations.js';
 import type { ClusterEventKind, LoggedEvent } from './event-detail.js';
 import type { NodeHealth } from './node-health.js';
 
@@ -56,6 +57,10 @@ export interface NodeFigures {
   readonly dataBytes: number;
   /** The data limit of the cluster. Absent if there is none, if the node is not up, and for older versions. */
   readonly dataLimit?: DataLimitStatus;
+  /** The used share of that limit: 1 or more in a full store. Only the node's own host knows it. */
+  readonly dataLimitShare?: number;
+  /** Latencies since the node started, for the metrics. Only the node's own host knows them. */
+  readonly durations?: NodeDurations;
   /** Hash of the state after the entry `hashedIndex`, in hexadecimal. */
   readonly stateHash: string;
   /** Under load, up to a second behind `raft.applied`. */
@@ -159,6 +164,8 @@ export interface Failover {
 export interface ClusterStatus {
   readonly atMs: number;
   readonly startedAtMs: number;
+  /** Absent for external programs and older versions. */
+  readonly clusterId?: string;
   readonly seed: number;
   readonly durable: boolean;
   /** Name of the program that every node runs. Absent for this project's own nodes. */

@@ -8,6 +8,7 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { hasLeftWithHost } from '../../cluster/control/status/host-states.js';
 import type { ClusterStatus, LinkStatus, NodeStatus } from '../../contract/status/status.js';
+import { histogramsOf } from './histograms.js';
 
 /** `total`: a counter that only grows, until a reset. */
 type Kind = 'gauge' | 'total';
@@ -17,7 +18,7 @@ interface NodeMetric {
   readonly kind: Kind;
   readonly help: string;
   /** Returns null if the value is unknown. The metric is then omitted. */
-  readonly read: (node: NodeStatus) => number | null;
+  readonly read: (node: NodeStatus, cluster: ClusterStatus) => number | null;
 }
 
 const ofRaft =
@@ -43,8 +44,14 @@ const total = (name: string, help: string, read: NodeMetric['read']): NodeMetric
   read,
 });
 
-const NODE_METRICS: readonly NodeMetric[] = [
+/** The supervisor knows these also for a dead node. */
+const SUPERVISOR_METRICS: readonly NodeMetric[] = [
   gauge('node_up', '1 while the node runs', ({ state }) => (state === 'up' ? 1 : 0)),
+  total('node_restarts', 'Times the node was started again', ({ restarts }) => restarts),
+];
+
+/** Only a running node has these. The status keeps the last report of a dead node, in which it may still lead. */
+const NODE_METRICS: readonly NodeMetric[] = [
   gauge(
     'node_is_leader',
     '1 while the node takes itself for the leader',
@@ -75,6 +82,10 @@ const NODE_METRICS: readonly NodeMetric[] = [
     'Index of the newest snapshot',
     ofRaft(({ snapshotIndex }) => snapshotIndex),
   ),
+  gauge('raft_lag_entries', 'Committed entries that the node has not applied', ({ raft }, { commit }) =>
+    raft === null ? null : Math.max(0, commit - raft.applied),
+  ),
+  gauge('node_is_behind', '1 while the node has not applied an entry that was committed seconds ago', ({ isBehind }) => (isBehind ? 1 : 0)),
   gauge('node_heap_bytes', 'Used heap of the node’s thread', ({ heapBytes }) => heapBytes),
   gauge('node_busy_ratio', 'Share of time the node’s thread was busy', ({ busy }) => busy),
   gauge(
@@ -86,6 +97,8 @@ const NODE_METRICS: readonly NodeMetric[] = [
   gauge('node_clients', 'Connected clients', ({ clients }) => clients),
   gauge('store_keys', 'Keys in the store', ({ keys }) => keys),
   gauge('store_data_bytes', 'Bytes that keys and values take', ({ dataBytes }) => dataBytes),
+  gauge('store_limit_bytes', 'Data limit of the cluster', ({ dataLimit }) => dataLimit?.bytes || null),
+  gauge('store_used_ratio', 'Used share of the data limit; writes get -OOM from 1', ({ dataLimitShare }) => dataLimitShare ?? null),
   gauge('disk_sync_seconds_p50', 'Median time of a sync', ({ syncMsP50 }) => syncMsP50 / 1000),
   gauge(
     'disk_sync_seconds_p99',
@@ -97,7 +110,6 @@ const NODE_METRICS: readonly NodeMetric[] = [
     'Offset given to the node’s clock',
     ({ clockOffsetMs }) => clockOffsetMs / 1000,
   ),
-  total('node_restarts', 'Times the node was started again', ({ restarts }) => restarts),
   total('writes', 'Writes executed for clients of the node', ({ writes }) => writes),
   total('reads', 'Reads executed for clients of the node', ({ reads }) => reads),
   total('gateway_connections', 'Connections accepted', ofGateway('connections')),
@@ -182,23 +194,33 @@ export function metricsOfStart(): Promise<string> {
  * @param host limits the metrics to the nodes of this host. Each host reports only its own nodes, so that sums over all
  * hosts count nothing twice. Default: all nodes
  */
-export function clusterMetrics(status: ClusterStatus, host?: string): Promise<string> {
+export async function clusterMetrics(status: ClusterStatus, host?: string): Promise<string> {
   const registry = new Registry();
   const registers = [registry];
   for (const { name, help, read } of CLUSTER_METRICS) {
     new Gauge({ name, help, registers }).set(read(status));
   }
+  const recordCluster = intoGauge({
+    name: 'raftkv_cluster_info',
+    help: '1 for the id of the cluster',
+    registers,
+    labelNames: ['cluster_id'],
+  });
+  if (status.clusterId !== undefined) recordCluster({ cluster_id: status.clusterId }, 1);
   const isOwn = (node: NodeStatus): boolean => host === undefined || node.host === host;
   const nodes = status.nodes.filter(node => node.state !== 'removed' && isOwn(node));
   const own = new Set(status.nodes.filter(isOwn).map(({ node }) => node));
-  for (const { name, help, kind, read } of NODE_METRICS) {
+  const running = nodes.filter(({ state }) => state === 'up');
+  const addMetric = ({ name, help, kind, read }: NodeMetric, ofNodes: readonly NodeStatus[]): void => {
     const shape = { name, help, registers, labelNames: ['node'] };
     const record = kind === 'gauge' ? intoGauge(shape) : intoCounter(shape);
-    for (const node of nodes) {
-      const value = read(node);
+    for (const node of ofNodes) {
+      const value = read(node, status);
       if (value !== null) record({ node: String(node.node) }, value);
     }
-  }
+  };
+  for (const metric of SUPERVISOR_METRICS) addMetric(metric, nodes);
+  for (const metric of NODE_METRICS) addMetric(metric, running);
   const health = new Gauge({
     name: 'raftkv_node_health',
     help: '1 for the health state of the node',
@@ -236,7 +258,7 @@ export function clusterMetrics(status: ClusterStatus, host?: string): Promise<st
     const record = intoCounter({ name, help, registers, labelNames: ['from', 'to'] });
     for (const link of links) record({ from: String(link.from), to: String(link.to) }, read(link));
   }
-  return registry.metrics();
+  return (await registry.metrics()) + histogramsOf(running);
 }
 
 interface Shape {

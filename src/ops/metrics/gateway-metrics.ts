@@ -6,12 +6,15 @@
  */
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { GatewayCounters } from '../../contract/status/status.js';
+import type { CallDurations } from '../../contract/status/durations.js';
+import { histogramsOf } from './histograms.js';
 
 /** Totals since the gateway started. */
 export interface GatewayFacts extends GatewayCounters {
   readonly clients: number;
   readonly writes: number;
   readonly reads: number;
+  readonly durations: CallDurations;
   /** Number of etcd transactions that failed because another client had changed a key. */
   readonly conflicts: number;
   /** Whether any member knows a leader. The leader need not be one of the configured endpoints. */
@@ -28,7 +31,7 @@ export interface MemberFacts {
 
 type Total = Exclude<
   keyof GatewayFacts,
-  'clients' | 'members' | 'isLed' | 'alarms' | 'inFlightBytes' | 'heldInputBytes'
+  'clients' | 'durations' | 'members' | 'isLed' | 'alarms' | 'inFlightBytes' | 'heldInputBytes'
 >;
 
 const TOTALS: Readonly<Record<Total, readonly [name: string, help: string]>> = {
@@ -46,7 +49,7 @@ const TOTALS: Readonly<Record<Total, readonly [name: string, help: string]>> = {
 };
 
 /** Returns all metrics for one scrape. */
-export function gatewayMetrics(facts: GatewayFacts): Promise<string> {
+export async function gatewayMetrics(facts: GatewayFacts): Promise<string> {
   const registry = new Registry();
   const registers = [registry];
   for (const [key, [name, help]] of Object.entries(TOTALS)) {
@@ -75,5 +78,5 @@ export function gatewayMetrics(facts: GatewayFacts): Promise<string> {
     up.set({ endpoint }, isUp ? 1 : 0);
     leads.set({ endpoint }, isLeader ? 1 : 0);
   }
-  return registry.metrics();
+  return (await registry.metrics()) + histogramsOf([facts]);
 }

@@ -9,6 +9,8 @@
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { programVersion } from '../../base/config/program-version.js';
+import { diskMetrics, processMetrics } from './host-metrics.js';
 import { canServe } from '../../cluster/control/status/can-serve.js';
 import { isDisputed } from '../../cluster/control/status/other-clusters.js';
 import { canStore, hasProblem, isDiskProblem } from '../../contract/status/node-health.js';
@@ -26,6 +28,8 @@ export interface MetricsServerOptions {
    * Default: all nodes.
    */
   readonly nodesOf?: string;
+  /** Absent if the data is only in memory. */
+  readonly dataDirectory?: string;
 }
 
 export interface MetricsServer {
@@ -62,11 +66,13 @@ export function startMetricsServer({
   port,
   status,
   nodesOf,
+  dataDirectory,
 }: MetricsServerOptions): Promise<MetricsServer> {
   return serveMetrics(host, port, {
     metrics: async () => {
       const now = await status();
-      return now === null ? metricsOfStart() : clusterMetrics(now, nodesOf);
+      const ofCluster = await (now === null ? metricsOfStart() : clusterMetrics(now, nodesOf));
+      return dataDirectory === undefined ? ofCluster : ofCluster + (await diskMetrics(dataDirectory));
     },
     health: async () => {
       const now = await status();
@@ -77,14 +83,20 @@ export function startMetricsServer({
 
 export const STARTING: Health = { isHealthy: false, facts: { status: 'starting' } };
 
-/** @throws Error with the code of the socket, such as `EADDRINUSE` */
+/** Adds the metrics of the process to those of `source`. @throws Error with the code of the socket, such as `EADDRINUSE` */
 export async function serveMetrics(
   host: string,
   port: number,
   source: MetricsSource,
 ): Promise<MetricsServer> {
+  // An upgrade may replace the program's files while this process runs.
+  const version = programVersion();
+  const withProcess: MetricsSource = {
+    metrics: async () => (await source.metrics()) + (await processMetrics(version)),
+    health: () => source.health(),
+  };
   const server = createServer({ requestTimeout: REQUEST_TIMEOUT_MS }, (request, response) => {
-    void answer(request, source).then(given => send(response, given, request.method === 'HEAD'));
+    void answer(request, withProcess).then(given => send(response, given, request.method === 'HEAD'));
   });
   server.maxConnections = MAX_CONNECTIONS;
   await listen(server, host, port);

@@ -33,6 +33,7 @@ class Node {
     const { machine } = this.replica;
     const memory = {
       isAtLeast: (bytes: number) => this.usedMib * MIB >= bytes,
+      usedBytes: () => this.usedMib * MIB,
       measureNow: () => {
         this.usedMib -= this.garbageMib;
       },
@@ -77,6 +78,17 @@ class Node {
     for (let at = 0; at < count && !this.isFull; at++) this.run('xadd', key, '*', ...WIDE_ENTRY);
   }
 }
+
+test('the used share follows the measured memory, the strictest member, and a member that is full', () => {
+  const node = new Node(100, 'auto');
+  node.grow(4);
+  node.usedMib = 30;
+  assert.equal(node.limit.usedShare(), 0.3);
+  node.hear({ room: { limitBytes: 8 * MIB, kind: 'fixed' } });
+  assert.equal(node.limit.usedShare().toFixed(1), '0.5');
+  node.hear({ room: { limitBytes: 100 * MIB, kind: 'auto' }, isFull: true });
+  assert.equal(node.limit.usedShare(), 1);
+});
 
 for (const level of [12, 13, NEWEST_LEVEL]) {
   test(`level ${level}: scripts end at the reserve of the smallest node, also after a restart`, () => {

@@ -26,6 +26,7 @@ import { Transcript } from './transcript.js';
 /** Properties of the cluster that never change while it runs. */
 interface ClusterFacts {
   readonly startedAtMs: number;
+  readonly clusterId?: string;
   readonly seed: number;
   readonly durable: boolean;
   readonly program?: string;
@@ -266,6 +267,8 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(isUp && report?.timerLagMs !== undefined && { timerLagMs: report.timerLagMs }),
     ...(isUp && report?.snapshotError !== undefined && { snapshotError: report.snapshotError }),
     ...(isUp && report?.dataLimit !== undefined && { dataLimit: report.dataLimit }),
+    ...(isUp && report?.dataLimitShare !== undefined && { dataLimitShare: report.dataLimitShare }),
+    ...(isUp && report?.durations !== undefined && { durations: report.durations }),
     ...(isUp && facts.isBehind === true && { isBehind: true }),
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
     ...(facts.deviceChanges !== undefined && { deviceChanges: facts.deviceChanges }),

@@ -382,7 +382,7 @@ export class Batches {
       }
       if (count < submitted) submitter.segment.deferFrom(count);
       const elapsedMs = nowMs - submitter.segment.submittedAtMs;
-      this.#metrics.settled(outcome.kind, isWrite, count, elapsedMs);
+      this.#metrics.settled(outcome, isWrite, count, elapsedMs);
       this.#countCommands(submitter.segment, outcome, first, elapsedMs);
       if (isWrite && outcome.kind === 'done') this.#long.learn(submitter.segment, outcome.replies, first);
       submitter.promptUntilMs = nowMs + PROMPT_PAUSE_SHARE * elapsedMs;

@@ -7,7 +7,7 @@
 import type { Socket } from 'node:net';
 import type { GatewayCounters } from '../../../contract/status/status.js';
 import type { Outcome } from '../../../store/engine/engine.js';
-import { LatencyHistogram } from '../../../store/engine/latency-histogram.js';
+import { type CallDurations, DurationCounter } from '../../../contract/status/durations.js';
 import { CommandStats } from './command-stats.js';
 
 /** Number of bytes received from and sent to clients, including clients that have disconnected. */
@@ -68,15 +68,19 @@ export class RecentRate {
 const MAX_KINDS = 128;
 const LONGEST_CODE = 32;
 const OTHERS = 'OTHERS';
+const OUT_OF_MEMORY = /^(EXECABORT Transaction discarded because of: )?OOM /;
 
 /** Number of error replies, by error code. */
 class ErrorStats {
   readonly #counts = new Map<string, number>();
   total = 0;
+  /** Number of `-OOM` replies since the start. `clear` keeps it. */
+  outOfMemory = 0;
 
   /** @param text error text, starting with its code */
   count(text: string): void {
     this.total++;
+    if (OUT_OF_MEMORY.test(text)) this.outOfMemory++;
     const [, code = 'ERR'] = /^([\w-]+) /.exec(text.slice(0, LONGEST_CODE)) ?? [];
     const kind = this.#counts.has(code) || this.#counts.size < MAX_KINDS ? code : OTHERS;
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
@@ -93,19 +97,17 @@ class ErrorStats {
   }
 }
 
-/** Totals since the gateway started, and the latencies since the last report. */
+/** Totals since the gateway started. */
 export interface GatewayReport extends GatewayCounters {
   readonly clients: number;
   readonly writes: number;
   readonly reads: number;
-  /** Latencies for `LatencySum`, from the arrival of the complete pipeline segment to its outcome. Null if there were none. */
-  readonly writeLatency: Uint32Array | null;
-  readonly readLatency: Uint32Array | null;
+  readonly durations: CallDurations;
 }
 
 export class GatewayMetrics {
-  readonly writeLatency = new LatencyHistogram();
-  readonly readLatency = new LatencyHistogram();
+  readonly writeDurations = new DurationCounter();
+  readonly readDurations = new DurationCounter();
   readonly commandStats = new CommandStats();
   readonly errors = new ErrorStats();
   readonly traffic = new Traffic();
@@ -125,25 +127,33 @@ export class GatewayMetrics {
   local = 0;
   writes = 0;
   reads = 0;
-  refused = 0;
   unknown = 0;
+  /** Commands that the engine has refused with `-OOM`, and with other errors. */
+  #overloaded = 0;
+  #otherRefusals = 0;
+
+  /** The gateway, the engine and the state machine can each refuse with `-OOM`. So these refusals count when the reply is written. */
+  get refused(): number {
+    return this.#otherRefusals + this.errors.outOfMemory;
+  }
 
   get commands(): number {
-    return this.local + this.writes + this.reads + this.refused + this.unknown;
+    return this.local + this.writes + this.reads + this.#overloaded + this.#otherRefusals + this.unknown;
   }
 
   /** Counts the outcome of `count` store commands. */
-  settled(kind: Outcome['kind'], isWrite: boolean, count: number, elapsedMs: number): void {
-    if (kind === 'refused') {
-      this.refused += count;
-    } else if (kind === 'unknown') {
+  settled(outcome: Outcome, isWrite: boolean, count: number, elapsedMs: number): void {
+    if (outcome.kind === 'refused') {
+      if (outcome.code === 'overloaded') this.#overloaded += count;
+      else this.#otherRefusals += count;
+    } else if (outcome.kind === 'unknown') {
       this.unknown += count;
     } else if (isWrite) {
       this.writes += count;
-      this.writeLatency.record(elapsedMs, count);
+      this.writeDurations.record(elapsedMs, count);
     } else {
       this.reads += count;
-      this.readLatency.record(elapsedMs, count);
+      this.readDurations.record(elapsedMs, count);
     }
   }
 }
