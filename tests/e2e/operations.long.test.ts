@@ -358,11 +358,4 @@ test('every section with commands was followed', () => {
   assert.equal(left, hasProgram('curl') ? [] : ['Health checks']);
 });
 
-test('the queries ask for metrics that there are', () => {
-  const known = readFileSync(new URL('../../../docs/reference/metrics.md', import.meta.url), 'utf8');
-  const asked = [...sectionOf('Monitoring queries').matchAll(/raftkv_\w+/g)].map(([name]) => name);
-  assert.ok(asked.length > 8);
-  for (const name of asked) assert.ok(known.includes(`\`${name}\``), name);
-});
-
 test.run();

@@ -15,6 +15,7 @@ const MAY_SKIP: Readonly<Record<string, string>> = {
   'e2e/deployment/hosts.test.js': 'needs network namespaces',
   'e2e/deployment/nat.test.js': 'needs network namespaces',
   'e2e/deployment/small-container.long.test.js': 'needs root and control groups for memory',
+  'ops/metrics/alerts.test.js': 'needs network namespaces',
   // Neither Debian nor conda-forge has this library.
   'tools/try/proxy/same-findings.test.js': 'needs walrus',
 };

@@ -8,7 +8,6 @@ import { randomBytes } from 'node:crypto';
 import type { Random } from '../../base/random.js';
 import { addressSpaceLimit } from '../../base/system/address-space.js';
 import type { EventDetail } from '../../contract/status/event-detail.js';
-import { SyncTimes } from './sync-times.js';
 import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
 import {
   type Disk,
@@ -28,6 +27,7 @@ import { noteSharedFile } from '../common/threads/shared-garbage.js';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
 import type { DiskSpec, NodeSpec } from '../control/node-protocol.js';
 import { NodeActivity } from '../router/node-activity.js';
+import { SyncTimes } from './sync-times.js';
 import { WatchedDisk } from './watched-disk.js';
 
 /** Minimum time between two checks that the files still exist. */

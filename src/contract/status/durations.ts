@@ -6,7 +6,23 @@
 
 /** The inclusive upper bound of each bucket. */
 export const DURATION_BOUNDS_MS: readonly number[] = [
-  0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, Number.POSITIVE_INFINITY,
+  0.1,
+  0.25,
+  0.5,
+  1,
+  2.5,
+  5,
+  10,
+  25,
+  50,
+  100,
+  250,
+  500,
+  1000,
+  2500,
+  5000,
+  10_000,
+  Number.POSITIVE_INFINITY,
 ];
 
 export interface Durations {

@@ -85,7 +85,11 @@ const NODE_METRICS: readonly NodeMetric[] = [
   gauge('raft_lag_entries', 'Committed entries that the node has not applied', ({ raft }, { commit }) =>
     raft === null ? null : Math.max(0, commit - raft.applied),
   ),
-  gauge('node_is_behind', '1 while the node has not applied an entry that was committed seconds ago', ({ isBehind }) => (isBehind ? 1 : 0)),
+  gauge(
+    'node_is_behind',
+    '1 while the node has not applied an entry that was committed seconds ago',
+    ({ isBehind }) => (isBehind ? 1 : 0),
+  ),
   gauge('node_heap_bytes', 'Used heap of the node’s thread', ({ heapBytes }) => heapBytes),
   gauge('node_busy_ratio', 'Share of time the node’s thread was busy', ({ busy }) => busy),
   gauge(
@@ -98,7 +102,11 @@ const NODE_METRICS: readonly NodeMetric[] = [
   gauge('store_keys', 'Keys in the store', ({ keys }) => keys),
   gauge('store_data_bytes', 'Bytes that keys and values take', ({ dataBytes }) => dataBytes),
   gauge('store_limit_bytes', 'Data limit of the cluster', ({ dataLimit }) => dataLimit?.bytes || null),
-  gauge('store_used_ratio', 'Used share of the data limit; writes get -OOM from 1', ({ dataLimitShare }) => dataLimitShare ?? null),
+  gauge(
+    'store_used_ratio',
+    'Used share of the data limit; writes get -OOM from 1',
+    ({ dataLimitShare }) => dataLimitShare ?? null,
+  ),
   gauge('disk_sync_seconds_p50', 'Median time of a sync', ({ syncMsP50 }) => syncMsP50 / 1000),
   gauge(
     'disk_sync_seconds_p99',

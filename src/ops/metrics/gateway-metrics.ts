@@ -5,8 +5,8 @@
  * @module
  */
 import { Counter, Gauge, Registry } from 'prom-client';
-import type { GatewayCounters } from '../../contract/status/status.js';
 import type { CallDurations } from '../../contract/status/durations.js';
+import type { GatewayCounters } from '../../contract/status/status.js';
 import { histogramsOf } from './histograms.js';
 
 /** Totals since the gateway started. */

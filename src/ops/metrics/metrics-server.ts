@@ -10,12 +10,12 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { programVersion } from '../../base/config/program-version.js';
-import { diskMetrics, processMetrics } from './host-metrics.js';
 import { canServe } from '../../cluster/control/status/can-serve.js';
 import { isDisputed } from '../../cluster/control/status/other-clusters.js';
 import { canStore, hasProblem, isDiskProblem } from '../../contract/status/node-health.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.js';
+import { diskMetrics, processMetrics } from './host-metrics.js';
 
 export interface MetricsServerOptions {
   readonly host: string;

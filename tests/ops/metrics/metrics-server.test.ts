@@ -22,8 +22,13 @@ let cluster: Cluster;
 let server: MetricsServer;
 
 test.before(async () => {
-  cluster = await startCluster({ nodes: 3, seed: 3, config: STABLE_ELECTIONS });
-  server = await startMetricsServer({ host: '127.0.0.1', port: 0, status: () => cluster.status() });
+  cluster = await startCluster({ nodes: 3, seed: 3, config: { ...STABLE_ELECTIONS, dataLimitMb: 1 } });
+  server = await startMetricsServer({
+    host: '127.0.0.1',
+    port: 0,
+    status: () => cluster.status(),
+    dataDirectory: '.',
+  });
 });
 test.after(async () => {
   await server.close();
@@ -68,6 +73,7 @@ test('samples follow what the cluster does', async () => {
     return sample(body, writes) === 10 && sample(body, refusals) === 1 ? body : undefined;
   });
   assert.is(sample(text, 'raftkv_has_leader'), 1);
+  assert.is(sample(text, `raftkv_write_duration_seconds_count{node="${leader}"}`), 10);
   assert.is(sample(text, 'raftkv_quorum_nodes'), 2);
   assert.is(sample(text, `raftkv_node_is_leader{node="${leader}"}`), 1);
   assert.is(sample(text, `raftkv_store_keys{node="${leader}"}`), 10);
@@ -77,12 +83,51 @@ test('samples follow what the cluster does', async () => {
   client.close();
 });
 
+test('every released metric keeps its name and its labels', async () => {
+  const released = readProjectText(
+    new URL('../../../../tests/ops/metrics/released-series.txt', import.meta.url),
+  );
+  const text = (await (await ask('/metrics')).text()).replace(/="[^"]*"/g, '');
+  for (const series of released.trim().split('\n')) assert.ok(text.includes(`\n${series} `), series);
+});
+
+test('a full store shows its limit, and counts each -OOM once', async () => {
+  const leader = await cluster.waitForLeader(PATIENTLY);
+  const address = (await cluster.status()).nodes[leader];
+  assert.ok(address);
+  const open = () => connect({ host: address.host, port: address.port, timeoutMs: HANG_MS });
+  const [client, queuing] = [await open(), await open()];
+  await queuing.command(['MULTI']);
+  await queuing.command(['SET', 'k', 'v']);
+  for (const key of ['a', 'b']) await client.command(['SETRANGE', key, '600000', 'x']);
+  await queuing.execute(['EXEC']);
+  await client.execute(['SET', 'k', 'v']);
+  await client.execute(['EVAL', 'return redis.call("SET", "k", "v")', '0']);
+  await client.execute(['SET', 'no value']);
+  await client.command(['CONFIG', 'RESETSTAT']);
+  await client.command(['GET', 'k']);
+  const ofLeader = async (name: string) =>
+    sample(await (await ask('/metrics')).text(), `raftkv_${name}{node="${leader}"}`);
+  await eventually('a report with the read', async () => (await ofLeader('reads_total')) || undefined);
+  assert.is(await ofLeader('gateway_refused_commands_total'), 3);
+  assert.is(await ofLeader('store_limit_bytes'), 2 ** 20);
+  assert.is((await ofLeader('store_used_ratio'))?.toFixed(1), '1.1');
+  await client.command(['DEL', 'a', 'b']);
+  client.close();
+  queuing.close();
+  await cluster.waitFor(({ nodes }) => nodes.every(({ health }) => health?.state === 'ok'), PATIENTLY);
+  await cluster.waitForConverged(PATIENTLY);
+});
+
 test('every sample has a help and a type, and none is not a number', async () => {
   const lines = (await (await ask('/metrics')).text()).split('\n').filter(line => line !== '');
-  const typed = new Set(lines.flatMap(line => /^# TYPE (\S+) (?:gauge|counter)$/.exec(line)?.[1] ?? []));
+  const typed = new Set(
+    lines.flatMap(line => /^# TYPE (\S+) (?:gauge|counter|histogram)$/.exec(line)?.[1] ?? []),
+  );
   const helped = new Set(lines.flatMap(line => /^# HELP (\S+) \S/.exec(line)?.[1] ?? []));
   for (const line of lines.filter(each => !each.startsWith('#'))) {
-    const [, name = '', value = ''] = /^(\w+)(?:\{[^}]*\})? (\S+)$/.exec(line) ?? [];
+    const [, series = '', value = ''] = /^(\w+)(?:\{[^}]*\})? (\S+)$/.exec(line) ?? [];
+    const name = series.replace(/_(bucket|sum|count)$/, '');
     assert.ok(typed.has(name) && helped.has(name), line);
     assert.ok(Number.isFinite(Number(value)), line);
   }
@@ -93,10 +138,11 @@ test('the page about metrics lists each with its type, and no other', async () =
   const page = readProjectText(new URL('../../../../docs/reference/metrics.md', import.meta.url));
   const items = page.match(/^- `raftkv_.*/gm)?.join() ?? '';
   const listed = [...items.matchAll(/`(raftkv_\w+)`/g)].map(
-    ([, name = '']) => `${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
+    ([, name = '']) =>
+      `${name} ${name.endsWith('_total') ? 'counter' : name.endsWith('_duration_seconds') ? 'histogram' : 'gauge'}`,
   );
   const text = await (await ask('/metrics')).text();
-  const told = [...text.matchAll(/^# TYPE (\S+) (\w+)$/gm)].map(([, name, type]) => `${name} ${type}`);
+  const told = [...text.matchAll(/^# TYPE (raftkv_\S+) (\w+)$/gm)].map(([, name, type]) => `${name} ${type}`);
   assert.equal(listed.toSorted(), told.toSorted());
 });
 
@@ -116,6 +162,11 @@ test('health is 200 while there is a leader and 503 while there is none', async 
   const text = await (await ask('/metrics')).text();
   assert.is(sample(text, 'raftkv_has_leader'), 0);
   assert.is(sample(text, 'raftkv_node_up{node="0"}'), 0);
+  assert.equal(text.match(/^\w+(?=\{node="0")/gm), [
+    'raftkv_node_up',
+    'raftkv_node_restarts_total',
+    'raftkv_node_health',
+  ]);
   await cluster.revive(0);
   await cluster.revive(1);
   await cluster.waitForLeader(PATIENTLY);

@@ -5,9 +5,9 @@
  */
 
 import type { Socket } from 'node:net';
+import { type CallDurations, DurationCounter } from '../../../contract/status/durations.js';
 import type { GatewayCounters } from '../../../contract/status/status.js';
 import type { Outcome } from '../../../store/engine/engine.js';
-import { type CallDurations, DurationCounter } from '../../../contract/status/durations.js';
 import { CommandStats } from './command-stats.js';
 
 /** Number of bytes received from and sent to clients, including clients that have disconnected. */

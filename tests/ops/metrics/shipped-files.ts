@@ -1,0 +1,24 @@
+/** @module The shipped alert rules and dashboard. */
+import { parse } from 'yaml';
+import { shippedFile } from '../../../src/base/config/load-config.js';
+import { readProjectText } from '../../helpers/project-text.js';
+
+export interface Rule {
+  readonly alert?: string;
+  readonly expr: string;
+  readonly for?: string;
+  readonly labels?: { readonly severity: string };
+}
+
+interface Dashboard {
+  readonly templating: { readonly list: readonly { name: string; type: string; query: string }[] };
+  readonly panels: readonly { readonly targets?: readonly { expr: string; legendFormat: string }[] }[];
+}
+
+export const RULE_FILE = shippedFile('examples/monitoring/alerts.yml');
+const { groups } = parse(readProjectText(RULE_FILE)) as { groups: { rules: Rule[] }[] };
+export const RULES = groups.flatMap(({ rules }) => rules);
+export const ALERT_NAMES = RULES.flatMap(({ alert }) => alert ?? []);
+export const DASHBOARD = JSON.parse(
+  readProjectText(shippedFile('examples/monitoring/dashboard.json')),
+) as Dashboard;
