@@ -112,7 +112,7 @@ function addTargets(measured: Measured, targets: Targets): void {
     const atFollowers = runsOf(measured, loss, 'followers');
     const share = shareOf(measured, loss);
     const latency = ratioOf(atFollowers, runsOf(measured, loss, 'leader'), 'p99Ms');
-    const errors = atFollowers.reduce((sum, run) => sum + run.errors, 0);
+    const errors = atFollowers.reduce((sum, run) => sum + (run.errors ?? 0), 0);
     targets.add({
       measure: `${what}: share of the throughput without loss`,
       value: share.median,

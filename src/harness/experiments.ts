@@ -6,9 +6,15 @@
 
 import { LoadRandom } from '../base/load-random.js';
 import type { ClusterStatus } from '../contract/status/status.js';
+import {
+  killLeaderTable,
+  killNodesTable,
+  type LeaderKill,
+  type Step,
+  valueSizeTable,
+} from './experiment-tables.js';
 import type { PhaseOptions } from './load/load.js';
-import { lengthOf, measureHistory, quantile } from './load/measure.js';
-import type { ExperimentTable, TestResult, TestRun } from './test-run.js';
+import type { TestResult, TestRun } from './test-run.js';
 import type { AnyWorkloadName } from './workloads/workload-names.js';
 
 export interface ExperimentOptions {
@@ -137,17 +143,12 @@ async function waitForStatus(
   return null;
 }
 
-/** A gap is attributed to a kill only if it begins within this time. */
-const GAP_WITHIN_MS = 2_000;
-
 /** Keeps the moments of the kills independent of the other random choices. */
 const KILL_STREAM = 0x0c1;
 
-const round1 = (value: number): number => Math.round(value * 10) / 10;
-
 /** Kills the leader repeatedly. Measures the time until a new leader is elected, and until a write is acknowledged again. */
 async function runKillLeader(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
-  const rows: { old: number; new: number; electionMs: number; fromMs: number }[] = [];
+  const kills: LeaderKill[] = [];
   const killing = async (): Promise<void> => {
     const endsAt = run.nowMs() + options.durationMs;
     const { electionTimeoutMs = 0, heartbeatMs = 0 } = (await statusOf(run)) ?? {};
@@ -160,16 +161,16 @@ async function runKillLeader(run: TestRun, options: ExperimentOptions): Promise<
       const before = (await waitForStatus(run, ({ leader }) => leader !== null, withinMs))?.status;
       if (before?.leader === null || before === undefined) break;
       const old = before.leader;
-      const fromMs = run.nowMs();
+      const atMs = run.nowMs();
       await run.nemesis?.during('kill', `kill ${old}`, async () => {
         const after = await waitForStatus(
           run,
           ({ leader, term }) => leader !== null && term > before.term,
           withinMs,
         );
-        if (after !== null)
-          rows.push({ old, new: after.status.leader ?? -1, electionMs: after.elapsedMs, fromMs });
-        else if (!run.options.signal.aborted)
+        const election = after && { leader: after.status.leader ?? -1, elapsedMs: after.elapsedMs };
+        kills.push({ node: old, atMs, election });
+        if (after === null && !run.options.signal.aborted)
           run.fail(`no leader within ${withinMs / 1000} s after node ${old} was killed`);
         await run.pause(300);
       });
@@ -177,27 +178,15 @@ async function runKillLeader(run: TestRun, options: ExperimentOptions): Promise<
     }
   };
   await run.underFaults(run.phase(phaseOf('mixed', options.durationMs, options)), killing());
-  const result = await run.finish();
-  /** Returns the longest gap that began within two seconds of the kill. */
-  const gapAfter = (fromMs: number): number =>
-    Math.max(
-      0,
-      ...result.measurements.gaps
-        .filter(gap => gap.toMs > fromMs && gap.fromMs < fromMs + GAP_WITHIN_MS)
-        .map(lengthOf),
-    );
-  const table: ExperimentTable = {
-    title: 'Leader killed',
-    columns: ['round', 'killed', 'new leader', 'election ms', 'gap ms'],
-    rows: rows.map((row, index) => [
-      index + 1,
-      row.old,
-      row.new,
-      round1(row.electionMs),
-      round1(gapAfter(row.fromMs)),
-    ]),
-  };
-  return { ...result, table };
+  return run.finish(measured => killLeaderTable(kills, measured));
+}
+
+/** A step that is interrupted lasts less than planned. */
+async function runStep(run: TestRun, value: number, phase: PhaseOptions): Promise<Step> {
+  const startMs = run.nowMs();
+  await run.phase(phase);
+  const elapsedMs = run.load.isStopped ? run.nowMs() - startMs : phase.durationMs;
+  return { value, phase: phase.name, durationMs: Math.min(phase.durationMs, elapsedMs) };
 }
 
 export const VALUE_SIZES = [16, 256, 4_096, 65_536, 1_048_576] as const;
@@ -205,25 +194,14 @@ export const VALUE_SIZES = [16, 256, 4_096, 65_536, 1_048_576] as const;
 async function runValueSizes(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
   const durationMs = options.durationMs / VALUE_SIZES.length;
   run.probes.start();
+  const steps: Step[] = [];
   for (const bytes of VALUE_SIZES) {
+    if (run.options.signal.aborted) break;
     const phase = phaseOf('put-then-get', durationMs, options);
-    await run.phase({ ...phase, name: `${bytes} bytes`, valueBytes: bytes });
+    steps.push(await runStep(run, bytes, { ...phase, name: `${bytes} bytes`, valueBytes: bytes }));
   }
-  const result = await run.finish();
-  const rows = VALUE_SIZES.map(bytes => {
-    const operations = phaseNamed(result, `${bytes} bytes`);
-    const put = operations.find(({ op }) => op === 'put');
-    const get = operations.find(({ op }) => op === 'get');
-    const perSecond = (count = 0): number => Math.round(count / (durationMs / 1000));
-    const speed = [perSecond(put?.ok), round1(put?.p50Ms ?? 0), round1(put?.p99Ms ?? 0)];
-    return [bytes, ...speed, perSecond(get?.ok), round1(get?.p50Ms ?? 0), round1(get?.p99Ms ?? 0)];
-  });
-  const columns = ['bytes', 'puts/s', 'put p50 ms', 'put p99 ms', 'gets/s', 'get p50 ms', 'get p99 ms'];
-  return { ...result, table: { title: 'Value size', columns, rows } };
+  return run.finish(measured => valueSizeTable(steps, measured));
 }
-
-const phaseNamed = (result: TestResult, name: string) =>
-  result.measurements.byPhase.find(({ phase }) => phase === name)?.operations ?? [];
 
 /** Kills nodes one after the other under load. Operations must continue as long as a majority is up. */
 async function runKillNodes(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
@@ -231,7 +209,7 @@ async function runKillNodes(run: TestRun, options: ExperimentOptions): Promise<T
   const minority = Math.floor((size - 1) / 2);
   const max = Math.min(options.kill ?? minority, size - 1);
   const stepMs = options.durationMs / (max + 1);
-  const rows: (readonly (string | number)[])[] = [];
+  const steps: Step[] = [];
   const killedAtMs: number[] = [];
   for (let dead = 0; dead <= max && !run.options.signal.aborted; dead++) {
     if (dead > 0) {
@@ -239,34 +217,14 @@ async function runKillNodes(run: TestRun, options: ExperimentOptions): Promise<T
       await run.cluster.controls?.execute('kill random');
     }
     const name = `${dead} of ${size} dead`;
-    await run.phase({ ...phaseOf('mixed', stepMs, options), name });
-    const { ok, p50Ms, p99Ms, failed, unknown } = await phaseTotals(run, name);
+    const before = run.load.counts().ok;
+    steps.push(await runStep(run, dead, { ...phaseOf('mixed', stepMs, options), name }));
     const serves = dead <= minority;
-    if (serves && ok === 0 && !run.options.signal.aborted)
+    if (serves && run.load.counts().ok === before && !run.options.signal.aborted)
       run.fail(`no call was acknowledged with ${dead} of ${size} nodes down`);
-    rows.push([dead, Math.round(ok / (stepMs / 1000)), round1(p50Ms), round1(p99Ms), failed, unknown]);
   }
   for (const fromMs of killedAtMs) {
     run.nemesis?.record({ kind: 'kill', line: 'kill random', fromMs, toMs: run.nowMs() });
   }
-  const columns = ['dead', 'acknowledged/s', 'p50 ms', 'p99 ms', 'refused', 'unknown'];
-  return run.finish({ title: `Nodes killed, of ${size}`, columns, rows });
-}
-
-async function phaseTotals(run: TestRun, name: string) {
-  const { byPhase } = measureHistory(run.options.historyPath, run.nowMs());
-  const operations = byPhase.find(({ phase }) => phase === name)?.operations ?? [];
-  const sum = (of: (counts: (typeof operations)[number]) => number): number =>
-    operations.reduce((total, counts) => total + of(counts), 0);
-  const medians = operations.filter(({ timed }) => timed > 0).map(({ p50Ms }) => p50Ms);
-  return {
-    ok: sum(({ ok }) => ok),
-    failed: sum(({ failed }) => failed),
-    unknown: sum(({ unknown }) => unknown),
-    p50Ms: quantile(
-      medians.sort((a, b) => a - b),
-      0.5,
-    ),
-    p99Ms: Math.max(0, ...operations.map(({ p99Ms }) => p99Ms)),
-  };
+  return run.finish(measured => killNodesTable(steps, size, measured));
 }

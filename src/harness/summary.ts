@@ -13,8 +13,10 @@ import { isConversation } from './conversations/recording.js';
 import { MAX_LOST } from './guarantees/key-histories.js';
 import { guaranteesText } from './guarantees/verdict-text.js';
 import { READS } from './history/history.js';
-import { lengthOf, type Measurements, type OperationCounts, type PhaseCounts } from './load/measure.js';
+import { lengthOf } from './load/gaps.js';
+import type { Measurements, OperationCounts, PhaseCounts } from './load/measure.js';
 import { isBehind, unsentCalls } from './load/open-loop.js';
+import { perSecond } from './load/window-figures.js';
 import type { RunMetadata } from './run-metadata.js';
 import type { ExperimentTable, TestResult } from './test-run.js';
 
@@ -226,7 +228,7 @@ const latencyTables = (result: TestResult): readonly string[] =>
 export function callsPerSecond(measurements: Measurements): number {
   const { speed, ok } = measurements;
   const calls = speed === undefined ? ok : speed.reads.ok + speed.writes.ok;
-  return Math.round((1000 * calls) / Math.max(1, lengthOf(speed ?? measurements)));
+  return Math.round(perSecond(calls, speed ?? measurements));
 }
 
 function operationsLine(measurements: Measurements): string {

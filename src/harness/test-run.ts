@@ -19,12 +19,13 @@ import { brokenIn } from './guarantees/verdict-text.js';
 import type { Judgement } from './judge.js';
 import { deleteKeys, type LeftKeys } from './load/clean-up.js';
 import { TRIES_OF_A_READ } from './load/final-reads.js';
+import type { Gap } from './load/gaps.js';
 import type { LoadThreads } from './load/load.js';
 import { Load, type PhaseOptions } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
-import { type Gap, type Measurements, measureHistoryUntil } from './load/measure.js';
+import { type Measured, type Measurements, measureHistoryUntil } from './load/measure.js';
 import type { Backlog } from './load/open-loop.js';
-import { doubtAbout, doubtAboutShare, doubtAboutWrites } from './load/thin-evidence.js';
+import { doubtAbout, doubtAboutShare, doubtAboutWrites, timeoutAdvice } from './load/thin-evidence.js';
 import type { LostWrite } from './lost-writes.js';
 import { type FaultMix, Nemesis } from './nemesis.js';
 import { Observer, outagesIn, type Timeline } from './observer.js';
@@ -77,6 +78,8 @@ export interface ExperimentTable {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly (string | number)[])[];
 }
+
+type TableOf = (measured: Measured) => ExperimentTable | null;
 
 export interface TestResult {
   /** Whether no guarantee is broken, every key could be read, and there was something to check. */
@@ -309,7 +312,7 @@ export class TestRun {
   }
 
   /** Removes all faults, reads every key, and checks the history. This ends the run. */
-  async finish(table: ExperimentTable | null = null): Promise<TestResult> {
+  async finish(tableOf: TableOf = () => null): Promise<TestResult> {
     const untilMs = this.#conversationPhase?.fromMs ?? this.nowMs();
     const deadline = this.#deadline;
     try {
@@ -320,7 +323,7 @@ export class TestRun {
       // The check keeps this thread busy, so it runs beside the clean-up only if time is short.
       await unlessAborted(leaving, deadline.waiting);
       deadline.release();
-      const result = await this.#check(untilMs, unreadKeys, this.#observer?.timeline ?? null, table);
+      const result = await this.#check(untilMs, unreadKeys, this.#observer?.timeline ?? null, tableOf);
       return { ...result, ...(await leaving), startingFaults: this.#userFaults?.starting ?? [] };
     } finally {
       await this.close();
@@ -423,17 +426,18 @@ export class TestRun {
     untilMs: number,
     unreadKeys: readonly string[],
     timeline: Timeline | null,
-    table: ExperimentTable | null,
+    tableOf: TableOf,
   ): Promise<TestResult> {
     const { historyPath } = this.options;
     const hasProbes = this.probes.haveStarted;
     const startedAt = performance.now();
-    const [{ check, lost, checkedWrites = 0, guarantees, checkMs }, measurements] = await Promise.all([
+    const [{ check, lost, checkedWrites = 0, guarantees, checkMs }, measured] = await Promise.all([
       this.#judge().then(judgement => ({ ...judgement, checkMs: performance.now() - startedAt })),
       measureHistoryUntil(this.#deadline.checking, historyPath, untilMs, {
         speedPhases: hasProbes ? this.#phasesWithoutProbes : [],
       }),
     ]);
+    const { measurements } = measured;
     const reasons = [...this.#expectationsBroken];
     if (check.verdict === 'not-linearizable')
       reasons.push(
@@ -454,15 +458,17 @@ export class TestRun {
         ? [{ fromMs: 0, toMs: this.nowMs() }]
         : [...faults, ...outagesIn(timeline ?? { roles: [] })],
     );
-    const doubt =
-      (this.options.signal.aborted ? 'the test was interrupted' : null) ??
-      this.#doubt ??
-      (check.verdict === 'undecided' ? 'the history is undecided' : null) ??
+    const thinEvidence =
       doubtAbout(measurements.ok, measurements.operations) ??
       doubtAboutWrites(measurements.byOperation) ??
       (mayFailMostly ? null : doubtAboutShare(measurements, faults)) ??
       (this.options.mayOverload === true ? null : doubtAboutEndings(conversations)) ??
       this.probes.doubtAbout(guarantees);
+    const doubt =
+      (this.options.signal.aborted ? 'the test was interrupted' : null) ??
+      this.#doubt ??
+      (check.verdict === 'undecided' ? 'the history is undecided' : null) ??
+      (thinEvidence === null ? null : thinEvidence + timeoutAdvice(measurements, this.options));
     const isUndecided = doubt !== null && reasons.length === 0;
     if (doubt !== null) reasons.push(doubt);
     if (reasons.length > 0 && measurements.toMs < untilMs)
@@ -486,7 +492,7 @@ export class TestRun {
       faults,
       userFaults,
       timeline,
-      table,
+      table: tableOf(measured),
       checkMs,
     };
   }

@@ -78,7 +78,7 @@ test('a longer election timeout makes the failover longer when the leader is kil
   const { code, stdout, stderr } = raftkv(...line.split(' '));
   assert.is(code, 0, stdout + stderr);
   assert.match(stdout, /Not\smodelled\sare\sprocessor\stime/);
-  assert.match(stdout, /^election_timeout_start=100ms has the shortest failover/m);
+  assert.match(stdout, /^election_timeout_start=100ms probably has the shortest failover/m);
   assert.equal(readdirSync(report).sort(), [
     'elections.svg',
     'errors.svg',

@@ -1,7 +1,12 @@
 /** Tests that a test of a store proves nothing if too few calls were answered. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { doubtAbout, doubtAboutShare, doubtAboutWrites } from '../../src/harness/load/thin-evidence.js';
+import {
+  doubtAbout,
+  doubtAboutShare,
+  doubtAboutWrites,
+  timeoutAdvice,
+} from '../../src/harness/load/thin-evidence.js';
 import { reportPage } from '../../src/harness/report/page.js';
 import { description, result } from './report/sample-report.js';
 
@@ -19,14 +24,21 @@ test('a run in which almost no call was acknowledged proves nothing, unless its 
   });
   const killed = (toMs: number) => [{ kind: 'kill', line: 'kill 0', fromMs: 1_000, toMs }];
   const slow = runOf(4, { timeout: 1_920 });
-  assert.is(
-    doubtAboutShare(slow, []),
-    'only 80 of 2000 calls were acknowledged, and no fault explains that; on a slow machine, raise --timeout',
-  );
+  assert.is(doubtAboutShare(slow, []), 'only 80 of 2000 calls were acknowledged, and no fault explains that');
   assert.match(doubtAboutShare(slow, killed(2_000)) ?? '', 'only 80 of 2000');
   assert.is(doubtAboutShare(slow, killed(19_000)), null);
   assert.is(doubtAboutShare(runOf(10, { timeout: 1_800 }), []), null);
   assert.is(doubtAboutShare(runOf(4, { conflict: 1_920 }), []), null);
+});
+
+test('the advice on timeouts comes only if they have taken much of the time', () => {
+  const adviceAfter = (timeout: number): string =>
+    timeoutAdvice(
+      { ...result.measurements, toMs: 5_000, operations: 40, errors: { timeout } },
+      { clients: 1, timeoutMs: 600 },
+    );
+  assert.match(adviceAfter(6), /6 calls timed out.*--timeout.*--seconds/);
+  assert.is(adviceAfter(1), '');
 });
 
 test('the page of such a test says UNDECIDED', () => {

@@ -5,7 +5,8 @@
  */
 import { isOfHistory } from '../../cluster/chaos/language/condition.js';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import { type Gap, type Measurements, measureHistory } from '../../harness/load/measure.js';
+import type { Gap } from '../../harness/load/gaps.js';
+import { type Measurements, measureHistory } from '../../harness/load/measure.js';
 
 interface History {
   readonly path: string;

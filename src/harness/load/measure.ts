@@ -6,14 +6,17 @@
 import { isProbeCall, type OperationOutcome, READS } from '../history/history.js';
 import { readLinesInSteps } from '../history/history-file.js';
 import { runSteps, runStepsUntil, type Steps } from '../steps.js';
+import type { Gap } from './gaps.js';
 import { MARKER_PHASE } from './markers.js';
+import { PhaseCalls } from './phase-calls.js';
 import type { RecordedOperation } from './socket-client.js';
+import { type EndedCall, figuresOf, Tally, type WindowFigures } from './window-figures.js';
 
-type OutcomeName = 'ok' | 'failed' | 'unknown';
+type OutcomeName = EndedCall['outcome'];
 
 /** The times are 0 if no call counts. */
 interface Latency {
-  /** Number of calls that count for the latency (`countsForLatency`). */
+  /** Number of calls that count for the latency. */
   readonly timed: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -36,12 +39,6 @@ interface Window {
   readonly unknown: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-}
-
-/** A period in which no operation was acknowledged. */
-export interface Gap {
-  readonly fromMs: number;
-  readonly toMs: number;
 }
 
 interface LatencyPoint {
@@ -100,63 +97,29 @@ export interface Measurements {
   readonly readsByKey: ReadonlyMap<string, number>;
 }
 
-/** Minimum length of a gap. */
-export const GAP_MS = 100;
+/** The figures of a history, and its calls for the figures of other windows. */
+export interface Measured {
+  readonly measurements: Measurements;
+  readonly calls: PhaseCalls;
+}
+
 const MAX_POINTS = 6_000;
 
 /** Name of a phase that is checked, but not measured. */
 export const WARM_UP_PHASE = 'warm-up';
 
-/**
- * A call that timed out counts with the time that its client waited, and so does any other slow failure. Without them, a store would look
- * faster the more calls it leaves unanswered. A quick rejection does not count, because it would make a store without a leader look fast.
- */
-export const countsForLatency = ({
-  outcome,
-  error,
-  latencyMs,
-}: Pick<TimedCall, 'outcome' | 'error' | 'latencyMs'>): boolean =>
-  outcome === 'ok' || error === 'timeout' || error === 'TIMEOUT' || latencyMs >= GAP_MS;
-
 const NAMES: Readonly<Record<string, OutcomeName>> = { true: 'ok', false: 'failed', unknown: 'unknown' };
 const outcomeName = (ok: OperationOutcome): OutcomeName => NAMES[String(ok)] ?? 'unknown';
 
-/** Returns a quantile. `values` must be sorted. */
-export function quantile(values: ArrayLike<number>, share: number): number {
-  return values[Math.min(values.length - 1, Math.floor(values.length * share))] ?? 0;
-}
-
-class Tally {
-  ok = 0;
-  failed = 0;
-  unknown = 0;
-  readonly latenciesMs: number[] = [];
-
-  /** @param latencyMs null if the call does not count for the latency */
-  add(outcome: OutcomeName, latencyMs: number | null): void {
-    this[outcome] += 1;
-    if (latencyMs !== null) this.latenciesMs.push(latencyMs);
-  }
-
-  addAll(other: Tally): void {
-    for (const outcome of Object.values(NAMES)) this[outcome] += other[outcome];
-    for (const latencyMs of other.latenciesMs) this.latenciesMs.push(latencyMs);
-  }
-
-  summary(): Speed {
-    const sorted = new Float64Array(this.latenciesMs).sort();
-    const { ok, failed, unknown } = this;
-    return {
-      ok,
-      failed,
-      unknown,
-      timed: sorted.length,
-      p50Ms: quantile(sorted, 0.5),
-      p99Ms: quantile(sorted, 0.99),
-      maxMs: sorted[sorted.length - 1] ?? 0,
-    };
-  }
-}
+const speedOf = ({ ok, failed, unknown, timed, p50, p99, max }: WindowFigures): Speed => ({
+  ok,
+  failed,
+  unknown,
+  timed,
+  p50Ms: p50?.ms ?? 0,
+  p99Ms: p99?.ms ?? 0,
+  maxMs: max?.ms ?? 0,
+});
 
 export interface MeasureOptions {
   /** Added to all times in the history. */
@@ -184,7 +147,7 @@ export async function measureHistoryUntil(
   path: string,
   untilMs: number,
   options: MeasureOptions,
-): Promise<Measurements> {
+): Promise<Measured> {
   const collector = new Collector(untilMs, options);
   const isStopped =
     (await runStepsUntil(
@@ -192,7 +155,7 @@ export async function measureHistoryUntil(
       signal,
     )) === null;
   if (isStopped) collector.endEarly();
-  return collector.result();
+  return { measurements: collector.result(), calls: collector.calls };
 }
 
 type RecordedLine = Pick<
@@ -204,15 +167,9 @@ type RecordedLine = Pick<
 };
 
 /** A call with its times on the clock of the history. */
-export interface TimedCall extends Pick<RecordedOperation, 'op' | 'key' | 'node' | 'phase'> {
-  readonly outcome: OutcomeName;
-  readonly error: string | undefined;
+export interface TimedCall extends EndedCall, Pick<RecordedOperation, 'op' | 'key' | 'node' | 'phase'> {
   readonly errorText?: string | undefined;
   readonly callMs: number;
-  /** Time of the reply, or the time at which the client gave up. */
-  readonly returnMs: number;
-  /** Counts from the moment at which the call was due. */
-  readonly latencyMs: number;
 }
 
 /** Reads the calls that are measured: all except the warm-up, the probes, the markers and the final reads. */
@@ -254,32 +211,20 @@ function readCallsInSteps(path: string, take: (call: TimedCall) => void): Steps 
   return readLinesInSteps(path, { onLine });
 }
 
-interface PhaseTally {
-  readonly tallies: Map<string, Tally>;
-  fromMs: number;
-  toMs: number;
-}
-
 class Collector {
+  readonly calls = new PhaseCalls();
   #untilMs: number;
   readonly #speedPhases: readonly string[];
   readonly #offsetMs: number;
   readonly #idle: readonly Gap[];
   readonly #windowMs: number;
-  readonly #total = new Tally();
-  readonly #reads = new Tally();
-  readonly #writes = new Tally();
-  readonly #byPhase = new Map<string, PhaseTally>();
-  readonly #byOperation = new Map<string, Tally>();
   readonly #windows: Tally[] = [];
   readonly #errors: Record<string, number> = {};
   readonly #unknownErrors: Record<string, number> = {};
   readonly #errorTexts: Record<string, string> = {};
-  readonly #acknowledgedMs: number[] = [];
   readonly #points: LatencyPoint[] = [];
   readonly #readsByKey = new Map<string, number>();
   #seen = 0;
-  #fromMs = Number.POSITIVE_INFINITY;
 
   constructor(untilMs: number, { offsetMs = 0, idle = [], speedPhases = [] }: MeasureOptions) {
     this.#speedPhases = speedPhases;
@@ -293,87 +238,77 @@ class Collector {
     const { op, key, phase, outcome, error, latencyMs } = call;
     const callMs = call.callMs + this.#offsetMs;
     const returnMs = call.returnMs + this.#offsetMs;
-    this.#fromMs = Math.min(this.#fromMs, callMs);
-    const countedMs = countsForLatency(call) ? latencyMs : null;
-    this.#total.add(outcome, countedMs);
-    (READS.has(op) ? this.#reads : this.#writes).add(outcome, countedMs);
-    tallyOf(this.#byOperation, op).add(outcome, countedMs);
-    const inPhase = this.#byPhase.get(phase) ?? { tallies: new Map(), fromMs: callMs, toMs: returnMs };
-    this.#byPhase.set(phase, inPhase);
-    inPhase.fromMs = Math.min(inPhase.fromMs, callMs);
-    inPhase.toMs = Math.max(inPhase.toMs, returnMs);
-    tallyOf(inPhase.tallies, op).add(outcome, countedMs);
-    this.#windowAt(outcome === 'unknown' ? callMs : returnMs).add(outcome, countedMs);
+    const shifted = { op, phase, outcome, error, callMs, returnMs, latencyMs };
+    this.calls.add(shifted);
+    this.#windowAt(outcome === 'unknown' ? callMs : returnMs).add(shifted);
     if (error !== undefined) this.#errors[error] = (this.#errors[error] ?? 0) + 1;
     if (error !== undefined && outcome === 'unknown')
       this.#unknownErrors[error] = (this.#unknownErrors[error] ?? 0) + 1;
     if (error !== undefined && call.errorText !== undefined) this.#errorTexts[error] ??= call.errorText;
-    if (outcome === 'ok') {
-      this.#acknowledgedMs.push(returnMs);
-      if (READS.has(op)) this.#readsByKey.set(key, (this.#readsByKey.get(key) ?? 0) + 1);
-    }
+    if (outcome === 'ok' && READS.has(op)) this.#readsByKey.set(key, (this.#readsByKey.get(key) ?? 0) + 1);
     this.#sample({ atMs: callMs, latencyMs, op, outcome });
   }
 
   endEarly(): void {
-    this.#untilMs = Math.max(0, ...[...this.#byPhase.values()].map(({ toMs }) => toMs));
+    this.#untilMs = this.calls.periodOf().toMs;
   }
 
   result(): Measurements {
-    const speed = this.#speedIn(this.#speedPhases);
-    const { ok, failed, unknown, ...latency } = this.#total.summary();
-    const fromMs = Number.isFinite(this.#fromMs) ? this.#fromMs : 0;
-    const gaps = this.#gaps(fromMs);
-    const longest = gaps.reduce((best, gap) => (lengthOf(gap) > lengthOf(best) ? gap : best), {
-      fromMs,
-      toMs: fromMs,
-    });
+    const { calls } = this;
+    const period = { fromMs: calls.periodOf().fromMs, toMs: this.#untilMs };
+    const total = figuresOf(calls.select(), period, { idle: this.#idle });
+    const { ok, failed, unknown, ...latency } = speedOf(total);
+    const phases = this.#speedPhases;
+    const hasSpeed = phases.some(phase => calls.phases.includes(phase));
     return {
       operations: ok + failed + unknown,
       ok,
       failed,
       unknown,
-      fromMs,
-      toMs: this.#untilMs,
+      ...period,
       latency,
-      reads: this.#reads.summary(),
-      writes: this.#writes.summary(),
-      byOperation: countsOf(this.#byOperation),
-      byPhase: [...this.#byPhase].map(([phase, { tallies, fromMs, toMs }]) => ({
+      ...this.#speedsIn(calls.phases),
+      byPhase: calls.phases.map(phase => ({
         phase,
-        fromMs,
-        toMs,
-        operations: countsOf(tallies),
+        ...calls.periodOf([phase]),
+        operations: this.#operationsIn([phase]),
       })),
       errors: this.#errors,
       unknownErrors: this.#unknownErrors,
       errorTexts: this.#errorTexts,
-      windows: Array.from(this.#windows, tally => (tally ?? new Tally()).summary()),
+      windows: Array.from(this.#windows, (tally, index) =>
+        speedOf(
+          figuresOf([tally ?? new Tally()], {
+            fromMs: index * this.#windowMs,
+            toMs: (index + 1) * this.#windowMs,
+          }),
+        ),
+      ),
       windowMs: this.#windowMs,
-      longestGap: longest,
-      gaps: gaps.filter(gap => lengthOf(gap) >= GAP_MS),
+      longestGap: total.longestGap,
+      gaps: total.gaps,
       points: this.#points.sort((a, b) => a.atMs - b.atMs),
       readsByKey: this.#readsByKey,
-      ...(speed !== null && { speed }),
+      ...(hasSpeed && { speed: { phases, ...calls.periodOf(phases), ...this.#speedsIn(phases) } }),
     };
   }
 
-  #speedIn(phases: readonly string[]): SpeedAlone | null {
-    const parts = phases.flatMap(phase => this.#byPhase.get(phase) ?? []);
-    if (parts.length === 0) return null;
-    const [reads, writes, byOperation] = [new Tally(), new Tally(), new Map<string, Tally>()];
-    for (const [op, tally] of parts.flatMap(({ tallies }) => [...tallies])) {
-      (READS.has(op) ? reads : writes).addAll(tally);
-      tallyOf(byOperation, op).addAll(tally);
-    }
+  #speedsIn(phases: readonly string[]): Pick<SpeedAlone, 'reads' | 'writes' | 'byOperation'> {
     return {
-      phases,
-      fromMs: Math.min(...parts.map(({ fromMs }) => fromMs)),
-      toMs: Math.max(...parts.map(({ toMs }) => toMs)),
-      reads: reads.summary(),
-      writes: writes.summary(),
-      byOperation: countsOf(byOperation),
+      reads: this.#speedIn(phases, op => READS.has(op)),
+      writes: this.#speedIn(phases, op => !READS.has(op)),
+      byOperation: this.#operationsIn(phases),
     };
+  }
+
+  #operationsIn(phases: readonly string[]): readonly OperationCounts[] {
+    return this.calls
+      .operationsOf(phases)
+      .map(op => ({ op, ...this.#speedIn(phases, other => other === op) }));
+  }
+
+  #speedIn(phases: readonly string[], isWanted: (op: string) => boolean): Speed {
+    return speedOf(figuresOf(this.calls.select(phases, isWanted), this.calls.periodOf(phases)));
   }
 
   #windowAt(atMs: number): Tally {
@@ -381,12 +316,6 @@ class Collector {
     const tally = this.#windows[window] ?? new Tally();
     this.#windows[window] = tally;
     return tally;
-  }
-
-  #gaps(fromMs: number): Gap[] {
-    const times = [fromMs, ...this.#acknowledgedMs.sort((a, b) => a - b), this.#untilMs];
-    const gaps = times.slice(1).map((toMs, index) => ({ fromMs: times[index] ?? toMs, toMs }));
-    return this.#idle.length === 0 ? gaps : gaps.flatMap(gap => withoutIdle(gap, this.#idle));
   }
 
   /** Reservoir sampling: every call is equally likely to be kept, whatever its outcome. */
@@ -412,29 +341,3 @@ const LONGEST_WINDOW_MS = 60_000;
 
 const windowFor = (lastsMs: number): number =>
   WINDOWS.find(([upToMs]) => lastsMs <= upToMs)?.[1] ?? LONGEST_WINDOW_MS;
-
-/** Returns the parts of the gap in which clients were calling. */
-function withoutIdle(gap: Gap, idle: readonly Gap[]): readonly Gap[] {
-  const parts: Gap[] = [];
-  let { fromMs } = gap;
-  for (const pause of idle) {
-    if (pause.toMs <= fromMs || pause.fromMs >= gap.toMs) continue;
-    if (pause.fromMs > fromMs) parts.push({ fromMs, toMs: pause.fromMs });
-    fromMs = pause.toMs;
-  }
-  if (fromMs < gap.toMs) parts.push({ fromMs, toMs: gap.toMs });
-  return parts;
-}
-
-export const lengthOf = (gap: Gap): number => gap.toMs - gap.fromMs;
-
-function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
-  const known = tallies.get(name);
-  if (known !== undefined) return known;
-  const tally = new Tally();
-  tallies.set(name, tally);
-  return tally;
-}
-
-const countsOf = (tallies: ReadonlyMap<string, Tally>): OperationCounts[] =>
-  [...tallies].map(([op, tally]) => ({ op, ...tally.summary() })).sort((a, b) => a.op.localeCompare(b.op));

@@ -3,8 +3,10 @@
  *
  * @module
  */
+import { plainCount } from '../../base/text/count.js';
 import type { FaultPeriod } from '../../contract/faults/fault-period.js';
 import { READS } from '../history/history.js';
+import { lengthOf } from './gaps.js';
 import type { Measurements, OperationCounts } from './measure.js';
 
 /** With fewer replies, a wrong store can look like a correct one. */
@@ -42,8 +44,21 @@ export function doubtAboutShare(
   const calls = calm.reduce((sum, window) => sum + window.ok + window.failed + window.unknown, 0);
   const acknowledged = calm.reduce((sum, window) => sum + window.ok, 0);
   if (calls < MIN_ANSWERS || acknowledged >= MIN_SHARE * calls) return null;
-  const advice = 2 * (errors.timeout ?? 0) > operations ? '; on a slow machine, raise --timeout' : '';
-  return `only ${ok} of ${operations} calls were acknowledged, and no fault explains that${advice}`;
+  return `only ${ok} of ${operations} calls were acknowledged, and no fault explains that`;
+}
+
+/** Timeouts have used up a test if its clients have spent this share of their time in them. */
+const MAX_WAITING_SHARE = 1 / 3;
+
+/** Returns advice that continues a doubt, if timeouts explain it. Otherwise returns an empty text. */
+export function timeoutAdvice(
+  measurements: Measurements,
+  { clients, timeoutMs }: { readonly clients: number; readonly timeoutMs: number },
+): string {
+  const timeouts = measurements.errors.timeout ?? 0;
+  const tookLong = timeouts * timeoutMs > MAX_WAITING_SHARE * clients * lengthOf(measurements);
+  if (!tookLong && 2 * timeouts <= measurements.operations) return '';
+  return `; ${plainCount(timeouts, 'call')} timed out, so raise --timeout on a slow machine, and --seconds`;
 }
 
 export const NO_WRITE = 'no write was acknowledged, so the test proves nothing about writes';

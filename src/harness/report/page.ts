@@ -12,7 +12,7 @@ import { isConversation } from '../conversations/recording.js';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.js';
 import { clientText, READS } from '../history/history.js';
 import { intervalsOf, operationText } from '../history/picture.js';
-import { lengthOf } from '../load/measure.js';
+import { lengthOf } from '../load/gaps.js';
 import { isRace } from '../probes/races/check-race.js';
 import {
   callsPerSecond,

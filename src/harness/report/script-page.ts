@@ -6,7 +6,8 @@
 
 import { plainCount } from '../../base/text/count.js';
 import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import { lengthOf, type Measurements } from '../load/measure.js';
+import { lengthOf } from '../load/gaps.js';
+import type { Measurements } from '../load/measure.js';
 import type { Timeline } from '../observer.js';
 import type { RunMetadata } from '../run-metadata.js';
 import { timeScale } from './chart.js';

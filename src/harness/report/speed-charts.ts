@@ -5,7 +5,8 @@
  */
 
 import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import { lengthOf, type Measurements } from '../load/measure.js';
+import { lengthOf } from '../load/gaps.js';
+import type { Measurements } from '../load/measure.js';
 import { chartHtml, round, type TimeScale, ticks } from './chart.js';
 import { escapeHtml, grouped } from './html.js';
 

@@ -6,7 +6,8 @@
 
 import { count } from '../../base/text/count.js';
 import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import { GAP_MS, lengthOf, type Measurements } from '../load/measure.js';
+import { GAP_MS, lengthOf } from '../load/gaps.js';
+import type { Measurements } from '../load/measure.js';
 import type { MatrixChange, Timeline } from '../observer.js';
 import { barHtml, chartHtml, seconds, type TimeScale } from './chart.js';
 import { embeddedJson, escapeHtml, grouped, heading, type Section, swatch, table } from './html.js';

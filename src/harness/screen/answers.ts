@@ -12,7 +12,9 @@ import {
   type GuaranteeVerdict,
   needsWorkload,
 } from '../guarantees/guarantees.js';
-import { lengthOf, type Speed } from '../load/measure.js';
+import { lengthOf } from '../load/gaps.js';
+import type { Speed } from '../load/measure.js';
+import { perSecond } from '../load/window-figures.js';
 import {
   commonestErrors,
   electionsOf,
@@ -69,12 +71,12 @@ const millisecondsOf = (ms: number): string => `${ms < 10 ? ms.toFixed(1) : grou
 
 /** Covers the phases in which the clients ran alone, if the test has such phases. */
 function speedText({ measurements }: TestResult): string {
-  const { fromMs, toMs, reads, writes } = measurements.speed ?? measurements;
-  const seconds = Math.max(0.001, (toMs - fromMs) / 1000);
+  const period = measurements.speed ?? measurements;
+  const { reads, writes } = period;
   const textOf = (speed: Speed | undefined, calls: string): string =>
     speed === undefined || speed.timed === 0
       ? `0 ${calls}/s`
-      : `${grouped(speed.ok / seconds)} ${calls}/s (median ${millisecondsOf(speed.p50Ms)})`;
+      : `${grouped(perSecond(speed.ok, period))} ${calls}/s (median ${millisecondsOf(speed.p50Ms)})`;
   return `${textOf(reads, 'reads')}, ${textOf(writes, 'writes')}`;
 }
 

@@ -9,11 +9,13 @@ import type { ClusterControls, TestControls } from '../../contract/faults/contro
 import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
 import type { ClusterUnderTest } from '../cluster-under-test.js';
 import { type ExperimentName, runExperiment } from '../experiments.js';
+import { GAP_MS, lengthOf } from '../load/gaps.js';
 import type { LoadThreads } from '../load/load.js';
-import { GAP_MS, lengthOf, readCalls, WARM_UP_PHASE } from '../load/measure.js';
+import { readCalls, WARM_UP_PHASE } from '../load/measure.js';
 import { unsentCalls } from '../load/open-loop.js';
 import type { FaultMix } from '../nemesis.js';
-import { type TestResult, TestRun } from '../test-run.js';
+import { medianOf, type Sample, sortedByTime } from '../samples.js';
+import { type ExperimentTable, type TestResult, TestRun } from '../test-run.js';
 import type { KeyDistribution } from '../workloads/key-space.js';
 import type { AnyWorkloadName } from '../workloads/workload-names.js';
 import { callFiguresOf } from './call-figures.js';
@@ -23,7 +25,6 @@ import type { Figure } from './figures.js';
 import { MeasuredTime } from './measured-time.js';
 import type { MeasuredCall } from './outages.js';
 import { isSpeedRising } from './rising-speed.js';
-import { medianOf, type Sample, sortedByTime } from './samples.js';
 import { ScriptExperiment, type ScriptParts } from './script-experiment.js';
 
 /** What all cells of a series have in common. */
@@ -73,8 +74,8 @@ export interface RunResult extends Readonly<Record<Figure, number | null>> {
   /** Calls of a fixed rate that were due, but had not left at the end. */
   readonly unsent: number;
   readonly throughput: number;
-  readonly errors: number;
-  readonly elections: number;
+  /** The steps of `kill-nodes`, or the sizes of `value-size`. */
+  readonly table?: ExperimentTable;
   readonly failovers: readonly Sample[];
   /** The figures whose true value may be higher, because a call or a failover did not end in time. */
   readonly lowerBounds: readonly Figure[];
@@ -142,12 +143,8 @@ export async function runCell(
       durationMs: load.warmUpMs,
       readShare: settings.readShare,
     });
-    return resultOf(
-      await runMeasured({ run, controls, time, runScript }, task),
-      task,
-      time,
-      cluster.connect === undefined,
-    );
+    const result = await runMeasured({ run, controls, time, runScript }, task);
+    return withoutUnknownFigures(resultOf(result, task, time, cluster.connect === undefined), task);
   } finally {
     time.cancel();
     await run.close();
@@ -158,6 +155,9 @@ const workloadsOf = ({ settings, load }: RunTask): readonly AnyWorkloadName[] =>
   settings.script?.workloads ?? load.workloads;
 
 const rateOf = ({ settings, load }: RunTask): number | null => settings.rate ?? load.rate;
+
+const hasSteps = ({ experiment }: SeriesLoad): boolean =>
+  experiment === 'kill-nodes' || experiment === 'value-size';
 
 async function runMeasured(
   parts: Pick<ScriptParts, 'run' | 'controls' | 'time' | 'runScript'>,
@@ -187,8 +187,7 @@ async function runMeasured(
   }
   await setFaults(controls, settings);
   // Each step of these experiments waits for its last reply, so together they take a little longer than planned.
-  const hasSteps = experiment === 'kill-nodes' || experiment === 'value-size';
-  await time.begin(hasSteps ? null : durationMs);
+  await time.begin(hasSteps(load) ? null : durationMs);
   const limit = load.maxCalls === null ? undefined : limitCalls(run, load.maxCalls, time);
   try {
     const kill = load.kill === null ? {} : { kill: load.kill };
@@ -243,6 +242,24 @@ function verdictOf({ ok, isUndecided }: TestResult): RunVerdict {
   return isUndecided ? 'UNDECIDED' : 'FAIL';
 }
 
+/** A run of this length has all figures, whatever the election timeout. */
+const LONG_ENOUGH_MS = 1_000;
+
+/** In less than an election timeout, a cluster cannot lose its leader. The absence of errors, elections and outages then means nothing. */
+function withoutUnknownFigures(run: RunResult, { settings, load }: RunTask): RunResult {
+  const neededMs = Math.min(settings.config.electionTimeoutMaxMs, LONG_ENOUGH_MS);
+  if (load.experiment !== 'static' || Math.round(1000 * run.seconds) >= neededMs) return run;
+  const lowerBounds = run.lowerBounds.filter(figure => figure !== 'longestOutageMs');
+  return {
+    ...run,
+    errors: null,
+    elections: null,
+    unavailableShare: null,
+    longestOutageMs: null,
+    lowerBounds,
+  };
+}
+
 function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isReal: boolean): RunResult {
   const { period } = time;
   const { backlogs = [], script } = result;
@@ -250,7 +267,7 @@ function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isR
   readCalls(task.historyPath, ({ op, node, outcome, error, returnMs, latencyMs }) =>
     recorded.push({ op, node, outcome, error, returnMs, latencyMs }),
   );
-  const { calls, acknowledged, acknowledgedWrites, errors, p50, p99, outages } = callFiguresOf(recorded, {
+  const { calls, perSecond, acknowledgedWrites, errors, p50, p99, outages } = callFiguresOf(recorded, {
     period,
     backlogs: rateOf(task) === null ? null : backlogs,
     clients: task.settings.clients,
@@ -280,7 +297,7 @@ function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isR
     seconds: durationMs / 1000,
     calls,
     unsent: unsentCalls(backlogs),
-    throughput: durationMs === 0 ? 0 : acknowledged / (durationMs / 1000),
+    throughput: perSecond,
     p50Ms: p50?.ms ?? null,
     p99Ms: p99?.ms ?? null,
     errors,
@@ -295,6 +312,7 @@ function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isR
     ...(outages.at(-1)?.toMs === period.toMs && { endsInOutage: true }),
     ...(script !== undefined && script.notes.length > 0 && { notes: script.notes }),
     ...(script?.failure && { explanation: script.failure.explanation }),
+    ...(hasSteps(task.load) && result.table !== null && { table: result.table }),
     ...(isRising && { isSpeedRising: true }),
   };
 }

@@ -88,6 +88,13 @@ export function numberText(value: number): string {
   return value.toLocaleString('en-US', digits);
 }
 
+/** Formats durations: `3` or `0.021-0.2`. */
+export function secondsText({ min, max }: { readonly min: number; readonly max: number }): string {
+  const textOf = (seconds: number): string =>
+    String(Number(seconds < 1 ? seconds.toPrecision(2) : seconds.toFixed(1)));
+  return [...new Set([min, max].map(textOf))].join('-');
+}
+
 /** Formats the value of a figure: `12.3`, `≥600` or `4.5%`. */
 export function figureText(figure: Figure, value: number, isLowerBound = false): string {
   const text = FIGURE_ROWS[figure].kind === 'share' ? `${numberText(100 * value)}%` : numberText(value);

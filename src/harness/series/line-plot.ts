@@ -4,10 +4,10 @@
  * @module
  */
 import { FIGURE_ROWS, type Figure, figureText, numberText } from './figures.js';
-import { type Axis, fittingAxis, linearAxis, nameAxis, parameterAxis } from './plot-axes.js';
+import { type Axis, fittingAxis, nameAxis, parameterAxis, scaleEndOf } from './plot-axes.js';
 import { type Place, Plot, signsOfVerdict } from './plot-frame.js';
-import type { PlotLayout } from './presentation.js';
-import type { CellResult } from './series.js';
+import { lengthWarnings, type PlotLayout } from './presentation.js';
+import { type CellResult, isPartial } from './series.js';
 
 /** Distance of the first and last number from the ends of the horizontal axis. */
 const INSET = 28;
@@ -16,15 +16,20 @@ const SLOT_SHARE = 0.6;
 
 function figureAxis(cells: readonly CellResult[], figure: Figure): Axis {
   const spreads = cells.flatMap(cell => cell[figure] ?? []);
-  const values = spreads.flatMap(({ min, median, max }) => [min, median, max]);
+  const values = [...spreads.flatMap(({ min, median }) => [min, median]), scaleEndOf(spreads)];
   const format = (value: number): string => figureText(figure, value);
-  const { kind } = FIGURE_ROWS[figure];
-  if (kind !== 'amount') return linearAxis(Math.max(0, ...values), format, kind === 'count');
-  return fittingAxis(
-    values,
-    spreads.map(({ median }) => median),
-    format,
-  );
+  const medians = spreads.map(({ median }) => median);
+  return fittingAxis(values, medians, format, FIGURE_ROWS[figure].kind === 'count');
+}
+
+/** These figures depend on the length of a run. */
+const BY_LENGTH: readonly Figure[] = ['errors', 'elections', 'unavailableShare', 'longestOutageMs'];
+
+function notesOn(cells: readonly CellResult[], figure: Figure): readonly string[] {
+  if (!BY_LENGTH.includes(figure)) return [];
+  const missing = cells.filter(cell => cell[figure] === null).length;
+  const absent = `No point for ${missing} of ${cells.length} cells: the runs were too short for this figure.`;
+  return [...lengthWarnings(cells), ...(missing === 0 ? [] : [absent])];
 }
 
 interface Point {
@@ -41,14 +46,14 @@ function draw(plot: Plot, line: number, points: readonly Point[], figure: Figure
   if (isJoined) plot.line(line, places);
   for (const { cell, x } of points) {
     const spread = cell[figure];
-    const signs = signsOfVerdict(cell.verdict);
+    const signs = [...signsOfVerdict(cell.verdict), ...(isPartial(cell, figure) ? ['partial' as const] : [])];
     if (spread === null) {
-      plot.signs([x, 0], signs);
+      plot.signs(line, [x, 0], signs);
       continue;
     }
     const { min, median, max, isLowerBound } = spread;
     const tooltip = `${figureText(figure, median, isLowerBound)} (${figureText(figure, min)} to ${figureText(figure, max)})`;
-    plot.whisker(line, x, min, max);
+    plot.whisker(line, x, min, max, figureText(figure, max));
     plot.point(line, [x, median], tooltip, isLowerBound ? ['above', ...signs] : signs);
   }
 }
@@ -71,6 +76,8 @@ export function linePlot(
       : nameAxis(labels),
     y: figureAxis(cells, figure),
     xTitle: name,
+    notes: notesOn(cells, figure),
+    isStaggered: isNumeric,
     inset: isNumeric ? INSET : 0,
     lines: lines.map(line => line.name),
   });

@@ -4,10 +4,10 @@
  * @module
  */
 import type { ClusterControls } from '../../contract/faults/controls.js';
-import type { Gap } from '../load/measure.js';
+import type { Gap } from '../load/gaps.js';
 import type { FailoverPeriod } from '../observer.js';
+import type { Sample } from '../samples.js';
 import { Routes } from './routes.js';
-import type { Sample } from './samples.js';
 
 /** The counters of the cluster at one moment. */
 interface Reading {

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { GAP_MS, type Gap, lengthOf, type TimedCall } from '../load/measure.js';
+import { GAP_MS, type Gap, lengthOf } from '../load/gaps.js';
+import type { TimedCall } from '../load/measure.js';
 import type { Backlog } from '../load/open-loop.js';
 
 /** What the figures need to know about a call. */

@@ -4,6 +4,7 @@
  * @module
  */
 import { ticks } from '../report/chart.js';
+import type { Spread } from './series.js';
 
 export interface AxisMark {
   readonly value: number;
@@ -50,20 +51,38 @@ function logarithmicAxis(lowest: number, highest: number, format: Format, hasZer
   };
 }
 
+const lowestPositive = (values: readonly number[]): number =>
+  values.reduce((lowest, value) => (value > 0 ? Math.min(lowest, value) : lowest), Number.POSITIVE_INFINITY);
+
+const highestOf = (values: readonly number[]): number =>
+  values.reduce((highest, value) => Math.max(highest, value), 0);
+
+/** A single run stretches an axis to at most this many times the highest median. */
+const MAX_STRETCH = 2;
+
+/** Returns the end of a scale that no single run can flatten. The runs beyond it need a mark. */
+export function scaleEndOf(spreads: readonly Spread[]): number {
+  const limit = MAX_STRETCH * highestOf(spreads.map(({ median }) => median));
+  const highest = highestOf(spreads.map(({ max }) => max));
+  return limit === 0 ? highest : Math.min(highest, limit);
+}
+
 /** An axis of measurements is logarithmic if the highest typical value is this many times the lowest. */
-const LOGARITHMIC_FROM = 30;
+const LOGARITHMIC_FROM = 15;
 
 /**
- * @param values everything that is drawn
+ * @param values what the axis must cover
  * @param typical the values that decide whether the axis is logarithmic, such as the medians
  */
-export function fittingAxis(values: readonly number[], typical: readonly number[], format: Format): Axis {
-  const lowestOf = (all: readonly number[]): number =>
-    all.reduce((lowest, value) => (value > 0 ? Math.min(lowest, value) : lowest), Number.POSITIVE_INFINITY);
-  const highestOf = (all: readonly number[]): number =>
-    all.reduce((highest, value) => Math.max(highest, value), 0);
-  if (highestOf(typical) < LOGARITHMIC_FROM * lowestOf(typical)) return linearAxis(highestOf(values), format);
-  return logarithmicAxis(lowestOf(values), highestOf(values), format, values.includes(0));
+export function fittingAxis(
+  values: readonly number[],
+  typical: readonly number[],
+  format: Format,
+  isCount = false,
+): Axis {
+  if (highestOf(typical) < LOGARITHMIC_FROM * lowestPositive(typical))
+    return linearAxis(highestOf(values), format, isCount);
+  return logarithmicAxis(lowestPositive(values), highestOf(values), format, values.includes(0));
 }
 
 /** The values of a parameter are crowded if two of them are closer than this share of the axis. */

@@ -23,6 +23,9 @@ const LEGEND_ROW = 20;
 const CHARACTER_WIDTH = 7.2;
 /** The text of a mark is not cut below this width. */
 const MIN_MARK_WIDTH = 8 * CHARACTER_WIDTH;
+/** Staggered lines are this far apart, unless all of them together would be wider than the limit. */
+const STAGGER = 5;
+const MAX_STAGGER = 44;
 const INK = '#17202b';
 const GRID = '#dfe4ea';
 
@@ -56,6 +59,16 @@ const SIGNS = {
     colour: INK,
     text: 'lower bound: the other failovers did not end in time',
   },
+  outlier: {
+    path: 'm-4 3l4-6l4 6',
+    colour: INK,
+    text: 'a run lies above the axis; the number is the highest',
+  },
+  partial: {
+    path: 'm7-12v8m-3.5-6l7 4m0-4l-7 4',
+    colour: INK,
+    text: 'only some runs of this cell have the figure',
+  },
   FAIL: { path: 'm-8-8l16 16m0-16l-16 16', colour: '#c00000', text: 'FAIL: a run of this cell failed' },
   UNDECIDED: {
     path: 'm-9 0a9 9 0 1 0 18 0a9 9 0 1 0-18 0',
@@ -65,6 +78,9 @@ const SIGNS = {
 } as const;
 
 export type Sign = keyof typeof SIGNS;
+
+/** Centres the signs that stand beside their point. */
+const LEGEND_SHIFTS: Partial<Record<Sign, Place>> = { above: [0, 10], beyond: [-10, 0], partial: [-7, 8] };
 
 export const signsOfVerdict = (verdict: RunVerdict): readonly Sign[] => (verdict === 'PASS' ? [] : [verdict]);
 
@@ -90,6 +106,10 @@ export interface PlotSetting {
   readonly inset: number;
   /** Names of the lines. Empty names give no legend. */
   readonly lines: readonly string[];
+  /** Shifts the lines sideways a little, so that equal points and whiskers do not hide each other. */
+  readonly isStaggered?: boolean;
+  /** Sentences below the legend. */
+  readonly notes?: readonly string[];
 }
 
 /** A place in the values of the two axes. */
@@ -100,27 +120,37 @@ export class Plot {
   readonly #setting: PlotSetting;
   readonly #drawn: string[] = [];
   readonly #signs = new Set<Sign>();
+  /** The highest run above the axis, by horizontal value. */
+  readonly #outliers = new Map<number, { readonly max: number; readonly svg: string }>();
 
   constructor(setting: PlotSetting) {
     this.#setting = setting;
   }
 
   line(line: number, places: readonly Place[]): void {
-    const corners = places.map(([x, y]) => `${round(this.#x(x))} ${round(this.#y(y))}`);
+    const corners = places.map(([x, y]) => `${round(this.#x(x, line))} ${round(this.#y(y))}`);
     const path = corners.filter((corner, index) => corner !== corners[index - 1]);
     if (path.length > 1) this.#drawn.push(lineSvg(line, `M${path.join('L')}`));
   }
 
-  whisker(line: number, x: number, min: number, max: number): void {
-    const path = `M${round(this.#x(x) - 4)} ${round(this.#y(min))}h8m-4 0V${round(this.#y(max))}m-4 0h8`;
+  /** A whisker that leaves the plot ends in an arrow, with `maxText` above it. */
+  whisker(line: number, x: number, min: number, max: number, maxText: string): void {
+    const middle = this.#x(x, line);
+    const top = round(this.#y(max));
+    const end = top < TOP ? `V${TOP}m-4 6l4-6l4 6` : `V${top}m-4 0h8`;
+    const path = `M${round(middle - 4)} ${round(this.#y(min))}h8m-4 0${end}`;
     this.#drawn.push(`<path d="${path}" fill="none" stroke="${colourOf(line)}"/>`);
+    if (top >= TOP || max <= (this.#outliers.get(x)?.max ?? 0)) return;
+    this.#signs.add('outlier');
+    const svg = label(middle, TOP - 4, 'middle', maxText, ` font-size="11" fill="${colourOf(line)}"`);
+    this.#outliers.set(x, { max, svg });
   }
 
   /** The marker of a lower bound is hollow. */
   point(line: number, place: Place, tooltip: string, signs: readonly Sign[]): void {
     const isBound = signs.includes('above') || signs.includes('beyond');
-    this.#drawn.push(markerSvg(line, this.#x(place[0]), this.#y(place[1]), tooltip, isBound));
-    this.signs(place, signs);
+    this.#drawn.push(markerSvg(line, this.#x(place[0], line), this.#y(place[1]), tooltip, isBound));
+    this.signs(line, place, signs);
   }
 
   /** Writes a small text beside a point. */
@@ -130,10 +160,10 @@ export class Plot {
     );
   }
 
-  signs([x, y]: Place, signs: readonly Sign[]): void {
+  signs(line: number, [x, y]: Place, signs: readonly Sign[]): void {
     for (const sign of signs) {
       this.#signs.add(sign);
-      this.#drawn.push(signSvg(sign, this.#x(x), this.#y(y)));
+      this.#drawn.push(signSvg(sign, this.#x(x, line), this.#y(y)));
     }
   }
 
@@ -156,14 +186,17 @@ export class Plot {
       ...this.#horizontalMarks(),
       label((LEFT + RIGHT) / 2, BOTTOM + 42, 'middle', x.isLogarithmic ? `${xTitle} (logarithmic)` : xTitle),
       ...this.#drawn,
+      ...Array.from(this.#outliers.values(), ({ svg }) => svg),
       ...legend,
       '</svg>\n',
     ].join('\n');
   }
 
-  #x(value: number): number {
-    const { x, inset } = this.#setting;
-    return LEFT + inset + x.shareOf(value) * (RIGHT - LEFT - 2 * inset);
+  #x(value: number, line?: number): number {
+    const { x, inset, lines, isStaggered = false } = this.#setting;
+    const step = isStaggered ? Math.min(STAGGER, MAX_STAGGER / lines.length) : 0;
+    const shift = line === undefined ? 0 : step * (line - (lines.length - 1) / 2);
+    return LEFT + inset + x.shareOf(value) * (RIGHT - LEFT - 2 * inset) + shift;
   }
 
   #y(value: number): number {
@@ -191,7 +224,7 @@ export class Plot {
     });
   }
 
-  /** Returns the rows of the legend: the lines, and then the signs that the plot uses. */
+  /** Returns the rows of the legend: the lines, the signs that the plot uses, and the notes. */
   #legend(): readonly string[] {
     const { lines } = this.#setting;
     const room = RIGHT - LEFT;
@@ -208,9 +241,12 @@ export class Plot {
     }
     for (const sign of this.#signs) {
       const y = LEGEND_TOP + rows.length * LEGEND_ROW;
-      const sample = signSvg(sign, LEFT + (sign === 'beyond' ? 3 : 13), sign === 'above' ? y + 10 : y);
+      const [right, down] = LEGEND_SHIFTS[sign] ?? [0, 0];
+      const sample = signSvg(sign, LEFT + 13 + right, y + down);
       rows.push(sample + label(LEFT + 32, y + 4, 'start', SIGNS[sign].text));
     }
+    for (const note of this.#setting.notes ?? [])
+      rows.push(label(LEFT, LEGEND_TOP + rows.length * LEGEND_ROW + 4, 'start', note));
     return rows;
   }
 }

@@ -6,15 +6,17 @@
 import { grouped, plainCount } from '../../base/text/count.js';
 import { messageOf } from '../../base/text/errors.js';
 import { isBehind } from '../load/open-loop.js';
+import { quantileOf } from '../samples.js';
 import { type Cell, cellName } from './cells.js';
-import { figureText } from './figures.js';
+import { FIGURES, figureText, secondsText } from './figures.js';
 import type { Parameter } from './parameters.js';
-import { quantileOf } from './samples.js';
 import {
   type CellResult,
   finishedRuns,
+  isPartial,
   pooledFailovers,
   type SeriesResult,
+  secondsOf,
   seriesVerdict,
 } from './series.js';
 
@@ -118,9 +120,35 @@ function outageRemarks(result: SeriesResult): readonly string[] {
   ];
 }
 
+/** Counts per run are comparable if the longest run is at most this many times as long as the shortest. */
+const SIMILAR_LENGTH = 1.5;
+
+/** Returns a warning if the runs differ in length, otherwise nothing. */
+export function lengthWarnings(cells: readonly CellResult[]): readonly string[] {
+  const seconds = secondsOf(cells.flatMap(({ runs }) => runs));
+  if (seconds === null || seconds.max <= SIMILAR_LENGTH * seconds.min) return [];
+  return [`The runs lasted ${secondsText(seconds)} s, and more can go wrong in a longer run.`];
+}
+
+function lengthRemarks(result: SeriesResult): readonly string[] {
+  const { cells } = result;
+  const short = cells.flatMap(({ runs }) => runs).filter(({ elections }) => elections === null);
+  const sentences = [...lengthWarnings(cells)];
+  if (short.length > 0)
+    sentences.push(
+      `${short.length} of ${plainCount(finishedRuns(result), 'run')} ended too soon to show errors, elections or outages.`,
+    );
+  if (sentences.length > 0 && result.plan.load.experiment === 'static')
+    sentences.push('--seconds sets the length of all runs.');
+  if (cells.some(cell => FIGURES.some(figure => isPartial(cell, figure))))
+    sentences.push('* marks a figure that only some runs of the cell have.');
+  return sentences.length === 0 ? [] : [sentences.join(' ')];
+}
+
 /** Returns what the reader should know about the figures, one paragraph each. */
 export const remarksOn = (result: SeriesResult): readonly string[] => [
   ...failoverRemarks(result),
+  ...lengthRemarks(result),
   ...outageRemarks(result),
   ...rateRemarks(result),
   ...risingRemarks(result),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Gap, lengthOf } from '../load/measure.js';
+import { type Gap, lengthOf } from '../load/gaps.js';
 import type { MeasuredCall } from './outages.js';
 
 /** The last third of the time must have this many times the calls of the first. */

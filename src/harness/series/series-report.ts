@@ -18,11 +18,15 @@ import {
   type SeriesDescription,
   type SeriesPlan,
   type SeriesResult,
+  type Spread,
+  secondsOf,
   seriesVerdict,
 } from './series.js';
+import { type StepRows, stepRows } from './step-rows.js';
 import { seriesTables } from './tables.js';
 
 const CELLS_FILE = 'series.csv';
+const STEPS_FILE = 'steps.csv';
 const FAILOVERS_FILE = 'failovers.csv';
 const FAILOVER_PLOT_FILE = 'failover_cdf.svg';
 const LATENCIES = ['p50Ms', 'p99Ms'] as const;
@@ -32,7 +36,7 @@ const latencyFileOf = (figure: Figure): string => `${FIGURE_ROWS[figure].name}_b
 
 /** The files that only the report of a series has. */
 export const SERIES_FILES: readonly (readonly [name: string, kind: OutputKind])[] = [
-  ...[CELLS_FILE, FAILOVERS_FILE].map(name => [name, 'series'] as const),
+  ...[CELLS_FILE, STEPS_FILE, FAILOVERS_FILE].map(name => [name, 'series'] as const),
   ...[...FIGURES.map(plotFileOf), ...LATENCIES.map(latencyFileOf), FAILOVER_PLOT_FILE].map(
     name => [name, 'plot'] as const,
   ),
@@ -59,29 +63,50 @@ const cellFields = (plan: SeriesPlan, { values, labels, positions }: CellResult)
   ...plan.parameters.map(({ name }) => String(positions[name] ?? labels[name] ?? '')),
 ];
 
+const spreadColumns = (name: string): CsvRow => [name, `${name}_min`, `${name}_max`];
+
+const spreadFields = (spread: Spread | null): CsvRow =>
+  spread === null ? ['', '', ''] : [spread.median, spread.min, spread.max];
+
+function stepsCsv(plan: SeriesPlan, { stepName, headings, rows }: StepRows): string {
+  const names = headings.map(heading => heading.replace('/s', ' per second').replaceAll(' ', '_'));
+  return csvOf([
+    [...cellColumns(plan), stepName, ...names.flatMap(spreadColumns)],
+    ...rows.map(({ cell, step, spreads }) => [
+      ...cellFields(plan, cell),
+      step,
+      ...spreads.flatMap(spreadFields),
+    ]),
+  ]);
+}
+
 /** Returns one row for each cell. */
 export function seriesCsv({ plan, cells }: SeriesResult): string {
-  const figureColumns = FIGURES.flatMap(figure =>
-    ['', '_min', '_max'].map(ending => FIGURE_ROWS[figure].name + ending),
-  );
+  const figureColumns = FIGURES.flatMap(figure => spreadColumns(FIGURE_ROWS[figure].name));
   const rows = cells.map(cell => [
     ...cellFields(plan, cell),
     cell.verdict,
     cell.runs.length,
-    ...FIGURES.flatMap((figure): CsvRow => {
-      const spread = cell[figure];
-      return spread === null ? ['', '', ''] : [spread.median, spread.min, spread.max];
-    }),
+    ...FIGURES.flatMap(figure => spreadFields(cell[figure])),
     pooledFailovers(cell).length,
     FIGURES.flatMap(figure => (cell[figure]?.isLowerBound ? [FIGURE_ROWS[figure].name] : [])).join(' '),
+    ...spreadFields(secondsOf(cell.runs)),
   ]);
   return csvOf([
-    [...cellColumns(plan), 'verdict', 'runs', ...figureColumns, 'failovers', 'lower_bounds'],
+    [
+      ...cellColumns(plan),
+      'verdict',
+      'runs',
+      ...figureColumns,
+      'failovers',
+      'lower_bounds',
+      ...spreadColumns('seconds'),
+    ],
     ...rows,
   ]);
 }
 
-/** Returns the CSV files by name: the cells, and one row for each failover if there were any. */
+/** Returns the CSV files by name: the cells, and the steps and the failovers if there were any. */
 export function seriesCsvFiles(result: SeriesResult): ReadonlyMap<string, string> {
   const { plan, cells } = result;
   const failovers = cells.flatMap(cell => {
@@ -91,6 +116,8 @@ export function seriesCsvFiles(result: SeriesResult): ReadonlyMap<string, string
     );
   });
   const files = new Map([[CELLS_FILE, seriesCsv(result)]]);
+  const steps = stepRows(result);
+  if (steps !== null) files.set(STEPS_FILE, stepsCsv(plan, steps));
   if (failovers.length > 0)
     files.set(
       FAILOVERS_FILE,

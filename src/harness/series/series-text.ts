@@ -8,6 +8,7 @@ import { fit, wrap } from '../../base/display/text.js';
 import { printableLine } from '../../base/text/printable.js';
 import { tableText } from '../summary.js';
 import { FIGURE_ROWS, type Figure, figureText } from './figures.js';
+import { scaleEndOf } from './plot-axes.js';
 import { type PlotLayout, plotLayout, problemLines, remarksOn, variedParameters } from './presentation.js';
 import { bestValueText, mainFigure, type RankedFigure } from './ranking.js';
 import type { CellResult, SeriesDescription, SeriesResult, Spread } from './series.js';
@@ -29,13 +30,14 @@ const MAX_BAR_COLUMNS = 40;
 /** Maximum number of runs whose problems the terminal shows. The report has all. */
 const MAX_PROBLEMS = 10;
 
-/** Draws the median as a bar, and a line from there to the highest run. */
+/** Draws the median as a bar, and a line from there to the highest run. An arrow shows that this run lies beyond the scale. */
 function barText(spread: Spread | null, scaleEnd: number, columns: number): string {
   if (spread === null || scaleEnd === 0) return '';
   const eighths = Math.ceil((8 * columns * spread.median) / scaleEnd);
   const bar = '█'.repeat(Math.floor(eighths / 8)) + EIGHTHS[eighths % 8];
-  const whisker = Math.round((columns * spread.max) / scaleEnd) - bar.length;
-  return whisker > 0 ? `${bar}${'─'.repeat(whisker - 1)}┤` : bar;
+  const whisker = Math.round((columns * Math.min(spread.max, scaleEnd)) / scaleEnd) - bar.length;
+  const end = spread.max > scaleEnd ? '→' : '┤';
+  return whisker > 0 ? `${bar}${'─'.repeat(whisker - 1)}${end}` : bar;
 }
 
 /** Returns the rows of all cells, each line of the plot below its name. */
@@ -62,7 +64,7 @@ function plotText(layout: PlotLayout, figures: readonly Figure[], columns: numbe
       shortLabels[labels.indexOf(labelOf(cell))] ?? '',
       figures.map(figure => {
         const spread = cell[figure];
-        const scaleEnd = Math.max(...cells.map(other => other[figure]?.max ?? 0));
+        const scaleEnd = scaleEndOf(cells.flatMap(other => other[figure] ?? []));
         const number = spread === null ? '-' : figureText(figure, spread.median, spread.isLowerBound);
         return `${number.padStart(FIGURE_COLUMNS)} ${barText(spread, scaleEnd, barColumns)}`;
       }),
@@ -87,7 +89,7 @@ function cellsText(table: SeriesTable, result: SeriesResult, columns: number): s
     columns: narrow(table.columns),
     rows: table.rows.map(narrow),
   }).split('\n');
-  const rowOf = (cell: CellResult): string => rows[result.cells.indexOf(cell)] ?? '';
+  const rowOf = (cell: CellResult): string => rows.filter((_, at) => table.cells[at] === cell).join('\n');
   return [title, head, ...groupedRows(layout, rowOf)].join('\n');
 }
 

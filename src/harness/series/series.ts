@@ -7,11 +7,11 @@
  * @module
  */
 import type { RunMetadata } from '../run-metadata.js';
+import { medianOf, type Sample, sortedByTime } from '../samples.js';
 import type { RunResult, RunVerdict, SeriesLoad } from './cell-run.js';
 import type { Cell } from './cells.js';
 import { FIGURES, type Figure } from './figures.js';
 import type { Parameter } from './parameters.js';
-import { medianOf, type Sample, sortedByTime } from './samples.js';
 
 export interface SeriesPlan {
   readonly parameters: readonly Parameter[];
@@ -139,19 +139,31 @@ export const pooledFailovers = ({ runs }: Pick<CellResult, 'runs'>): readonly Sa
   sortedByTime(runs.flatMap(({ failovers }) => failovers));
 
 function cellResultOf(cell: Cell, runs: readonly RunResult[]): CellResult {
-  const spreads = Object.fromEntries(FIGURES.map(figure => [figure, spreadOf(runs, figure)]));
+  const spreads = Object.fromEntries(FIGURES.map(figure => [figure, figureSpread(runs, figure)]));
   return { ...cell, verdict: worstVerdict(runs), ...(spreads as Record<Figure, Spread | null>), runs };
 }
 
 /** The median failover is that of all failovers, because a run may have only one or two. */
-function spreadOf(runs: readonly RunResult[], figure: Figure): Spread | null {
-  const ofRuns = sortedByTime(
-    runs.flatMap(run => {
-      const value = run[figure];
-      return value === null ? [] : [{ ms: value, isLowerBound: run.lowerBounds.includes(figure) }];
-    }),
-  );
-  const median = medianOf(figure === 'failoverMs' ? pooledFailovers({ runs }) : ofRuns);
+function figureSpread(runs: readonly RunResult[], figure: Figure): Spread | null {
+  const ofRuns = runs.flatMap(run => {
+    const value = run[figure];
+    return value === null ? [] : [{ ms: value, isLowerBound: run.lowerBounds.includes(figure) }];
+  });
+  return spreadOf(ofRuns, figure === 'failoverMs' ? pooledFailovers({ runs }) : ofRuns);
+}
+
+/** Returns the lengths of the measured times. */
+export const secondsOf = (runs: readonly RunResult[]): Spread | null =>
+  spreadOf(runs.map(({ seconds }) => ({ ms: seconds, isLowerBound: false })));
+
+/** Whether some runs of the cell lack a figure that others have. Failovers are pooled, so a run may have none. */
+export const isPartial = (cell: CellResult, figure: Figure): boolean =>
+  figure !== 'failoverMs' && cell[figure] !== null && cell.runs.some(run => run[figure] === null);
+
+/** @param values one for each run */
+export function spreadOf(values: readonly Sample[], forMedian = values): Spread | null {
+  const ofRuns = sortedByTime(values);
+  const median = medianOf(sortedByTime(forMedian));
   if (median === null) return null;
   return {
     median: median.ms,

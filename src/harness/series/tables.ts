@@ -4,18 +4,27 @@
  * @module
  */
 import { printableLine } from '../../base/text/printable.js';
-import { FIGURE_ROWS, FIGURES, type Figure, figureText } from './figures.js';
+import { meanOf, medianOf, quantileOf, type Sample } from '../samples.js';
+import { FIGURE_ROWS, FIGURES, type Figure, figureText, secondsText } from './figures.js';
 import { timeLabel, timeoutLabel } from './labels.js';
 import { variedParameters } from './presentation.js';
-import { meanOf, medianOf, quantileOf, type Sample } from './samples.js';
-import { type CellResult, pooledFailovers, type SeriesResult } from './series.js';
+import {
+  type CellResult,
+  isPartial,
+  pooledFailovers,
+  type SeriesResult,
+  type Spread,
+  secondsOf,
+} from './series.js';
+import { type StepRows, stepRows } from './step-rows.js';
 
 export interface SeriesTable {
   readonly title: string;
   /** The first columns are the varied parameters. */
   readonly columns: readonly string[];
-  /** One row for each cell. */
   readonly rows: readonly (readonly string[])[];
+  /** The cell of each row. */
+  readonly cells: readonly CellResult[];
   readonly note: string;
 }
 
@@ -37,8 +46,7 @@ const TABLE_OF: Readonly<Record<Figure, 'calls' | 'raft' | 'failovers'>> = {
 };
 
 /** Formats the median, and half of the range as a share of it: `3,181 ±4%`. A count or a share shows its range instead: `2-5`. */
-function spreadText(cell: CellResult, figure: Figure): string {
-  const spread = cell[figure];
+function spreadText(cell: CellResult, figure: Figure, spread: Spread | null): string {
   if (spread === null) return '-';
   const { median, min, max, isLowerBound } = spread;
   const text = figureText(figure, median, isLowerBound);
@@ -53,8 +61,27 @@ function spreadText(cell: CellResult, figure: Figure): string {
 const figureColumns = (table: (typeof TABLE_OF)[Figure]): readonly Column[] =>
   FIGURES.filter(figure => TABLE_OF[figure] === table).map(figure => [
     FIGURE_ROWS[figure].heading,
-    cell => spreadText(cell, figure),
+    cell => spreadText(cell, figure, cell[figure]) + (isPartial(cell, figure) ? '*' : ''),
   ]);
+
+const SECONDS_COLUMN: Column = ['seconds', ({ runs }) => secondsText(secondsOf(runs) ?? { min: 0, max: 0 })];
+
+/** These columns of the steps are counts. */
+const OUTCOMES = ['refused', 'unknown'];
+
+const stepTable = ({ stepName, headings, rows }: StepRows, parameters: readonly Column[]): SeriesTable => ({
+  title: 'Steps',
+  columns: [...parameters.map(([heading]) => heading), stepName, ...headings],
+  rows: rows.map(({ cell, step, spreads }) => [
+    ...parameters.map(([, textOf]) => textOf(cell)),
+    String(step),
+    ...headings.map((heading, at) =>
+      spreadText(cell, OUTCOMES.includes(heading) ? 'errors' : 'throughput', spreads[at] ?? null),
+    ),
+  ]),
+  cells: rows.map(({ cell }) => cell),
+  note: 'A call that timed out counts with the time that it waited. The other tables cover all steps together.',
+});
 
 const failoverColumn = (heading: string, pick: (sorted: readonly Sample[]) => Sample | null): Column => [
   heading,
@@ -82,7 +109,7 @@ function timerColumns({ plan, cells }: SeriesResult): readonly Column[] {
   return timers.filter(([name, textOf]) => !shown.includes(name) && new Set(cells.map(textOf)).size > 1);
 }
 
-/** The first table has a column `runs` only if the series has ended early, so that the cells have different numbers of runs. */
+/** The table `Cells` has a column `runs` only if the series has ended early, so that the cells have different numbers of runs. */
 export function seriesTables(result: SeriesResult): readonly SeriesTable[] {
   const { plan, cells } = result;
   const parameters = variedParameters(plan.parameters).map(
@@ -91,7 +118,7 @@ export function seriesTables(result: SeriesResult): readonly SeriesTable[] {
   const tableOf = (title: string, own: readonly Column[], note: string): SeriesTable => {
     const columns = [...parameters, ...own];
     const rows = cells.map(cell => columns.map(([, textOf]) => textOf(cell)));
-    return { title, columns: columns.map(([heading]) => heading), rows, note };
+    return { title, columns: columns.map(([heading]) => heading), rows, cells, note };
   };
   const haveEqualRuns = new Set(cells.map(({ runs }) => runs.length)).size <= 1;
   const runs: readonly Column[] = haveEqualRuns ? [] : [['runs', cell => String(cell.runs.length)]];
@@ -104,10 +131,12 @@ export function seriesTables(result: SeriesResult): readonly SeriesTable[] {
     ),
     tableOf(
       'Outages and messages',
-      figureColumns('raft'),
+      [SECONDS_COLUMN, ...figureColumns('raft')],
       'An outage is a time without any acknowledgement, in which calls at most of the nodes wait 100 ms longer than their links need.',
     ),
   ];
+  const steps = stepRows(result);
+  if (steps !== null) tables.unshift(stepTable(steps, parameters));
   if (timers.length > 0) tables.unshift(tableOf('Timers', timers, ''));
   if (cells.some(({ failoverMs }) => failoverMs !== null)) {
     const note =

@@ -1,6 +1,7 @@
 /** Tests the order of the runs of a series, its figures and verdicts, and its table, plots and files. The runs are given. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { LoadRandom } from '../../../src/base/load-random.js';
 import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
 import type { RunResult } from '../../../src/harness/series/cell-run.js';
 import { cellsOf } from '../../../src/harness/series/cells.js';
@@ -80,10 +81,14 @@ const PASSED = {
 const seriesOf = (
   resultOf: (turn: Turn) => Partial<RunResult>,
   parameters = LOSSES,
-  { signal = new AbortController().signal, experiment = 'static' as SeriesPlan['load']['experiment'] } = {},
+  {
+    repeats = 3,
+    signal = new AbortController().signal,
+    experiment = 'static' as SeriesPlan['load']['experiment'],
+  } = {},
 ) =>
   runSeries(
-    planOf(parameters, experiment),
+    { ...planOf(parameters, experiment), repeats },
     { parallel: 1, run: async turn => ({ ...PASSED, seed: turn.seed, ...resultOf(turn) }) },
     signal,
   );
@@ -109,7 +114,7 @@ test('the terminal shows the median with its spread, bars to scale, and the best
   assert.match(text, /^ +20% +PASS +100 ±10% +1 ±0% +4 ±0% +1-3 +0$/m);
   assert.match(text, /^ +0 +1,000 █{24}▋─┤ /m);
   assert.match(text, /^ +20% +100 ██▌ /m);
-  assert.match(text, /^loss=0 has the highest throughput, in every round\.$/m);
+  assert.match(text, /^loss=0 probably has the highest throughput, in every round\. With fewer than 6/m);
   assert.ok(text.split('\n').every(line => line.length <= 80));
 });
 
@@ -162,15 +167,52 @@ test('kill-leader pools the failovers of its runs, and ranks by them', async () 
   );
 });
 
+test('two equal cells get a sure winner in at most 5 % of the series, and a better cell wins six rounds', async () => {
+  const random = new LoadRandom(1, 1);
+  const noisy = () => ({ throughput: 100 * random.next(), ...withFailovers([100 * random.next()]) });
+  for (const experiment of ['static', 'kill-leader'] as const)
+    for (const repeats of [3, 5, 6]) {
+      let sure = 0;
+      for (let series = 0; series < 300; series++)
+        if (/^\S+ has /.test(bestValueText(await seriesOf(noisy, LOSSES, { experiment, repeats })) ?? ''))
+          sure++;
+      assert.ok(sure <= 15, `${sure} of 300 series of ${repeats} rounds of ${experiment}`);
+    }
+  const clear = await seriesOf(({ cellNumber }) => ({ throughput: cellNumber }), LOSSES, { repeats: 6 });
+  assert.is(bestValueText(clear), 'loss=20% has the highest throughput, in every round.');
+});
+
+test('each step keeps its row, with the median of its runs', async () => {
+  const columns = ['dead', 'acknowledged/s', 'p50 ms', 'refused'];
+  const result = await seriesOf(({ round }) => ({
+    table: {
+      title: '',
+      columns,
+      rows: [
+        [0, 100 * round, 2, 0],
+        [1, 0, '-', round],
+      ],
+    },
+  }));
+  assert.match(seriesText(DESCRIPTION, result, 80), /^ +20% +0 +200 ±50% +2 ±0% +0\n +20% +1 +0 +- +1-3$/m);
+  assert.match(
+    seriesCsvFiles(result).get('steps.csv') ?? '',
+    /^cell,loss,dead,acknowledged_per_second,.*\n1,0,0,200,100,300,2,2,2,0,0,0\n1,0,1,0,0,0,,,,2,1,3\n/,
+  );
+});
+
 test('a fixed rate ranks by downtime, or else by latency, and several rates are plotted against throughput', async () => {
   const fixed = parseParameters(['loss=0,20%', 'rate=50']);
   const slower = ({ cellNumber }: Turn) => ({ p50Ms: cellNumber, throughput: 40 * cellNumber });
-  assert.match(bestValueText(await seriesOf(slower, fixed)) ?? '', /^loss=0 has the lowest median latency/);
+  assert.match(
+    bestValueText(await seriesOf(slower, fixed)) ?? '',
+    /^loss=0 probably has the lowest median latency/,
+  );
   const down = await seriesOf(
     turn => ({ ...slower(turn), unavailableShare: turn.cellNumber === 1 ? 0.1 : 0 }),
     fixed,
   );
-  assert.match(bestValueText(down) ?? '', /^loss=20% has the least downtime/);
+  assert.match(bestValueText(down) ?? '', /^loss=20% probably has the least downtime/);
   const rates = await seriesOf(slower, parseParameters(['rate=50,100']));
   assert.is(bestValueText(rates), null);
   assert.equal(markersIn(seriesPlots(DESCRIPTION, rates).get('p50_ms_by_throughput.svg') ?? ''), [
@@ -187,8 +229,8 @@ test('the CSV file has numbers, and no latency for a cell without one', async ()
   const [head = '', ...rows] = seriesCsv(result).trimEnd().split('\n');
   assert.match(head, /^cell,loss,verdict,runs,throughput,throughput_min,throughput_max,p50_ms,/);
   assert.equal(rows, [
-    '1,0,PASS,3,1000,900,1100,1,1,1,4,4,4,0,0,0,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,',
-    '2,0.2,PASS,3,100,90,110,,,,4,4,4,2,1,3,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,',
+    '1,0,PASS,3,1000,900,1100,1,1,1,4,4,4,0,0,0,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,,1,1,1',
+    '2,0.2,PASS,3,100,90,110,,,,4,4,4,2,1,3,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,,1,1,1',
   ]);
 });
 
@@ -248,6 +290,20 @@ test('a plot places numbers in order and to scale, and a wide range on a logarit
   for (const svg of plots.values()) assert.not.match(svg, /NaN|Infinity|undefined/);
 });
 
+test('one bad run flattens no plot and no bar, and its value is shown', async () => {
+  const result = await seriesOf(({ cellNumber, round }) => {
+    const value = cellNumber === 2 && round === 1 ? 600 : 20 + 10 * cellNumber;
+    return { p99Ms: value, errors: value, unavailableShare: value / 1000 };
+  });
+  for (const file of ['p99_ms.svg', 'errors.svg', 'unavailable_share.svg']) {
+    const svg = seriesPlots(DESCRIPTION, result).get(file) ?? '';
+    const [first = 0, second = 0] = markersIn(svg).map(([, y]) => y);
+    assert.ok(first - second > 30, file);
+    assert.match(svg, />(600|60%)<\/text>/);
+  }
+  assert.match(seriesText(DESCRIPTION, result, 80), / 40 █{13}\S*─→$/m);
+});
+
 test('crowded numbers stay to scale', async () => {
   const xsOf = async (values: string) =>
     markersIn(
@@ -276,7 +332,7 @@ test('tables and plots mark a lower bound and a failed cell', async () => {
   assert.equal(signsIn('p50_ms.svg'), ['FAIL', 'FAIL']);
   assert.equal(signsIn('failover_cdf.svg'), ['beyond', 'FAIL', 'beyond', 'FAIL']);
   assert.match(seriesText(DESCRIPTION, result, 100), /^ +20% +FAIL .* ≥600 [\s\S]*^ +20% +9 +≥900 /m);
-  assert.match(seriesCsv(result), /,9,p99_ms failover_ms\n$/);
+  assert.match(seriesCsv(result), /,9,p99_ms failover_ms,1,1,1\n$/);
 });
 
 test('long names of files differ in the plots and in the bars', async () => {
