@@ -184,7 +184,7 @@ function lineOf(event: Omit<ClusterEvent, 'sequence'>, id: number): EventLine {
   const detail = detailOf(event);
   return {
     id,
-    atMs: (detail?.code === 'command' ? detail.startedAtMs : undefined) ?? event.atMs,
+    atMs: (detail !== null && 'startedAtMs' in detail ? detail.startedAtMs : undefined) ?? event.atMs,
     kind: event.kind,
     node: event.node,
     text: oneLine(textOf(event.text, detail)),
@@ -218,7 +218,7 @@ const MAX_LATE_MS = 30_000;
 /** Inserts a report before the commands that were sent after it happened, because a status arrives later than its events. */
 function insertByTime(lines: EventLine[], line: EventLine): void {
   // A command also precedes the effects that have the same millisecond.
-  const isCause = line.detail?.code === 'command' && line.detail.startedAtMs !== undefined;
+  const isCause = line.detail !== undefined && 'startedAtMs' in line.detail;
   const isEarlier = ({ atMs, node }: EventLine): boolean =>
     atMs === line.atMs ? !isCause || node === null : atMs < line.atMs || atMs > line.atMs + MAX_LATE_MS;
   lines.splice(lines.findLastIndex(isEarlier) + 1, 0, line);

@@ -7,7 +7,7 @@
 
 import { setFields } from '../../contract/link-faults.js';
 import type { ClientCall } from '../../contract/status/client-call.js';
-import type { CommandDetail, LoggedEvent } from '../../contract/status/event-detail.js';
+import type { EventDetail, LoggedEvent } from '../../contract/status/event-detail.js';
 import { TraceFile } from '../common/trace-file.js';
 import { type FaultyLink, faultyLinks } from '../router/faulty-links.js';
 import type { Router } from '../router/router.js';
@@ -41,7 +41,7 @@ export class ClusterTrace {
   }
 
   /** Records the start of a command. */
-  command(detail: CommandDetail): void {
+  command(detail: EventDetail): void {
     this.#add(CLUSTER, { ev: 'command', detail });
   }
 

@@ -99,6 +99,8 @@ type ClusterDetail =
   | {
       readonly code: 'random-fault';
       readonly message: string;
+      /** As for a command. */
+      readonly startedAtMs?: number;
       readonly held?: readonly { readonly line: string; readonly stamp: number | undefined }[];
     }
   | { readonly code: 'hosts-changed'; readonly hosts: readonly string[]; readonly self: string }

@@ -35,7 +35,7 @@ export function replayPage(recording: Recording, facts: PageFacts): string {
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     `<link rel="icon" href="data:,"><title>${title}</title><style>${style}</style>`,
   ].join('');
-  const body = `${headerHtml(facts)}${PLAYER}${guideHtml(facts)}`;
+  const body = `${SKIP}<div class="screen">${headerHtml(facts)}${PLAYER}</div><div id="lines"></div><div id="paper"></div>${guideHtml(facts)}`;
   return `<!doctype html><html lang="en"><head>${head}</head><body>${body}${embeddedJson('film', recording)}${embeddedJson('log-lines', facts.lines ?? [])}<script>${script}</script></body></html>\n`;
 }
 
@@ -49,8 +49,11 @@ function verdictHtml(verdict: Verdict | null): string {
 const introductionHtml = (text = ''): string =>
   text === '' ? '' : `<p class="introduction"><bdi>${escapeHtml(text)}</bdi></p>`;
 
-const headerHtml = ({ title, about, introduction, verdict }: PageFacts): string =>
-  `<a class="skip" href="#player">To the player</a><header><div><h1><bdi>${escapeHtml(title)}</bdi></h1><p class="soft"><bdi>${escapeHtml(about)}</bdi></p></div><button id="theme" type="button" aria-label="Light or dark" title="Light or dark">◐</button>${introductionHtml(introduction)}${verdictHtml(verdict)}</header>`;
+const SKIP = '<a class="skip" href="#play">To the player</a>';
+const LEFT_OUT = ' · <a href="#left-out">parts are left out</a>';
+
+const headerHtml = ({ title, about, introduction, verdict, leftOut }: PageFacts): string =>
+  `<header><div><h1><bdi>${escapeHtml(title)}</bdi></h1><p class="soft"><bdi>${escapeHtml(about)}</bdi>${leftOut.length === 0 ? '' : LEFT_OUT}</p></div><button id="theme" type="button" aria-label="Light or dark" title="Light or dark">◐</button>${introductionHtml(introduction)}${verdictHtml(verdict)}</header>`;
 
 const icon = (path: string): string =>
   `<svg viewBox="0 0 24 24" aria-hidden="true"><path d="${path}"/></svg>`;
@@ -72,10 +75,10 @@ const CONTROLS = [
 ].join('');
 
 const PLAYER = `<main id="player" tabindex="-1"><noscript><p>This page plays in a browser that runs its script.</p></noscript>
-<section class="words" aria-label="Now"><p id="caption"></p><p id="now"></p></section>
+<section class="words" aria-label="Now"><p id="caption"></p><p id="result"></p><p id="now"></p></section>
 <div class="stage"><section aria-label="The cluster"><p id="state"></p><div id="ring"></div><ul id="links" aria-label="Faulty links"></ul></section>
-<div class="beside"><div id="logs"></div><section id="story" aria-label="What happened"></section></div></div>
-<section class="time" aria-label="Player"><div id="lanes"></div><div class="controls">${CONTROLS}</div></section><div id="lines"></div></main><div id="paper"></div>`;
+<div class="beside"><div id="logs"></div><section id="story" aria-label="What happened"></section><p id="unlisted"></p></div><ul id="calls" aria-label="Calls of clients"></ul></div>
+<section class="time" aria-label="Player"><div class="controls">${CONTROLS}</div><div id="lanes"></div></section></main>`;
 
 const GUIDE = [
   [
@@ -90,15 +93,20 @@ const GUIDE = [
   ],
   ['Dots', 'Messages. A red cross marks a lost message. Heartbeats are not shown.'],
   ['Lines', 'Links. Red links are cut, yellow links have faults, and dotted links lose some messages.'],
+  ['Boxes', 'The islands of a partition. No message passes between them.'],
+  [
+    '… ✓ ✗ ?',
+    'A client waits, has its reply, was refused, or does not know whether its command has taken effect.',
+  ],
   [
     'Keys',
-    'Space starts and stops, ← and → go one step, Home and End jump to the beginning and the end, + and - change the speed.',
+    'Enter, → and Page Down go one step on; ← and Page Up go back. In a tour, a step leads to the next text, and with Shift to the next event. Space starts and stops, Home and End jump to the beginning and the end, + and - change the speed. ↑ and ↓ move in the list of events.',
   ],
   ['Address', 'It contains the current moment: copy the address to share it.'],
 ] as const;
 
 function guideHtml({ leftOut }: PageFacts): string {
   const rows = GUIDE.map(([name, text]) => `<dt>${name}</dt><dd>${text}</dd>`).join('');
-  const missing = leftOut.length === 0 ? '' : `<p>${escapeHtml(leftOut.join(' '))}</p>`;
+  const missing = leftOut.length === 0 ? '' : `<p id="left-out">${escapeHtml(leftOut.join(' '))}</p>`;
   return `<footer><details><summary>How to read this page</summary><dl>${rows}</dl></details>${missing}<p>Made by raftkv; everything is in this file.</p></footer>`;
 }

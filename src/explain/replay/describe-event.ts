@@ -23,7 +23,8 @@ const isPauseOfTour = ({ source, action, line }: CommandDetail): boolean =>
   source === 'tui' && action === 'speed' && line.endsWith(' real-clocks');
 
 /** A command of the terminal loses its source, because the terminal of the replay has not sent it. */
-function fromCommand(event: Described, detail: CommandDetail): Described | null {
+function fromCommand(event: Described, detail: EventDetail): Described | null {
+  if (detail.code !== 'command') return event;
   if (isPauseOfTour(detail)) return null;
   if (detail.source !== 'tui') return { ...event, detail };
   return { ...event, text: commandText(detail), detail: { ...detail, source: 'recording' } };
@@ -38,6 +39,7 @@ function fromCluster({ atMs, node, text, cluster }: TracedEvent): Described | nu
   const event = { atMs, kind: cluster.event, node: node < 0 ? null : node, text };
   const detail = cluster.detail ?? detailOf(event);
   if (detail === null) return event;
+  if (detail.code === 'random-fault' && detail.startedAtMs !== undefined) return null;
   if (detail.code !== 'command') return { ...event, detail };
   // After the line for its start, the end of a command is news only if it has failed.
   const { startedAtMs, isCall, ...command } = detail;

@@ -13,6 +13,7 @@ interface PastNode {
   isUp: boolean;
   isPaused: boolean;
   hasStarted: boolean;
+  isRemoved: boolean;
   /** Whether the node existed before the first log entry. A node that starts later counts as a member once it has a part of the log. */
   isFounder: boolean;
   sinceMs: number;
@@ -37,6 +38,7 @@ interface PastNode {
 const TAIL_ENTRIES = 200;
 const KEPT_LINES = 20;
 const CONSENSUS: ReadonlySet<TraceKind> = new Set(['term', 'vote', 'leader', 'append', 'commit']);
+const REMOVALS: readonly unknown[] = ['removed', 'left'];
 const NO_COUNTERS = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
 
 function newNode(): PastNode {
@@ -44,6 +46,7 @@ function newNode(): PastNode {
     isUp: false,
     isPaused: false,
     hasStarted: false,
+    isRemoved: false,
     isFounder: false,
     sinceMs: 0,
     restarts: 0,
@@ -112,10 +115,12 @@ export class Past {
       case 'links':
       case 'command':
       case 'call':
-      case 'told':
       case 'caption':
       case 'speed':
       case 'verdict':
+        break;
+      case 'told':
+        node.isRemoved ||= event.cluster?.kind === 'told' && REMOVALS.includes(event.cluster.detail?.code);
         break;
       case 'crash':
         Object.assign(node, { isUp: false, isPaused: false, sinceMs: event.atMs, role: 'follower' });
@@ -231,8 +236,8 @@ export class Past {
   }
 
   get #voters(): readonly number[] {
-    return this.#nodes.flatMap(({ hasStarted, isFounder, last }, index) =>
-      hasStarted && (isFounder || last > 0) ? [index] : [],
+    return this.#nodes.flatMap(({ hasStarted, isRemoved, isFounder, last }, index) =>
+      hasStarted && !isRemoved && (isFounder || last > 0) ? [index] : [],
     );
   }
 
@@ -246,7 +251,8 @@ export class Past {
   }
 
   /** A node that has not started by the first commit joins later, and is no member until then. */
-  #stateOf({ isPaused, isUp, hasStarted }: PastNode): NodeStatus['state'] {
+  #stateOf({ isPaused, isUp, hasStarted, isRemoved }: PastNode): NodeStatus['state'] {
+    if (isRemoved) return 'removed';
     if (isPaused) return 'paused';
     if (hasStarted) return isUp ? 'up' : 'down';
     return this.#nodes.every(({ commit }) => commit === 0) ? 'starting' : 'removed';
@@ -322,6 +328,7 @@ function start(node: PastNode, { atMs, term, index, vote, snapshot }: TracedEven
     isUp: true,
     isPaused: false,
     hasStarted: true,
+    isRemoved: false,
     sinceMs: atMs,
     restarts,
     role: 'follower',

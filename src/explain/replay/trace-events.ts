@@ -10,7 +10,7 @@ import { checkedDetail } from '../../cluster/common/events/checked-detail.js';
 import type { MessageFields } from '../../cluster/router/message-language.js';
 import type { LinkFaults } from '../../contract/link-faults.js';
 import type { CallReply, ClientCall } from '../../contract/status/client-call.js';
-import type { CommandDetail, EventDetail } from '../../contract/status/event-detail.js';
+import type { EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterEventKind } from '../../contract/status/status.js';
 import type { TourView } from '../view/activity-views.js';
 
@@ -79,7 +79,7 @@ export type ClusterFact =
   /** A line of the event log, in `text`. */
   | { readonly kind: 'told'; readonly event: ClusterEventKind; readonly detail: EventDetail | null }
   /** The start of a command. */
-  | { readonly kind: 'command'; readonly detail: CommandDetail }
+  | { readonly kind: 'command'; readonly detail: EventDetail }
   /** The start of a call, or its reply. */
   | { readonly kind: 'call'; readonly call: TracedCall }
   /**
@@ -184,7 +184,7 @@ function clusterFactOf(raw: Raw): ClusterFact | null {
       return { kind: ev, event: textOf(kind) as ClusterEventKind, detail: checkedDetail(detail) };
     case 'command': {
       const command = checkedDetail(detail);
-      return command?.code === 'command' ? { kind: ev, detail: command } : null;
+      return command === null ? null : { kind: ev, detail: command };
     }
     case 'call':
       return { kind: ev, call: callOf(raw) };

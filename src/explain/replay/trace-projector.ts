@@ -9,7 +9,6 @@ import { commandText } from '../../cluster/common/events/event-text.js';
 import { PlaybackRecorder } from '../page/recorder/recorder.js';
 import type { FlightMessage, Note, Verdict } from '../page/recording/recording.js';
 import { messagePoints, numberOf } from '../view/messages.js';
-import { captionText } from './caption-text.js';
 import { describeEvent } from './describe-event.js';
 import { Past } from './past.js';
 import type { TracedEvent, TracedMessage, TraceKind } from './trace-events.js';
@@ -43,6 +42,7 @@ export class TraceProjector {
   readonly #sent = new Map<number, Sent>();
   readonly #campaigns = new Set<string>();
   #caption = '';
+  #isInTour = false;
   #past = new Past(0);
   #startMs: number | null = null;
   #atMs = 0;
@@ -81,17 +81,16 @@ export class TraceProjector {
       this.#message(event, event.message, atMs);
       return;
     }
-    if (event.kind === 'caption' && this.#isSaid(event)) return;
     const isReported = event.kind === 'vote' && this.#campaign(event);
-    const note = isReported ? null : this.#noteOf(event);
-    if (this.#sinceMs !== null && (note !== null || atMs - this.#sinceMs >= TOGETHER_MS)) this.#record([]);
+    const notes = isReported ? [] : this.#notesOf(event);
+    if (this.#sinceMs !== null && (notes.length > 0 || atMs - this.#sinceMs >= TOGETHER_MS)) this.#record([]);
     this.#atMs = atMs;
     if (event.node >= this.nodes) {
       this.nodes = event.node + 1;
       this.#past = this.#past.grown(this.nodes);
     }
     this.#past.apply(event);
-    if (note !== null) this.#record([note]);
+    if (notes.length > 0) this.#record(notes);
     else if (LOG_KINDS.has(event.kind)) this.#sinceMs ??= atMs;
   }
 
@@ -100,14 +99,6 @@ export class TraceProjector {
     this.#recorder.end(this.#atMs);
     this.#loseBefore(Number.POSITIVE_INFINITY);
     return this.#recorder;
-  }
-
-  /** Whether the caption was already shown. The tour reports every change of its state, often with the same text. */
-  #isSaid({ text, cluster }: TracedEvent): boolean {
-    const said = text || captionText(cluster?.kind === 'caption' ? cluster.tour : null);
-    const isSame = said === this.#caption;
-    this.#caption = said;
-    return isSame;
   }
 
   /**
@@ -126,9 +117,21 @@ export class TraceProjector {
     return false;
   }
 
+  #notesOf(event: TracedEvent): readonly Note[] {
+    const { text, cluster } = event;
+    if (cluster?.kind !== 'caption') {
+      const note = this.#noteOf(event);
+      return note === null ? [] : [note];
+    }
+    const before = this.#caption;
+    this.#caption = text;
+    this.#isInTour = cluster.tour !== null;
+    const own: readonly Note[] = text === before ? [] : [['caption', -1, text]];
+    return text === '' ? [...own, ...this.#recorder.followTour(cluster.tour)] : own;
+  }
+
   #noteOf(event: TracedEvent): Note | null {
     const { kind } = event;
-    if (kind === 'caption') return ['caption', -1, this.#caption];
     this.#hasLog ||= kind === 'told';
     const reported = describeEvent(event);
     if (reported === null || (kind === 'told' && REPORTED_BY_NODES.has(reported.kind))) return null;
@@ -138,6 +141,7 @@ export class TraceProjector {
     if (kind === 'crash' && this.#hasLog) return null;
     const { node, text, detail } = reported;
     if (detail?.code !== 'command') return [reported.kind, node ?? -1, text];
+    if (this.#isInTour && detail.action === 'wait-until') return null;
     // Commands that prepare a scene are left out, because their effect is visible on the links.
     return detail.action === 'filter' ? null : [reported.kind, -1, commandText(detail)];
   }

@@ -33,10 +33,10 @@ export const CALL_MARKS: Readonly<Record<CallState, string>> = {
  * Returns at most `max` lines, in the order in which the calls were sent. If there are more calls, it prefers the call with the latest
  * news, then the newest reply, then the open calls.
  *
- * @param sinceMs leaves out the calls that had ended before this time
+ * @param afterId leaves out the calls up to this one
  */
-export function clientLines(status: ClusterStatus, max: number, sinceMs = 0): readonly ClientLine[] {
-  const calls = (status.calls ?? []).filter(({ reply }) => reply === null || reply.atMs >= sinceMs);
+export function clientLines(status: ClusterStatus, max: number, afterId = 0): readonly ClientLine[] {
+  const calls = (status.calls ?? []).filter(({ id }) => id > afterId);
   const ended = inOrderOfReply(calls).toReversed();
   const open = calls.filter(({ reply }) => reply === null).reverse();
   const justSent = open.slice(0, 1).filter(({ sentAtMs }) => sentAtMs >= (ended[0]?.reply?.atMs ?? 0));
@@ -44,15 +44,19 @@ export function clientLines(status: ClusterStatus, max: number, sinceMs = 0): re
   return calls.filter(call => shown.includes(call)).map(call => lineOf(call, status));
 }
 
-export const clientLineText = ({ client, target, command, state, text }: ClientLine): string =>
-  `${client} → ${target}  ${command}  ${CALL_MARKS[state]} ${text}`;
+export const sentText = ({ client, target, command }: ClientLine): string =>
+  `${client} → ${target}  ${command}`;
+
+export const markedReply = ({ state, text }: ClientLine): string => `${CALL_MARKS[state]} ${text}`;
+
+export const clientLineText = (line: ClientLine): string => `${sentText(line)}  ${markedReply(line)}`;
 
 /** Describes the start or the reply of a call for a list of events. */
 export function callEventText(call: ClientCall): string {
-  const { client, target, command, state, text } = lineOf(call, null);
-  return state === 'waiting'
-    ? `${client} → ${target}  ${command}`
-    : `${client} ← ${target}  ${command}  ${CALL_MARKS[state]} ${text}`;
+  const line = lineOf(call, null);
+  return call.reply === null
+    ? sentText(line)
+    : `${line.client} ← ${line.target}  ${line.command}  ${markedReply(line)}`;
 }
 
 function lineOf({ id, client, node, command, reply }: ClientCall, status: ClusterStatus | null): ClientLine {

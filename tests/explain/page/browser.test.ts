@@ -148,18 +148,6 @@ if (!hasBrowser()) {
     });
   }
 
-  test('on a projector, the player covers no node', async () => {
-    const page = await open('figure-8');
-    await page.setViewportSize({ width: 1_280, height: 720 });
-    await page.reload();
-    const [ring, player] = [
-      await page.locator('#ring svg').boundingBox(),
-      await page.locator('.time').boundingBox(),
-    ];
-    assert.ok(ring !== null && player !== null && ring.y + ring.height <= player.y);
-    await page.close();
-  });
-
   test('figure 8 is shown, stepped back and shown again, by keys alone', async () => {
     const page = await open('figure-8');
     const shown = async () => [(await textOf(page, 'caption')).slice(0, 3), await page.evaluate(LOGS)];

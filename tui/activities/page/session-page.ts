@@ -5,11 +5,12 @@
  */
 
 import { withoutTry } from '../../../src/cluster/chaos/language/command-table.js';
+import { logKindOf } from '../../../src/cluster/chaos/line-report.js';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
+import { CallNotes, causesFirst } from '../../../src/explain/page/recorder/call-notes.js';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
 import type { Note, Verdict } from '../../../src/explain/page/recording/recording.js';
 import { replayPage } from '../../../src/explain/page/replay-page.js';
-import { captionText } from '../../../src/explain/replay/caption-text.js';
 import { aboutText } from '../../../src/explain/trace-page/about.js';
 import { grouped } from '../../../src/harness/report/html.js';
 import type { EventLine } from '../../state/event-lines.js';
@@ -28,17 +29,18 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
   const startMs = moments[0]?.atMs ?? 0;
   const lines = lastWords(moments);
   let shown = firstLine(moments[0]);
-  let caption = '';
+  const calls = new CallNotes(startMs - RECENT_MS);
+  // A server of an older version reports no calls, so the commands themselves are listed.
+  const hasCalls = moments.at(-1)?.picture.status?.calls !== undefined;
   for (const { atMs, picture, events, tour } of moments) {
     if (picture.status === null) continue;
-    const notes: Note[] = [];
-    const said = captionText(tour);
-    if (said !== caption) notes.push(['caption', -1, said]);
-    caption = said;
+    const timed = calls.next(picture.status);
     for (; shown < events.nextId; shown++) {
       const line = lines.get(shown);
-      if (line !== undefined && !isFilter(line)) notes.push(noteOf(line));
+      if (line !== undefined && !isLeftOut(line, hasCalls))
+        timed.push({ atMs: line.atMs, note: noteOf(line) });
     }
+    const notes = [...recorder.followTour(tour), ...causesFirst(timed)];
     recorder.add(atMs - startMs, picture.status, notes);
   }
   const endMs = (moments.at(-1)?.atMs ?? 0) - startMs;
@@ -48,13 +50,19 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
   const date = new Date(startMs).toISOString().slice(0, 16).replace('T', ' ');
   const source = `${date} UTC, ${state.facts.store}`;
   const { about } = aboutText(recording.nodes, endMs, source);
-  return replayPage(recording, { title: 'A Raft cluster', about, verdict: verdictOf(state), leftOut });
+  return replayPage(recording, {
+    title: 'A Raft cluster',
+    about,
+    verdict: verdictOf(state),
+    leftOut: [...leftOut, ...calls.leftOut],
+  });
 }
 
-/** True for a `filter` command of this terminal. It only prepares a scene, and its effect is visible on the links. */
-function isFilter({ kind, text }: EventLine): boolean {
+/** A call has notes of its own. A `filter` of this terminal only prepares a scene, and its effect is visible on the links. */
+function isLeftOut({ kind, text, detail }: EventLine, hasCalls: boolean): boolean {
   const action = kind === 'you' ? parseQuietly(text) : null;
-  return action !== null && withoutTry(action).kind === 'filter';
+  if (action === null) return detail?.code === 'command' && detail.isCall === true;
+  return withoutTry(action).kind === 'filter' || (hasCalls && logKindOf(action) === 'kv');
 }
 
 /** Returns the number of the first line to include. Events long before the first moment are left out. */

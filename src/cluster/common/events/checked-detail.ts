@@ -39,6 +39,7 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   removed: {},
   left: {},
   crashed: { error: textOrNull },
+  'random-fault': { message: text, startedAtMs: optional(number), held: optional(Array.isArray) },
   'message-lost': { message: word, from: number, to: number, reason: word, others: number },
   command: {
     kind: word,

@@ -4,7 +4,7 @@
  * @module
  */
 import { type CallReply, type ClientCall, withCall } from '../../../contract/status/client-call.js';
-import type { CommandDetail } from '../../../contract/status/event-detail.js';
+import type { EventDetail } from '../../../contract/status/event-detail.js';
 
 export class Transcript {
   readonly #now: () => number;
@@ -13,7 +13,7 @@ export class Transcript {
   /** Called at the start of a call, and again at its reply. */
   onCall: (call: ClientCall) => void = () => {};
   /** Called at the start of any other command that changes the cluster. */
-  onCommand: (detail: CommandDetail) => void = () => {};
+  onCommand: (detail: EventDetail) => void = () => {};
 
   /** @param now current time in milliseconds since the epoch */
   constructor(now: () => number) {
@@ -25,7 +25,7 @@ export class Transcript {
   }
 
   /** Returns the time of the start. */
-  startCommand(detail: CommandDetail): number {
+  startCommand(detail: EventDetail): number {
     this.onCommand(detail);
     return this.#now();
   }

@@ -9,8 +9,11 @@ import { printableLine } from '../../../base/text/printable.js';
 import type { LinkFaults } from '../../../contract/link-faults.js';
 import { isPerfect } from '../../../contract/link-faults.js';
 import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.js';
+import { clientLines, markedReply, sentText } from '../../texts/client-lines.js';
+import type { TourView } from '../../view/activity-views.js';
 import { linkFaultTexts } from '../../view/link-fault-texts.js';
 import {
+  type CallLine,
   cellOf,
   type Flight,
   type FlightMessage,
@@ -22,6 +25,8 @@ import {
   type Recording,
   ROLES,
 } from '../recording/recording.js';
+import { isText } from '../recording/words.js';
+import { TourNotes } from './tour-notes.js';
 import { type DraftMoment, withinLimits } from './within-limits.js';
 import { withoutQuiet } from './without-quiet.js';
 
@@ -32,6 +37,8 @@ const MAX_TERMS = 50;
 const MAX_IN_SECOND = 200;
 /** Maximum length of texts in characters, because a value may have megabytes. */
 const MAX_TEXT = 300;
+const MAX_CAPTION = 600;
+const MAX_CALL_LINES = 3;
 
 /** Stores equal items only once and refers to them by position, starting at 1. */
 class Pool<Item> {
@@ -58,6 +65,18 @@ export class PlaybackRecorder {
   readonly #flightsIn = new Map<number, number>();
   #links: readonly LinkStatus[] = [];
   #nodes = 0;
+  #calls = '[]';
+  readonly #tourNotes = new TourNotes();
+  #isTour = false;
+  /** Id of the last call before the current scene of the tour. */
+  #afterCall = 0;
+
+  /** Returns the notes for a view of the tour. A new scene clears the lines of the clients. */
+  followTour(tour: TourView | null): readonly Note[] {
+    this.#isTour ||= tour !== null;
+    this.#afterCall = tour?.afterCall ?? this.#afterCall;
+    return this.#tourNotes.next(tour);
+  }
 
   /** Adds the state of the cluster at `atMs`, in milliseconds since the beginning of the recording, with the events of this moment. */
   add(atMs: number, status: ClusterStatus, notes: readonly Note[] = []): void {
@@ -74,9 +93,21 @@ export class PlaybackRecorder {
       for (const { from, to, faults } of status.links) set(linkOf(from, to), this.#faultOf(faults));
       this.#links = status.links;
     }
-    if (changes.length === 0 && notes.length === 0 && this.#moments.length > 0) return;
-    const reported = notes.map(([kind, node, text]): Note => [kind, node, shown(text)]);
-    this.#moments.push({ atMs, changes, notes: reported });
+    const calls = this.#changedCalls(status);
+    if (changes.length === 0 && notes.length === 0 && calls === undefined && this.#moments.length > 0) return;
+    const reported = notes.map(
+      (note): Note => [note[0], note[1], cut(note[2], isText(note) ? MAX_CAPTION : MAX_TEXT)],
+    );
+    this.#moments.push({ atMs, changes, notes: reported, calls });
+  }
+
+  #changedCalls(status: ClusterStatus): readonly CallLine[] | undefined {
+    const calls = clientLines(status, MAX_CALL_LINES, this.#afterCall).map(
+      (line): CallLine => [line.state, shown(sentText(line)), shown(markedReply(line))],
+    );
+    const before = this.#calls;
+    this.#calls = JSON.stringify(calls);
+    return this.#calls === before ? undefined : calls;
   }
 
   /** Extends the recording to this time, even if nothing changes any more. */
@@ -114,7 +145,8 @@ export class PlaybackRecorder {
           ];
     const { items: shapes } = this.#shapes;
     const { items: faults } = this.#faults;
-    return { recording: { nodes: this.#nodes, moments, flights, shapes, faults }, leftOut };
+    const tour = this.#isTour ? { isTour: true as const } : {};
+    return { recording: { nodes: this.#nodes, moments, flights, shapes, faults, ...tour }, leftOut };
   }
 
   #setNode(status: NodeStatus, set: (cell: number, value: number) => void): void {
@@ -158,8 +190,10 @@ export class PlaybackRecorder {
 
 const tenths = (ms: number): number => Math.round(ms * 10) / 10;
 
-const shown = (text: string): string =>
-  printableLine(text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text);
+const cut = (text: string, max: number): string =>
+  printableLine(text.length > max ? `${text.slice(0, max)}…` : text);
+
+const shown = (text: string): string => cut(text, MAX_TEXT);
 
 function roleOf({ state, raft, lines }: NodeStatus): PageRole {
   if (state !== 'up') return state;
@@ -176,7 +210,11 @@ function timerOf({ state, raft }: NodeStatus): number {
 export function faultOf(faults: LinkFaults): LinkFault | null {
   return isPerfect(faults)
     ? null
-    : { kind: faultKind(faults), text: linkFaultTexts(faults, 'phrase').join(', ') };
+    : {
+        kind: faultKind(faults),
+        text: linkFaultTexts(faults, 'phrase').join(', '),
+        ...(faults.clogged && { isClogged: true }),
+      };
 }
 
 function faultKind(faults: LinkFaults): LinkFault['kind'] {

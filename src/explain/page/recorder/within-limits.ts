@@ -6,13 +6,15 @@
  */
 
 import { grouped } from '../../../base/text/count.js';
-import { type Delta, type Flight, isRelative, type Note } from '../recording/recording.js';
+import { type CallLine, type Delta, type Flight, isRelative, type Note } from '../recording/recording.js';
 
 /** A moment with absolute times and values. */
 export interface DraftMoment {
   readonly atMs: number;
   readonly changes: readonly number[];
   readonly notes: readonly Note[];
+  /** Undefined: as before. */
+  readonly calls?: readonly CallLine[] | undefined;
 }
 
 const MAX_CHARACTERS = 3_000_000;
@@ -71,13 +73,15 @@ function joined(moments: readonly DraftMoment[], atMs: number): DraftMoment {
   for (const { changes } of moments) {
     for (let at = 0; at < changes.length; at += 2) values.set(changes[at] ?? 0, changes[at + 1] ?? 0);
   }
-  return { atMs, changes: [...values].flat(), notes: moments.flatMap(({ notes }) => notes) };
+  const calls = moments.findLast(moment => moment.calls !== undefined)?.calls;
+  return { atMs, calls, changes: [...values].flat(), notes: moments.flatMap(({ notes }) => notes) };
 }
 
 /** Estimates the size of the JSON in characters. A change consists of its cell and a small number. */
 function sizeOf(moments: readonly DraftMoment[]): number {
   let size = 0;
-  for (const { changes, notes } of moments) {
+  for (const { changes, notes, calls = [] } of moments) {
+    for (const [, call, reply] of calls) size += 20 + call.length + reply.length;
     size += 10 + 3.5 * changes.length;
     for (const [, , text] of notes.slice(0, MAX_NOTES)) size += 20 + text.length;
   }
@@ -127,7 +131,7 @@ export function withinLimits(
 function encoded(moments: readonly DraftMoment[]): readonly Delta[] {
   const known = new Map<number, number>();
   let beforeMs = 0;
-  return moments.map(({ atMs, changes, notes }): Delta => {
+  return moments.map(({ atMs, changes, notes, calls }): Delta => {
     // The times are rounded as a running sum, so that rounding errors do not add up.
     const afterMs = Math.round((atMs - beforeMs) * 10) / 10;
     beforeMs += afterMs;
@@ -138,6 +142,7 @@ function encoded(moments: readonly DraftMoment[]): readonly Delta[] {
       known.set(cell, value);
       return by;
     });
+    if (calls !== undefined) return [afterMs, reported, notes.slice(0, MAX_NOTES), calls];
     return notes.length === 0 ? [afterMs, reported] : [afterMs, reported, notes.slice(0, MAX_NOTES)];
   });
 }

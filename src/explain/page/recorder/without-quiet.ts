@@ -21,8 +21,8 @@ interface Cut {
 
 const isTimer = (cell: number): boolean => cell < QUORUM && cell % COLUMNS === TIMER;
 
-const isEventful = ({ changes, notes }: DraftMoment): boolean =>
-  notes.length > 0 || changes.some((cell, at) => at % 2 === 0 && !isTimer(cell));
+const isEventful = ({ changes, notes, calls }: DraftMoment): boolean =>
+  notes.length > 0 || calls !== undefined || changes.some((cell, at) => at % 2 === 0 && !isTimer(cell));
 
 export interface Shortened {
   readonly moments: readonly DraftMoment[];

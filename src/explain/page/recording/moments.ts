@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { cellOf, isRelative, type Note, type Recording, ROLES, type RoleChange } from './recording.js';
+import {
+  type CallLine,
+  cellOf,
+  isRelative,
+  type Note,
+  type Recording,
+  ROLES,
+  type RoleChange,
+} from './recording.js';
 import { type View, viewOf } from './view.js';
 
 const KEEP_EVERY = 100;
@@ -42,6 +50,13 @@ export class Moments {
 
   notesAt(at: number): readonly Note[] {
     return this.recording.moments[at]?.[2] ?? [];
+  }
+
+  callsAt(at: number): readonly CallLine[] {
+    return (
+      this.recording.moments.findLast((moment, earlier) => earlier <= at && moment[3] !== undefined)?.[3] ??
+      []
+    );
   }
 
   /** Returns the last moment that is not later than `atMs`, or the first moment if all are later. */

@@ -72,8 +72,16 @@ export const isRelative = (cell: number): boolean =>
 /** An event of a moment: its kind, the node (-1: none) and the text. */
 export type Note = readonly [kind: string, node: number, text: string];
 
-/** Milliseconds since the previous moment, the changes as alternating cells and values, and the events. */
-export type Delta = readonly [afterMs: number, changes: readonly number[], notes?: readonly Note[]];
+/** The line of a client: `waiting` or the outcome, who has sent what to whom, and the reply with its mark. */
+export type CallLine = readonly [state: string, call: string, reply: string];
+
+/** Milliseconds since the previous moment, the changes as alternating cells and values, the events, and the clients' lines if they have changed. */
+export type Delta = readonly [
+  afterMs: number,
+  changes: readonly number[],
+  notes?: readonly Note[],
+  calls?: readonly CallLine[],
+];
 
 /** A message: its kind, the parts of its summary with the most important one first, and the number of log entries in it. */
 export type FlightMessage = readonly [name: string, points: readonly string[], entries: number];
@@ -84,6 +92,8 @@ export type Flight = readonly [atMs: number, tookMs: number, from: number, to: n
 export interface LinkFault {
   /** `cut`: no message passes. `faulty`: all messages are affected by faults such as loss or delay. `filtered`: some kinds of message are dropped. */
   readonly kind: 'cut' | 'faulty' | 'filtered';
+  /** Set if the link holds back all messages. */
+  readonly isClogged?: true;
   readonly text: string;
 }
 
@@ -95,6 +105,8 @@ export interface Verdict {
 
 export interface Recording {
   readonly nodes: number;
+  /** Set if the captions are those of the tour. The page then goes from text to text. */
+  readonly isTour?: true;
   /** The first moment contains the whole state. */
   readonly moments: readonly Delta[];
   /** The terms in a log, as alternating first index and term. */

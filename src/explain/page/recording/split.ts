@@ -1,14 +1,16 @@
 /**
- * Detects a partition of the network into groups with full connectivity inside each group.
+ * Detects a partition of the network: groups of nodes between which no message passes.
  *
  * @module
  */
 import type { View } from './view.js';
 
-/** Returns the nodes of each group. Returns null if no links are cut, or if the cut links form no such partition. */
+/** Returns the nodes of each group, the largest first. Returns null if all nodes are connected, directly or over other nodes. */
 export function partsOf({ nodes, links }: View): readonly (readonly number[])[] | null {
   const cut = new Set(
-    links.filter(({ fault }) => fault.kind === 'cut').map(({ from, to }) => `${from},${to}`),
+    links
+      .filter(({ fault }) => fault.kind === 'cut' || fault.isClogged)
+      .map(({ from, to }) => `${from},${to}`),
   );
   const isCut = (from: number, to: number): boolean => cut.has(`${from},${to}`);
   const left = new Set(nodes.map(({ node }) => node));
@@ -26,8 +28,7 @@ export function partsOf({ nodes, links }: View): readonly (readonly number[])[] 
     }
     parts.push(part.sort((a, b) => a - b));
   }
-  const isWhole = parts.every(part => part.every(from => part.every(to => from === to || !isCut(from, to))));
-  return parts.length > 1 && parts.some(part => part.length > 1) && isWhole ? parts : null;
+  return parts.length > 1 ? parts.sort((one, other) => other.length - one.length) : null;
 }
 
 /** Formats node numbers as ranges, such as `n0–n3, n5`. */

@@ -14,6 +14,8 @@ const CAPTION = 'caption';
 const ASKED: readonly string[] = ['command', 'kv', 'fault', 'you'];
 
 export const isCaption = ([kind]: Note): boolean => kind === CAPTION;
+/** Whether the note is a caption, or the result below one. */
+export const isText = (note: Note): boolean => isCaption(note) || note[0] === 'result';
 export const isAsked = ([kind, node]: Note): boolean => node === -1 && ASKED.includes(kind);
 
 export const noteText = ([, node, text]: Note): string => (node === -1 ? text : `n${node} ${text}`);
@@ -27,10 +29,19 @@ export function captionAt(moments: Moments, at: number): string {
   return '';
 }
 
+/** Returns the result of the current caption, or an empty text if it has none yet. */
+export function resultAt(moments: Moments, at: number): string {
+  for (let earlier = at; earlier >= 0; earlier--) {
+    const note = moments.notesAt(earlier).findLast(isText);
+    if (note !== undefined) return isCaption(note) ? '' : note[2];
+  }
+  return '';
+}
+
 /** Describes the events at this moment. Without events, describes the changes of the logs. Between two steps, describes the last step. */
 export function activityAt(moments: Moments, at: number): string {
   const step = moments.stepFrom(at + 1, -1);
-  const notes = moments.notesAt(step).filter(note => !isCaption(note));
+  const notes = moments.notesAt(step).filter(note => !isText(note));
   if (notes.length > 0 || step === 0) return notes.map(noteText).join(' · ');
   return logText(moments.at(step - 1), moments.at(step));
 }
@@ -74,12 +85,14 @@ const MAX_LINKS = 6;
 /** Describes each fault in one line, as short as possible: `all links`, `n0 → all`, `n1 ↔ n2`. */
 export function linkLines(view: View): readonly string[] {
   const { links, nodes } = view;
-  const parts = partsOf(view);
+  const islands = partsOf(view);
+  // If each node is alone, `all links` is shorter.
+  const parts = islands?.length === nodes.length ? null : islands;
   const ids = nodes.map(({ node }) => node);
   const byText = new Map<string, Set<string>>();
   for (const { from, to, fault } of links) {
     if (from === to || !ids.includes(from) || !ids.includes(to)) continue;
-    if (parts !== null && fault.kind === 'cut') continue;
+    if (fault.kind === 'cut' && parts?.some(part => part.includes(from) && !part.includes(to))) continue;
     const ends = byText.get(fault.text) ?? new Set();
     byText.set(fault.text, ends.add(`${from},${to}`));
   }

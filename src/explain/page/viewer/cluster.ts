@@ -7,12 +7,11 @@
  */
 import type { LinkView } from '../recording/view.js';
 import { svg } from './elements.js';
-import { labelPlaceOf, type Point, placeOf, RING, radiusOf } from './geometry.js';
+import { labelPlaceOf } from './geometry.js';
+import type { Layout } from './layout.js';
 import { LinkElement } from './link-element.js';
 import { NodeElement, type NodeLook } from './node-element.js';
 
-/** Room for two lines of text above and below the outermost nodes. */
-const MARGIN = 64;
 /** Distance between a node and the end of a link. */
 const GAP = 8;
 /** With more nodes, lines for all working links would cover the picture. */
@@ -24,13 +23,11 @@ export interface ClusterEvents {
 }
 
 export interface ClusterLook {
-  /** Nodes that join later have a reserved place from the beginning, so that the others do not move. */
-  readonly places: number;
+  /** The elements are built again when this is another object. */
+  readonly layout: Layout;
   readonly nodes: readonly (NodeLook & { readonly node: number })[];
   /** The links with faults. */
   readonly links: readonly LinkView[];
-  /** Room to the left and right of the outermost nodes. */
-  readonly sideRoom: number;
   /** Default: all links are drawn. */
   readonly isLinkDrawn?: (one: number, other: number) => boolean;
   readonly selectedLink?: readonly [number, number] | null;
@@ -42,12 +39,14 @@ export class ClusterPicture {
   readonly messageLayer = svg('g', { class: 'air' });
   /** Layer between links and nodes, for messages that slide under a node. */
   readonly lowerLayer = svg('g', { class: 'air' });
+  /** Layer behind everything else. */
+  readonly islandLayer = svg('g');
   readonly #links = svg('g');
   readonly #nodes = svg('g');
   readonly #events: ClusterEvents | null;
   #nodeElements: NodeElement[] = [];
   #linkElements: { readonly one: number; readonly other: number; readonly link: LinkElement }[] = [];
-  #built = '';
+  #built: Layout | null = null;
 
   /** @param events null for a picture that cannot be clicked */
   constructor(events: ClusterEvents | null) {
@@ -55,6 +54,7 @@ export class ClusterPicture {
     this.element = svg(
       'svg',
       { class: 'ring' },
+      this.islandLayer,
       this.#links,
       this.lowerLayer,
       this.#nodes,
@@ -62,8 +62,9 @@ export class ClusterPicture {
     );
   }
 
-  show({ places, nodes, links, sideRoom, isLinkDrawn, selectedLink }: ClusterLook): void {
-    if (`${places} ${sideRoom}` !== this.#built) this.#build(places, sideRoom);
+  show({ layout, nodes, links, isLinkDrawn, selectedLink }: ClusterLook): void {
+    if (layout !== this.#built) this.#build(layout);
+    const places = layout.points.length;
     const byNode = new Map(nodes.map(look => [look.node, look]));
     for (const [node, drawn] of this.#nodeElements.entries()) {
       const look = byNode.get(node);
@@ -84,23 +85,12 @@ export class ClusterPicture {
     }
   }
 
-  #build(count: number, sideRoom: number): void {
-    this.#built = `${count} ${sideRoom}`;
-    const radius = radiusOf(count);
-    const places = Array.from({ length: count }, (_, node) => placeOf(node, count));
+  #build(layout: Layout): void {
+    this.#built = layout;
+    const { frame, radius, points: places } = layout;
+    const count = places.length;
     const events = this.#events;
-    // With one or two nodes, the frame stays large enough that they are not drawn huge.
-    const reachOf = ({ x }: Point, node: number): number => {
-      const label = labelPlaceOf(node, count);
-      return Math.max(
-        Math.max(RING / 2, Math.abs(x)) + radius + sideRoom,
-        Math.abs(x + label.x) + label.halfWidth,
-      );
-    };
-    const half = Math.max(RING / 2, ...places.map(reachOf));
-    const top = Math.min(0, ...places.map(({ y }) => y)) - radius - MARGIN;
-    const bottom = Math.max(0, ...places.map(({ y }) => y)) + radius + MARGIN;
-    this.element.setAttribute('viewBox', `${-half} ${top} ${2 * half} ${bottom - top}`);
+    this.element.setAttribute('viewBox', `${frame.x} ${frame.y} ${frame.width} ${frame.height}`);
     this.#nodeElements = places.map((place, node) => {
       const drawn = new NodeElement(node, place, radius, labelPlaceOf(node, count));
       if (events !== null) makeClickable(drawn.element, () => events.onNode(node));

@@ -39,21 +39,43 @@ export class EventList {
   readonly element = html('ol', { class: 'story' });
   readonly #lines: Line[] = [];
   #current: Line | null = null;
+  #unlisted = 0;
 
   constructor(moments: Moments, goTo: (at: number) => void) {
     for (const [at, atMs] of moments.times.entries()) {
-      if (this.#lines.length >= MAX_LINES) break;
       for (const note of moments.notesAt(at)) {
         const [kind, node, text] = note;
         if (text === '') continue;
+        if (this.#lines.length >= MAX_LINES) {
+          this.#unlisted++;
+          continue;
+        }
         const name = isCaption(note) ? 'caption' : isAsked(note) ? 'asked' : kind;
         const { item, button } = eventItem({ atMs, kind: name, node: node === -1 ? null : node, text }, () =>
           goTo(at),
         );
+        button.tabIndex = this.#lines.length === 0 ? 0 : -1;
         this.element.append(item);
         this.#lines.push({ at, item, button });
       }
     }
+    // The list is one stop for Tab, and the arrow keys move within it.
+    this.element.addEventListener('keydown', event => {
+      if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return;
+      event.preventDefault();
+      const focused = this.#lines.findIndex(({ button }) => button === event.target);
+      const line = this.#lines[focused + (event.key === 'ArrowDown' ? 1 : -1)];
+      line?.button.focus();
+      line?.button.click();
+    });
+  }
+
+  /** Says how many events the list lacks; empty if it has all. */
+  get notice(): string {
+    const [listed, all] = [MAX_LINES, MAX_LINES + this.#unlisted].map(count => count.toLocaleString('en'));
+    return this.#unlisted === 0
+      ? ''
+      : `The list ends after ${listed} of ${all} events. The others are left out here, but the player shows them.`;
   }
 
   get isEmpty(): boolean {
@@ -65,6 +87,8 @@ export class EventList {
     const line = this.#lines.findLast(other => other.at <= at) ?? null;
     if (line === this.#current) return;
     this.#current?.button.removeAttribute('aria-current');
+    (this.#current ?? this.#lines[0])?.button.setAttribute('tabindex', '-1');
+    (line ?? this.#lines[0])?.button.setAttribute('tabindex', '0');
     this.#current = line;
     if (line === null) return;
     line.button.setAttribute('aria-current', 'true');

@@ -8,6 +8,12 @@ export interface Point {
   readonly y: number;
 }
 
+/** A rectangle, from its top left corner. */
+export interface Box extends Point {
+  readonly width: number;
+  readonly height: number;
+}
+
 /** The line from one point to another. */
 export type Way = readonly [Point, Point];
 

@@ -6,9 +6,17 @@
  */
 import { arrowsOf } from '../recording/arrows.js';
 import { Moments } from '../recording/moments.js';
-import type { LogLine, Recording } from '../recording/recording.js';
+import type { CallLine, LogLine, Recording } from '../recording/recording.js';
 import type { View } from '../recording/view.js';
-import { activityAt, captionAt, isCaption, linkLines, noteText } from '../recording/words.js';
+import {
+  activityAt,
+  captionAt,
+  isCaption,
+  isText,
+  linkLines,
+  noteText,
+  resultAt,
+} from '../recording/words.js';
 import { byId, foreignText, html } from './elements.js';
 import { clock, EventList } from './event-list.js';
 import { Lines } from './lines.js';
@@ -20,6 +28,7 @@ import { Timeline } from './timeline.js';
 
 /** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
 const ROUNDED_MS = 0.05;
+const TOUR_HINT = 'Press → or Enter to go on, and ← to go back.';
 const MAX_PICTURES = 12;
 const TURNING_POINTS: readonly string[] = ['leader', 'crash', 'restart'];
 
@@ -54,7 +63,10 @@ function pictureElement(moments: Moments, at: number): HTMLElement {
   ring.show(now, arrowsOf(before, now, []), false);
   const logs = new Logs(`The logs after ${clock(now.atMs)}`);
   logs.show(now);
-  const said = captionAt(moments, at) || turnBefore(moments, at) || activityAt(moments, at);
+  const said =
+    `${captionAt(moments, at)} ${resultAt(moments, at)}`.trim() ||
+    turnBefore(moments, at) ||
+    activityAt(moments, at);
   const caption = html('figcaption', {}, html('b', {}, clock(now.atMs)), ' ', foreignText(said));
   return html('figure', {}, caption, ring.element, logs.element);
 }
@@ -80,6 +92,10 @@ const changes = moments.roleChanges();
 const marksMs = moments.times.filter((_, at) =>
   moments.notesAt(at).some(note => isCaption(note) && note[2] !== ''),
 );
+/** The moments at which a tour waits for its reader. */
+const texts = recording.isTour
+  ? moments.steps.filter(at => moments.notesAt(at).some(note => isText(note) && note[2] !== ''))
+  : [];
 const speed = byId('speed') as HTMLSelectElement;
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
 let shownAt = -1;
@@ -90,9 +106,10 @@ function show(at: number, isPlaying: boolean): void {
   const isOneOn = shownAt !== -1 && at > shownAt;
   shownAt = at;
   const arrows = arrowsOf(before, now, recording.flights);
-  ring.show(now, arrows, isOneOn && !stillness.matches);
-  logs.show(now);
   showWords(at, now, isPlaying);
+  const { clientWidth, clientHeight } = byId('ring');
+  ring.show(now, arrows, isOneOn && !stillness.matches, clientWidth / Math.max(1, clientHeight));
+  logs.show(now);
   const { endMs } = moments;
   timeline.show({ nodes: recording.nodes, changes, marksMs, nowMs: now.atMs, endMs, lengthMs: endMs });
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
@@ -100,7 +117,8 @@ function show(at: number, isPlaying: boolean): void {
   byId('play').classList.toggle('playing', isPlaying);
   eventList.show(at);
   lines.show(now.atMs);
-  if (!isPlaying) history.replaceState(null, '', `#${(now.atMs / 1_000).toFixed(4)}`);
+  const address = `#${(now.atMs / 1_000).toFixed(4)}`;
+  if (!isPlaying && address !== location.hash) history.replaceState(null, '', address);
 }
 
 function showWords(at: number, now: View, isPlaying: boolean): void {
@@ -111,16 +129,40 @@ function showWords(at: number, now: View, isPlaying: boolean): void {
   const caption = captionAt(moments, at);
   byId('caption').replaceChildren(foreignText(caption));
   byId('caption').hidden = caption === '';
+  byId('result').replaceChildren(foreignText(resultAt(moments, at)));
+  byId('calls').replaceChildren(...moments.callsAt(at).map(callElement));
   // Screen readers announce a moment after a manual step, but stay silent while the recording plays.
   byId('now').setAttribute('aria-live', isPlaying ? 'off' : 'polite');
-  byId('now').replaceChildren(foreignText(activityAt(moments, at)));
+  byId('now').replaceChildren(
+    foreignText(at === texts[0] && !isPlaying ? TOUR_HINT : activityAt(moments, at)),
+  );
   byId('links').replaceChildren(...linkLines(now).map(line => html('li', {}, line)));
 }
 
-const KEYS: Readonly<Record<string, () => void>> = {
+const callElement = ([state, call, reply]: CallLine): HTMLElement =>
+  html('li', {}, foreignText(call), '  ', html('b', { class: state }, foreignText(reply)));
+
+/** In a tour, plays the events up to the next text. Elsewhere, and with Shift, goes to the next event. */
+function advance({ shiftKey }: KeyboardEvent | MouseEvent): void {
+  const next = texts.find(at => at > player.at);
+  if (shiftKey || next === undefined || captionAt(moments, player.at) === '') player.step(1);
+  else if (stillness.matches) player.goTo(next);
+  else player.playTo(next);
+}
+
+function goBack({ shiftKey }: KeyboardEvent | MouseEvent): void {
+  const previous = texts.findLast(at => at < player.at);
+  if (shiftKey || previous === undefined || captionAt(moments, player.at) === '') player.step(-1);
+  else player.goTo(previous);
+}
+
+const KEYS: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
   ' ': () => player.toggle(),
-  ArrowRight: () => player.step(1),
-  ArrowLeft: () => player.step(-1),
+  Enter: advance,
+  ArrowRight: advance,
+  PageDown: advance,
+  ArrowLeft: goBack,
+  PageUp: goBack,
   Home: () => player.goTo(0),
   End: () => player.goTo(moments.last),
   '+': () => changeSpeed(1),
@@ -135,13 +177,15 @@ function changeSpeed(by: 1 | -1): void {
 addEventListener('keydown', event => {
   const { key, target } = event;
   if (event.ctrlKey || event.metaKey || event.altKey) return;
-  // Space presses the focused button, and the speed menu uses the arrow keys itself.
+  // Space and Enter press the focused button, and the speed menu uses the arrow keys itself.
   if (target instanceof HTMLInputElement && target.type === 'search') return;
-  if (target instanceof HTMLSelectElement || (key === ' ' && target instanceof HTMLButtonElement)) return;
+  if (target instanceof HTMLSelectElement && !key.startsWith('Page')) return;
+  if ((key === ' ' || key === 'Enter') && target instanceof Element && target.matches('button, a, summary'))
+    return;
   const act = KEYS[key];
   if (act === undefined) return;
   event.preventDefault();
-  act();
+  act(event);
 });
 
 /** Returns false if the URL contains no time. */
@@ -158,17 +202,15 @@ function firstPicture(): number {
   return first ?? 0;
 }
 
-/** Limits the height of the cluster to the room between the texts above it and the player below it. */
-function fitRing(): void {
-  const above = byId('ring').getBoundingClientRect().top + scrollY;
-  const below = document.querySelector<HTMLElement>('.time')?.offsetHeight ?? 0;
-  byId('ring').style.setProperty('--room', `${innerHeight - above - below}px`);
-}
-
-const click = (id: string, act: () => void): void => byId(id).addEventListener('click', act);
+const click = (id: string, act: (event: MouseEvent) => void): void => byId(id).addEventListener('click', act);
 
 document.body.classList.toggle('many', recording.nodes > 6);
 document.body.classList.toggle('captioned', marksMs.length > 0);
+document.body.classList.toggle('tour', texts.length > 0);
+const callLines = recording.moments.reduce((most, [, , , calls = []]) => Math.max(most, calls.length), 0);
+byId('calls').hidden = callLines === 0;
+byId('calls').style.setProperty('--lines', String(callLines));
+byId('unlisted').textContent = eventList.notice;
 byId('ring').append(ring.element);
 byId('logs').append(logs.element);
 byId('lanes').style.setProperty('--nodes', String(recording.nodes));
@@ -180,15 +222,13 @@ speed.addEventListener('change', () => {
   player.speed = Number(speed.value);
 });
 click('begin', () => player.goTo(0));
-click('back', () => player.step(-1));
+click('back', goBack);
 click('play', () => player.toggle());
-click('on', () => player.step(1));
+click('on', advance);
 click('end', () => player.goTo(moments.last));
 click('theme', toggleTheme);
 addEventListener('hashchange', () => void moveToAddress());
-addEventListener('resize', () => logs.show(moments.at(player.at)));
-addEventListener('resize', fitRing);
+addEventListener('resize', () => show(player.at, player.isPlaying));
 addEventListener('beforeprint', () => byId('paper').replaceChildren(stripElement(moments)));
 addEventListener('afterprint', () => byId('paper').replaceChildren());
-if (!moveToAddress()) player.goTo(firstPicture());
-fitRing();
+if (!moveToAddress()) player.goTo(texts[0] ?? firstPicture());

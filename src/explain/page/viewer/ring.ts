@@ -5,19 +5,24 @@
  */
 
 import type { Arrow } from '../recording/arrows.js';
-import { partsOf } from '../recording/split.js';
+import { namesOf, partsOf } from '../recording/split.js';
 import { type LinkView, type View, votersOf } from '../recording/view.js';
 import { ClusterPicture } from './cluster.js';
 import { svg } from './elements.js';
-import { between, placeOf, radiusOf, type Way, wayOf } from './geometry.js';
+import { type Box, between, type Way, wayOf } from './geometry.js';
+import { islandBoxes } from './islands.js';
+import { Labels } from './labels.js';
+import { islandLayout, type Layout, ringLayout } from './layout.js';
 import { crossElement, lineElement } from './link-element.js';
 import { toneOf } from './node-element.js';
 
 /** Room for the timers and votes of the outermost nodes. */
-const SIDE_ROOM = 40;
+const MARGIN = 40;
+/** The shape of a picture whose height follows from its width. */
+const USUAL_ASPECT = 1.5;
 /** Distance between a node and the end of an arrow. */
 const GAP = 10;
-/** With more labels, they would overlap. */
+/** With more labels, a reader could not match them to their messages. */
 const MAX_LABELS = 6;
 const FLIGHT_MS = 550;
 /** A recording has the remaining election timeout in sixths. */
@@ -26,37 +31,56 @@ const TIMER_STEPS = 6;
 export class Ring {
   readonly #picture = new ClusterPicture(null);
   readonly element = this.#picture.element;
+  #layout: { readonly name: string; readonly layout: Layout } | null = null;
 
-  /** @param isMoving whether messages are animated; otherwise they are drawn at their current position */
-  show(view: View, arrows: readonly Arrow[], isMoving: boolean): void {
-    const { nodes, places, links, quorum } = view;
-    // In a partitioned network, only the remaining links are drawn, because this is clearer than marking the cut ones.
-    const parts = partsOf(view);
+  /**
+   * @param isMoving whether messages are animated; otherwise they are drawn at their current position
+   * @param aspect width of the room for the picture, divided by its height
+   */
+  show(view: View, arrows: readonly Arrow[], isMoving: boolean, aspect = USUAL_ASPECT): void {
+    const { nodes, links } = view;
+    const layout = this.#layoutOf(view, aspect);
     this.element.setAttribute('role', 'img');
-    this.element.setAttribute('aria-label', labelOf(view));
-    this.element.classList.toggle('partitioned', parts !== null);
+    this.element.setAttribute('aria-label', labelOf(view, layout));
+    this.element.classList.toggle('partitioned', layout.islands.length > 0);
     this.#picture.show({
-      places,
-      sideRoom: SIDE_ROOM,
+      layout,
       nodes: nodes.map(node => ({
         ...node,
         timeoutLeft: node.timer === null ? null : node.timer / TIMER_STEPS,
-        below: node.role === 'candidate' ? [`${votersOf(node, view).length} of ${quorum} votes`] : [],
+        below: [],
       })),
       links: links.filter(link => isDrawn(link, view)),
-      isLinkDrawn: (one, other) => parts?.some(part => part.includes(one) && part.includes(other)) ?? true,
+      isLinkDrawn: (one, other) => islandOf(one, layout) === islandOf(other, layout),
     });
-    const drawn = arrows.filter(({ from, to }) => from !== to && from < places && to < places);
-    this.#picture.messageLayer.replaceChildren(
-      ...drawn.flatMap(arrow => arrowElements(arrow, wayOfArrow(arrow, places, 6), isMoving)),
-      ...(arrows.length > MAX_LABELS ? [] : drawn.map(arrow => labelElement(arrow, places))),
+    const drawn = arrows.flatMap(arrow => placed(arrow, layout) ?? []);
+    this.#picture.islandLayer.replaceChildren(...islandBoxes(layout, view));
+    this.#picture.lowerLayer.replaceChildren(
+      ...drawn.flatMap(arrow => arrowElements(arrow, arrow.way, isMoving)),
     );
+    this.#picture.messageLayer.replaceChildren(...labelElements(view, drawn, layout));
+  }
+
+  #layoutOf(view: View, aspect: number): Layout {
+    const { places } = view;
+    const parts = partsOf(view);
+    const name = JSON.stringify([places, parts, aspect]);
+    if (name !== this.#layout?.name) {
+      const layout =
+        parts === null ? ringLayout(places, MARGIN, MARGIN) : islandLayout(parts, places, aspect);
+      this.#layout = { name, layout };
+    }
+    return this.#layout.layout;
   }
 }
 
-function labelOf({ nodes, leader }: View): string {
+const islandOf = (node: number, { islands }: Layout): Box | undefined =>
+  islands.find(({ nodes }) => nodes.includes(node));
+
+function labelOf({ nodes, leader }: View, { islands }: Layout): string {
   const said = nodes.map(({ node, role, term }) => `n${node} ${role}, term ${term}`).join('; ');
-  return `${leader === null ? 'No leader' : `n${leader.node} leads`}. ${said}`;
+  const split = islands.map(island => `Island of ${namesOf(island.nodes)}. `).join('');
+  return `${leader === null ? 'No leader' : `n${leader.node} leads`}. ${split}${said}`;
 }
 
 /** A fault that affects most links, such as one kind of message being dropped everywhere, is described in words instead of drawn. */
@@ -66,12 +90,40 @@ function isDrawn({ fault }: LinkView, { links, nodes }: View): boolean {
   return alike * 2 <= nodes.length * (nodes.length - 1);
 }
 
-const wayOfArrow = ({ from, to }: Arrow, places: number, aside: number): Way =>
-  wayOf(placeOf(from, places), placeOf(to, places), radiusOf(places) + GAP, aside);
+interface PlacedArrow extends Arrow {
+  readonly way: Way;
+}
 
-function labelElement(arrow: Arrow, places: number): SVGElement {
-  const { x, y } = between(wayOfArrow(arrow, places, 22), arrow.isLost ? 0.2 : 0.5);
-  return svg('text', { class: 'label', x, y: y + 6, 'font-size': 19 }, arrow.label);
+/** A message to another island is lost at the edge of its own. One that has passed before the partition is not drawn. */
+function placed(arrow: Arrow, layout: Layout): PlacedArrow | null {
+  const [from, to] = [layout.points[arrow.from], layout.points[arrow.to]];
+  if (from === undefined || to === undefined || from === to) return null;
+  const way = wayOf(from, to, layout.radius + GAP, 6);
+  const island = islandOf(arrow.from, layout);
+  if (island === islandOf(arrow.to, layout)) return { ...arrow, way };
+  return arrow.isLost && island !== undefined
+    ? { ...arrow, way, start: 0, end: shareWithin(island, way) }
+    : null;
+}
+
+/** Returns the share of the way at which it leaves the box. */
+function shareWithin({ x, y, width, height }: Box, [from, to]: Way): number {
+  return Math.min(
+    Math.abs(((to.x > from.x ? x + width : x) - from.x) / (to.x - from.x)),
+    Math.abs(((to.y > from.y ? y + height : y) - from.y) / (to.y - from.y)),
+  );
+}
+
+function labelElements(view: View, arrows: readonly PlacedArrow[], layout: Layout): readonly SVGElement[] {
+  const labels = new Labels(
+    layout,
+    view.nodes.map(({ node }) => node),
+  );
+  for (const node of view.nodes.filter(({ role }) => role === 'candidate'))
+    labels.addToNode(node.node, `${votersOf(node, view).length} of ${view.quorum} votes`);
+  for (const { from, way, isLost, end, label } of arrows.length > MAX_LABELS ? [] : arrows)
+    labels.addToMessage(from, isLost ? [way[0], between(way, end)] : way, label);
+  return labels.elements;
 }
 
 function arrowElements(arrow: Arrow, way: Way, isMoving: boolean): readonly SVGElement[] {

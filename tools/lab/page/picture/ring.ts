@@ -3,7 +3,10 @@
  *
  * @module
  */
+import { partsOf } from '../../../../src/explain/page/recording/split.js';
 import { type ClusterEvents, ClusterPicture } from '../../../../src/explain/page/viewer/cluster.js';
+import { islandShades } from '../../../../src/explain/page/viewer/islands.js';
+import { type Layout, ringLayout } from '../../../../src/explain/page/viewer/layout.js';
 import type { LiveNode, LiveView } from '../../session/lab-view.js';
 import { CLIENT_ROOM, Clients } from './clients.js';
 import type { MessageLayers } from './message-layer.js';
@@ -13,6 +16,16 @@ const NARROW = matchMedia('(max-width: 700px)');
 const NARROW_ROOM = 40;
 
 const hasRoomFor = (places: number): boolean => !NARROW.matches || places === 1;
+
+const layouts = new Map<string, Layout>();
+
+function layoutOf(places: number): Layout {
+  const sideRoom = hasRoomFor(places) ? CLIENT_ROOM : NARROW_ROOM;
+  const name = `${places} ${sideRoom}`;
+  const layout = layouts.get(name) ?? ringLayout(places, sideRoom);
+  layouts.set(name, layout);
+  return layout;
+}
 
 /** Returns the lines beside a node: its votes, its value, its faults. */
 function belowOf({ role, votes, voters, value, trouble }: LiveNode, { key }: LiveView): readonly string[] {
@@ -38,6 +51,7 @@ export class LiveRing {
   readonly layers: MessageLayers;
   readonly #picture: ClusterPicture;
   readonly #clients = new Clients();
+  #islands = '';
   selected: number | readonly [number, number] | null = null;
 
   readonly #isClickable: boolean;
@@ -54,10 +68,10 @@ export class LiveRing {
 
   /** Draws nodes without a state, until the first view arrives. */
   showIdle(count: number, places: number): void {
+    this.#showIslands(layoutOf(places), []);
     const idle = { role: 'follower', term: 0, timeoutLeft: null, below: [] } as const;
     this.#picture.show({
-      places,
-      sideRoom: hasRoomFor(places) ? CLIENT_ROOM : NARROW_ROOM,
+      layout: layoutOf(places),
       nodes: Array.from({ length: count }, (_, node) => ({ ...idle, node })),
       links: [],
     });
@@ -66,9 +80,10 @@ export class LiveRing {
   show(view: LiveView): void {
     const { selected } = this;
     const hasRoom = hasRoomFor(view.places);
+    const layout = layoutOf(view.places);
+    this.#showIslands(layout, partsOf(view) ?? []);
     this.#picture.show({
-      places: view.places,
-      sideRoom: hasRoom ? CLIENT_ROOM : NARROW_ROOM,
+      layout,
       nodes: view.nodes.map(node => ({
         ...node,
         below: belowOf(node, view),
@@ -79,5 +94,12 @@ export class LiveRing {
     });
     this.#clients.show(view, hasRoom);
     if (!this.#isClickable) this.element.setAttribute('aria-label', descriptionOf(view));
+  }
+
+  #showIslands(layout: Layout, parts: readonly (readonly number[])[]): void {
+    const islands = JSON.stringify([layout.points.length, parts]);
+    if (islands === this.#islands) return;
+    this.#islands = islands;
+    this.#picture.islandLayer.replaceChildren(...islandShades(layout, parts));
   }
 }

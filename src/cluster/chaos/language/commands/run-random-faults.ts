@@ -147,17 +147,24 @@ class RandomRun implements RunningRandom {
     const { links, leader } = control.status();
     mustKillOnlyRunning(fault, this.#context);
     const drawnLine = faultLine(withNamedNode(leader === null ? withoutLeader(fault) : fault, this.#context));
+    const { changes } = FAULT_TABLE[fault.kind];
+    const startedAtMs =
+      changes === 'nodes'
+        ? control.transcript?.startCommand({ code: 'random-fault', message: drawnLine })
+        : undefined;
     const layer = newLayerName();
     const layered = this.#context.child(inLayer(control, layer));
     const { data } = await whereReached(layered.runUnlogged(drawnLine), { text: '' });
     const { line = drawnLine, groups = [] } = (data ?? {}) as Partial<FaultTargets>;
     const nodes = groups.flat();
-    const { changes } = FAULT_TABLE[fault.kind];
     const own = nodeFaultsOf(control.status()).filter(({ node, part, repair }) =>
       part === 'process' ? changes === 'nodes' && nodes.includes(node) : fault.repair?.includes(repair),
     );
     const held = own.map(({ line, stamp }) => ({ line, stamp }));
-    control.note({ code: 'random-fault', message: line, held }, nodes.length === 1 ? nodes[0] : undefined);
+    control.note(
+      { code: 'random-fault', message: line, held, ...(startedAtMs !== undefined && { startedAtMs }) },
+      nodes.length === 1 ? nodes[0] : undefined,
+    );
     if (changes === 'links') {
       const keeps = keptLines(fault.kind, links, control.status().links);
       return { line, ...(keeps.length > 0 && { keeps }), lift: () => changeLayers(control, 'remove', layer) };
