@@ -41,6 +41,7 @@ import { benchAssertions, benchDepartures } from './modes/own-process.js';
 import { benchPeers } from './modes/peers.js';
 import { benchPubSub } from './modes/pubsub.js';
 import { benchRelay } from './modes/relay.js';
+import { benchRest } from './modes/rest.js';
 import { benchRestarts } from './modes/restarts.js';
 import { benchScreen } from './modes/screen.js';
 import { benchScripts } from './modes/scripts.js';
@@ -111,6 +112,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   tui: benchTui,
   start: benchStart,
   screen: benchScreen,
+  rest: benchRest,
   'test-store': benchTestStore,
   crowd: benchCrowd,
   restarts: benchRestarts,

@@ -22,14 +22,17 @@ export function watchedKeysOf(state: State): WatchedKeys | null {
   const completesKeys = mode.kind === 'prompt' && !isForeign(status);
   // A caption names the values as soon as the nodes have applied them.
   const applied = tour === null ? '' : status.nodes.map(({ raft }) => raft?.applied).join();
+  // Without a client, the keys change only when one expires.
+  const counts = state.isResting ? status.nodes.map(({ keys }) => keys) : [];
   return {
     status,
+    isResting: state.isResting,
     followed: tour?.key ?? state.followedKey,
     selected: state.focus === 'store' ? (selectedKey(state)?.key ?? null) : null,
     before: replicas,
     isCompared,
     isNeeded: isCompared || completesKeys || isShown(state, 'store'),
-    version: `${events.nextId} ${jobs.length} ${following?.record?.step.number} ${isCompared} ${state.focus} ${applied}`,
+    version: `${events.nextId} ${jobs.length} ${following?.record?.step.number} ${isCompared} ${state.focus} ${applied} ${counts}`,
   };
 }
 

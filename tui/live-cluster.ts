@@ -12,6 +12,7 @@ import { Activities } from './activities/activities.js';
 import { CaptionTrace } from './activities/replay/caption-trace.js';
 import { followInterestOf, wantedFatesOf, watchedKeysOf } from './interests.js';
 import { isShown } from './layout/screen-layout.js';
+import { Rest } from './rest.js';
 import type { SessionOptions } from './session-options.js';
 import { Silence } from './silence.js';
 import { expectedTime, willStandStill } from './state/expected-speed.js';
@@ -27,6 +28,8 @@ const STARTING_INTERVAL_MS = 50;
 const GUEST_INTERVAL_MS = 100;
 /** Interval at other times. Each snapshot is copied between threads with all its links and events. */
 const RUNNING_INTERVAL_MS = 250;
+/** A longer interval would leave gaps in the charts, and delay the end of the rest. */
+const RESTING_INTERVAL_MS = 450;
 
 const LAST_STATUS_MS = 1_000;
 
@@ -56,6 +59,7 @@ const isPolled = ({ check, flights, replicas, following }: Partial<ActivityViews
 
 export class LiveCluster {
   readonly activities: Activities;
+  readonly rest = new Rest(isResting => this.#setResting(isResting));
   readonly #handle: ClusterHandle;
   readonly #context: LiveClusterContext;
   readonly #captions: CaptionTrace | null;
@@ -117,8 +121,10 @@ export class LiveCluster {
   }
 
   /** Passes the status of the user's own cluster to the state from now on. */
-  watch(): void {
-    this.#unsubscribe = this.#handle.subscribe(status => this.#heard(status), STARTING_INTERVAL_MS);
+  watch(intervalMs = STARTING_INTERVAL_MS): void {
+    const unsubscribe = this.#unsubscribe;
+    this.#unsubscribe = this.#handle.subscribe(status => this.#heard(status), intervalMs);
+    unsubscribe();
   }
 
   /** Passes the reply to a command of the user's own cluster to the live check. */
@@ -136,7 +142,7 @@ export class LiveCluster {
     const newest = (state.present ?? state).live.status;
     if (newest !== null && newest.atMs > status.atMs) return null;
     this.#readAtMs = status.atMs;
-    if (this.#guest === null) this.#restLoad(status);
+    if (this.#guest === null) this.#paceLoad(status);
     return status;
   }
 
@@ -159,19 +165,33 @@ export class LiveCluster {
   #heard(status: ClusterStatus): void {
     this.#silence.heard();
     this.#commit = status.commit;
-    if (status.atMs > (this.#readAtMs ?? 0)) this.#restLoad(status);
+    this.rest.heard(status, this.#isInUse());
+    if (status.atMs > (this.#readAtMs ?? 0)) this.#paceLoad(status);
     if (this.#guest === null) this.#showSnapshot(status);
     if (this.#hasServed || !isServing(status)) return;
     this.#hasServed = true;
-    const unsubscribe = this.#unsubscribe;
-    this.#unsubscribe = this.#handle.subscribe(next => this.#heard(next), RUNNING_INTERVAL_MS);
-    unsubscribe();
+    this.watch(RUNNING_INTERVAL_MS);
     this.#context.serving(this.activities);
   }
 
-  #restLoad(status: ClusterStatus): void {
-    const { jobs } = this.#context.store.state;
-    this.activities.load.timeIs(willStandStill(status, jobs) || expectedTime(status, jobs).speed < 1);
+  #isInUse(): boolean {
+    const { jobs, check, tour, script } = this.#context.store.state;
+    const isPlaying = this.#guest !== null || tour !== null || script?.state === 'running';
+    const hasChosenLoad = this.activities.load.isChosen && check !== null;
+    return !this.#hasServed || isPlaying || hasChosenLoad || jobs.length > 0;
+  }
+
+  #setResting(isResting: boolean): void {
+    const { store } = this.#context;
+    store.set({ ...store.state, isResting }, 'input');
+    this.watch(isResting ? RESTING_INTERVAL_MS : RUNNING_INTERVAL_MS);
+  }
+
+  /** The load pauses while time is slow or stands still, so that the user sees only own writes and elections. */
+  #paceLoad(status: ClusterStatus): void {
+    const { jobs, isResting } = this.#context.store.state;
+    const isSlow = willStandStill(status, jobs) || expectedTime(status, jobs).speed < 1;
+    this.activities.load.setPace(isSlow ? 'paused' : isResting ? 'seldom' : 'full');
   }
 
   /** Skips a snapshot that `readStatus` has overtaken. At most one snapshot is on its way at a time. */

@@ -241,6 +241,8 @@ By default, a light background load reads and writes one key in database 15. A c
 
 \`--idle\` turns this load off. So do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. On any cluster, \`:load 200\` starts 200 operations a second, with the same checker. That load uses temporary keys that begin with \`~live:\`.
 
+After a minute without a key, an event or a client's command, the screen shows \`resting\`: it draws seldom, and the built-in load calls every ten seconds. Any of the three wakes it. Status requests do not.
+
 ## Guided tour
 
 \`T\` opens a menu of scenes and scripts. The whole tour takes about 15 minutes.

@@ -99,7 +99,10 @@ export class UiSession {
       ...(cast === null ? {} : { onWrite: text => cast.output(text) }),
     });
     this.#terminal = new Terminal(this.#screen, {
-      onInput: events => this.#store.together(() => this.#input.take(events)),
+      onInput: events => {
+        this.#store.together(() => this.#input.take(events));
+        if (!this.#isEnding) this.#live?.rest.wake();
+      },
       onResize: () => this.#onResize(),
       onEnd: code => this.#requestEnd(code),
     });

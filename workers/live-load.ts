@@ -26,8 +26,8 @@ port.on('message', (answer: LoadAnswer) => {
   switch (answer.kind) {
     case 'changed':
       return answered(answer.isChanged);
-    case 'rest':
-      return load.rest(answer.isResting);
+    case 'pace':
+      return load.setPace(answer.pace);
     case 'user':
       return load.note(answer.command);
     case 'stop':

@@ -5,19 +5,17 @@
  *
  * @module
  */
-import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import type { BenchFlags } from '../flags.js';
 import { usageOf } from '../process-usage.js';
 import { keepResult, say } from '../results.js';
 import { spreadOf } from '../statistics/spread.js';
+import { startProgram } from '../terminal-program.js';
 import { programUnder } from './tui.js';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
 /** Columns, rows, and the time before the keys. Only the first size runs for the whole minute. */
 const SCREENS = [
   [120, 40, 60_000],
@@ -36,49 +34,8 @@ const MAX_LEADER_MS = 1_500;
 const WRITE_MS = 2_800;
 /** One flick of the wheel over the events. */
 const flickAt = (columns: number, rows: number): string => `\x1b[<65;${columns - 5};${rows - 7}M`.repeat(30);
-const FRAME_START = '\x1b[?2026h';
 const USE_GAP_MS = 5_000;
 const MAX_MIB_PER_MINUTE = 0.1;
-
-/** Starts the program in a pseudo-terminal, as a new user. */
-function startProgram(columns: number, rows: number, limitMs: number, nodeOptions = '') {
-  const home = mkdtempSync(join(tmpdir(), 'raftkv-screen-'));
-  const line = `stty cols ${columns} rows ${rows}; exec '${process.execPath}' ${nodeOptions} '${PROGRAM}' --port auto`;
-  const child = spawn('script', ['-qfec', `TERM=xterm-256color sh -c "${line}"`, '/dev/null'], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-    env: { ...process.env, XDG_STATE_HOME: home, XDG_CONFIG_HOME: home },
-    timeout: limitMs,
-  });
-  const closed = new Promise(resolve => child.once('close', resolve));
-  let onOutput = (_text: string): void => {};
-  let frames = 0;
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    frames += text.split(FRAME_START).length - 1;
-    onOutput(text);
-  });
-  /** Sends input, and returns the milliseconds until the output matches. */
-  const timeUntil = async (mark: RegExp, input = ''): Promise<number> => {
-    const shown = new Promise<void>(resolve => {
-      // A frame arrives in pieces, which may end within the mark.
-      let before = '';
-      onOutput = text => {
-        if (mark.test(before + text)) resolve();
-        before = text;
-      };
-    });
-    const sentMs = performance.now();
-    child.stdin.write(input);
-    if ((await Promise.race([shown, closed])) !== undefined)
-      throw new Error(`the screen never showed ${mark}`);
-    return performance.now() - sentMs;
-  };
-  const stop = async (): Promise<void> => {
-    child.kill();
-    await closed;
-    rmSync(home, { recursive: true, force: true });
-  };
-  return { child, timeUntil, stop, frames: () => frames };
-}
 
 async function measure(columns: number, rows: number, forMs: number) {
   const { child, timeUntil, stop, frames } = startProgram(columns, rows, LIMIT_MS);
@@ -127,7 +84,9 @@ async function measureHeap(forMs: number): Promise<readonly number[]> {
       require('node:fs').appendFileSync(${JSON.stringify(sizes)}, process.memoryUsage().heapUsed + ' ');
     }, ${USE_GAP_MS}).unref();`,
   );
-  const { child, stop } = startProgram(120, 40, forMs + LIMIT_MS, `--expose-gc -r '${probe}'`);
+  const { child, stop } = startProgram(120, 40, forMs + LIMIT_MS, {
+    nodeOptions: `--expose-gc -r '${probe}'`,
+  });
   for (let turn = 0; turn < forMs / USE_GAP_MS; turn++) {
     await delay(USE_GAP_MS);
     child.stdin.write(

@@ -58,6 +58,10 @@ export class LiveScreen {
     return this.#store.state.jobs.map(({ line }) => line);
   }
 
+  get state(): State {
+    return this.#store.state;
+  }
+
   get eventLines(): readonly EventLine[] {
     return this.#store.state.events.lines;
   }
@@ -75,6 +79,7 @@ export class LiveScreen {
     const event = { kind: 'key', name, text: name.length === 1 ? name : '' } as const;
     this.#happen({ kind: 'input', event, nowMs: Date.now() });
     this.#happen({ kind: 'typing-paused', nowMs: Date.now() });
+    this.#live.rest.wake();
   }
 
   run(line: string): void {

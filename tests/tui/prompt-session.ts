@@ -68,7 +68,7 @@ export class PromptSession {
   /** Types a line key by key, and lets time pass. */
   async type(line: string, thenMs = 100): Promise<void> {
     const status = await this.#handle.status();
-    this.#load?.rest(status.speed === 0);
+    this.#load?.setPace(status.speed === 0 ? 'paused' : 'full');
     this.#happen({ kind: 'status', status });
     if (this.state.mode.kind !== 'panels') this.#press('escape', '');
     for (const text of `:${line}`) this.#press(text === ' ' ? 'space' : text, text);

@@ -8,6 +8,7 @@ import type { ClusterHandle, EndedCall } from '../../src/cluster/control/handle.
 import type { LiveReport } from '../../src/explain/view/activity-views.js';
 import type { Activities as ActivityState, Toast } from '../state/state.js';
 import { LiveCheck } from './live/live-check.js';
+import type { LoadPace } from './live/live-load.js';
 import { isChangedSince } from './live/logged-changes.js';
 import { justEnded, userCommand } from './live/user-command.js';
 
@@ -75,9 +76,9 @@ export class LoadControl {
     if (command !== null) this.#check.note(command);
   }
 
-  /** The automatic load rests while time is slow or stands still, so that the user sees only own writes and elections. */
-  timeIs(isSlow: boolean): void {
-    this.#check?.rest(isSlow && !this.isChosen);
+  /** A load that the user has chosen keeps its rate. */
+  setPace(pace: LoadPace): void {
+    this.#check?.setPace(this.isChosen ? 'full' : pace);
   }
 
   /** Pauses the load while it would disturb a tour or script. @returns a function that resumes the load */

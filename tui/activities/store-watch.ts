@@ -15,13 +15,15 @@ const TURN_MS = 250;
 /** After a change, the nodes are read in this many turns in a row. */
 const EAGER_TURNS = 3;
 /** While nothing has changed, the nodes are read only in every such turn. */
-const RESTING_TURNS = 4;
+const QUIET_TURNS = 4;
+const RESTING_TURNS = 40;
 
 export interface WatchedKeys extends KeyInterest {
   /** Changes when the user has done something that may change the keys. */
   readonly version: string;
   /** Whether the screen needs the keys now. Otherwise they are read only after a command about the keys panel. */
   readonly isNeeded: boolean;
+  readonly isResting: boolean;
 }
 
 export interface StoreWatchContext {
@@ -98,7 +100,8 @@ export class StoreWatch {
     if (!watched.isNeeded && this.#commands === this.#shownCommands) return;
     this.#turns = watched.version === this.#version ? this.#turns + 1 : 0;
     this.#version = watched.version;
-    if (this.#turns < EAGER_TURNS || this.#turns % RESTING_TURNS === 0) void this.#look();
+    const period = watched.isResting ? RESTING_TURNS : QUIET_TURNS;
+    if (this.#turns < EAGER_TURNS || this.#turns % period === 0) void this.#look();
   }
 
   async #look(): Promise<void> {

@@ -91,9 +91,11 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const term = [span(`term ${status.term}`)];
   const live = (text: string, style?: Span['style']): Row =>
     state.replay === null && state.tour === null ? [span(text, style)] : [];
+  const perSecond = compact(status.writesPerSecond + status.readsPerSecond);
+  const rate = state.isResting ? live('resting', 'dim') : live(`${perSecond} op/s`);
   const figures = [
     [span(`commit ${compact(status.commit)}`)],
-    live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`),
+    rate,
     live(`p99 ${latency(status.latencyMsP99)}`),
     [span(state.facts.store, 'dim')],
     live(`dropped ${compact(status.droppedPerSecond)}/s`),
@@ -109,12 +111,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
     verdict(view),
     block === null && !standsStill(status) ? [span('writable', 'good')] : [],
     status.nodes.some(node => node.timerLagMs !== undefined) ? [span('CPU starved', 'warning')] : [],
-    ...(isOverview(state)
-      ? [
-          live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`),
-          [span(state.facts.store, 'dim')],
-        ]
-      : figures),
+    ...(isOverview(state) ? [rate, [span(state.facts.store, 'dim')]] : figures),
   ];
 }
 

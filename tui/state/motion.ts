@@ -19,6 +19,6 @@ export function tickGapMs(state: State): number | null {
   const isRunning =
     status !== null && phase.kind === 'running' && !frozen && state.replay === null && !standsStill(status);
   const hasRing = isRunning && isOverview(state) && mode.kind !== 'help' && mode.kind !== 'menu';
-  if (!hasRing) return jobs.length > 0 ? JOB_GAP_MS : null;
+  if (!hasRing || state.isResting) return jobs.length > 0 ? JOB_GAP_MS : null;
   return (replayMomentOf(state)?.share ?? 1) < 1 ? WRITE_GAP_MS : TRAFFIC_GAP_MS;
 }

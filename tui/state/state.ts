@@ -337,6 +337,8 @@ export interface State extends Picture, Activities {
   /** When the user pressed `0` in the links panel, which may be the beginning of `0.6`. */
   readonly zeroKeyMs: number | null;
   readonly word: TypedWord | null;
+  /** Whether nobody uses the screen, so that it saves processor time. */
+  readonly isResting: boolean;
   /** Steps whose keys were pressed before the previous step had finished, oldest first. */
   readonly waitingSteps: readonly StepKind[];
   readonly toast: Toast | null;
@@ -426,6 +428,7 @@ export function initialState({
     refusedLines: 0,
     zeroKeyMs: null,
     word: null,
+    isResting: false,
     waitingSteps: [],
     toast: null,
     jobs: [],

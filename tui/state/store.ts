@@ -163,6 +163,7 @@ export class StateStore {
     if (status?.term === 0 && status.nodes.some(({ state }) => state === 'starting')) return MAX_EVENT_GAP_MS;
     const eventGapMs = Math.min(MAX_EVENT_GAP_MS, this.#drawingMs / EVENT_SHARE);
     if (isEventful(this.#shown, this.#state)) return Math.max(EVENT_GAP_MS, eventGapMs);
+    if (this.#state.isResting) return MAX_FIGURES_GAP_MS;
     const isWatched = this.#lastShownMs < this.#attentionEndMs;
     const figuresGapMs = Math.min(MAX_FIGURES_GAP_MS, this.#drawingMs / FIGURES_SHARE);
     return Math.max(FIGURES_GAP_MS, isWatched ? eventGapMs : figuresGapMs);

@@ -6,6 +6,7 @@
 
 import type { Outcome } from '../../store/engine/engine.js';
 import type { Place } from '../../store/engine/waiting/blocked-request.js';
+import { OWN_LOAD_CLIENT } from '../control/clients/own-load.js';
 import type { Segment } from './batching/segment.js';
 import type { UserAccount } from './config/users.js';
 import type { TrackedClient } from './tracking/tracked-client.js';
@@ -98,6 +99,11 @@ export class ClientState {
   /** Whether the client is running a CHAOS command. The reply must arrive even if the command disconnects or disturbs clients. */
   get isOperator(): boolean {
     return this.lastCommand.toLowerCase() === 'chaos';
+  }
+
+  /** False for the built-in load of the terminal UI, and while the client only logs in, or watches or controls the cluster. */
+  get isApplication(): boolean {
+    return this.name !== OWN_LOAD_CLIENT && !/^(?:auth|select|raft|chaos)/i.test(this.lastCommand);
   }
 
   get authenticated(): boolean {

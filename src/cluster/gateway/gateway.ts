@@ -304,6 +304,7 @@ export class Gateway {
       tlsFailures: metrics.tlsFailures,
       inFlightBytes: this.#batches.bytes,
       heldInputBytes: metrics.heldInputBytes,
+      lastCallAtMs: metrics.lastCallAtMs,
     };
   }
 

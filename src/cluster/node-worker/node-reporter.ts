@@ -231,6 +231,8 @@ export class NodeReporter {
     const { writes, reads } = this.#parts.engines;
     const isStarved = this.#parts.timerLag.lagMs !== undefined;
     const limit = JSON.stringify(this.#parts.clusterLimit.status());
-    return `${this.#driver.progressMark} ${limit} ${writes} ${reads} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
+    // A resting terminal UI also wakes for a command that neither reads nor writes, such as PING.
+    const lastCall = this.#flags.isWatched ? this.#parts.gateway()?.counters().lastCallAtMs : 0;
+    return `${this.#driver.progressMark} ${limit} ${writes} ${reads} ${lastCall} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
   }
 }

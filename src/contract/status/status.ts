@@ -38,6 +38,8 @@ export interface GatewayCounters {
   readonly tlsFailures: number;
   readonly inFlightBytes: number;
   readonly heldInputBytes: number;
+  /** Time of the last command of an application, in milliseconds since the epoch; 0: none yet. Absent in versions before 0.13. */
+  readonly lastCallAtMs?: number;
 }
 
 /** Measurements that a node reports, apart from its Raft state. */

@@ -121,11 +121,11 @@ test('nodes that forget what they acknowledged are caught', async () => {
   });
 });
 
-test('a resting load writes nothing for two windows, and goes on afterwards', () =>
+test('a paused load writes nothing for two windows, and goes on afterwards', () =>
   proving(null, async (cluster, proof) => {
     const lastIndex = async (): Promise<number> => (await cluster.put('mine', '1')).index ?? 0;
     await proof.until(({ windows }) => windows > 0);
-    proof.load.rest(true);
+    proof.load.setPace('paused');
     // Calls that are under way still finish.
     await sleep(1_000);
     const { checked, windows } = proof.report;
@@ -133,7 +133,7 @@ test('a resting load writes nothing for two windows, and goes on afterwards', ()
     await sleep(4_000);
     // A busy machine may cause an election, which appends an entry. The load would append 200.
     assert.ok((await lastIndex()) - before < 20);
-    proof.load.rest(false);
+    proof.load.setPace('full');
     await proof.until(report => report.windows > windows + 1);
     assert.ok(proof.report.checked > checked && proof.report.verdict === 'linearizable');
   }));

@@ -9,7 +9,7 @@ import { codeRange } from '../../../src/base/system/address-space.js';
 import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.js';
 import { type LiveReport, type LiveView, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
 import { CommitTimes } from './commit-times.js';
-import type { ForeignChange, LiveLoadOptions } from './live-load.js';
+import type { ForeignChange, LiveLoadOptions, LoadPace } from './live-load.js';
 import type { UserCommand } from './user-keys.js';
 
 /** Messages from the thread. */
@@ -21,7 +21,7 @@ export type LoadMessage =
 /** Messages to the thread. */
 export type LoadAnswer =
   | { readonly kind: 'stop' }
-  | { readonly kind: 'rest'; readonly isResting: boolean }
+  | { readonly kind: 'pace'; readonly pace: LoadPace }
   | { readonly kind: 'user'; readonly command: UserCommand }
   | { readonly kind: 'changed'; readonly isChanged: boolean };
 
@@ -43,7 +43,7 @@ export class LiveCheck {
   readonly #log: LoggedChanges;
   readonly #commits = new CommitTimes();
   #view: LiveView;
-  #isResting = false;
+  #pace: LoadPace = 'full';
 
   constructor(
     options: Omit<LiveLoadOptions, 'report' | 'begun' | 'isChangedByOthers'>,
@@ -88,10 +88,9 @@ export class LiveCheck {
     this.#worker.postMessage({ kind: 'user', command } satisfies LoadAnswer);
   }
 
-  rest(isResting: boolean): void {
-    if (isResting !== this.#isResting)
-      this.#worker.postMessage({ kind: 'rest', isResting } satisfies LoadAnswer);
-    this.#isResting = isResting;
+  setPace(pace: LoadPace): void {
+    if (pace !== this.#pace) this.#worker.postMessage({ kind: 'pace', pace } satisfies LoadAnswer);
+    this.#pace = pace;
   }
 
   async #answer(changed: ForeignChange): Promise<void> {

@@ -49,6 +49,10 @@ export interface ForeignChange {
   readonly sinceNs: number;
 }
 
+/** `seldom`: each client calls once in `SELDOM_GAP_MS`. `paused`: the load begins no call and no window. */
+export type LoadPace = 'full' | 'seldom' | 'paused';
+
+const SELDOM_GAP_MS = 10_000;
 const MAX_CLIENTS = 8;
 const MIN_CLIENTS = 3;
 /** Share of the clients that only read, from one node after the other. A writing client blocks at a node that cannot commit. */
@@ -81,7 +85,13 @@ export class LiveLoad {
   #value = 0;
   #report: LiveReport;
   #isStopped = false;
-  #isResting = false;
+  #pace: LoadPace = 'full';
+  /** The sleepers that the pace holds back. They do not make up for the calls that they have missed. */
+  readonly #held: (() => void)[] = [];
+  #releasedMs = Number.NEGATIVE_INFINITY;
+  readonly #seldomTimer = setInterval(() => {
+    if (this.#pace === 'seldom') this.#release();
+  }, SELDOM_GAP_MS);
   readonly #stopping = new AbortController();
   /** Keys that may exist in the store: those of judged windows, and those of the windows that are still open. */
   readonly #judgedKeys = new Set<string>();
@@ -121,21 +131,27 @@ export class LiveLoad {
   stop(): void {
     this.#isStopped = true;
     this.#stopping.abort();
+    clearInterval(this.#seldomTimer);
+    this.#release();
     setTimeout(() => {
       for (const connection of this.#connections) connection.close();
     }, LAST_CALLS_MS).unref();
   }
 
-  /** While the load rests, it begins no call and no window. */
-  rest(isResting: boolean): void {
-    this.#isResting = isResting;
+  setPace(pace: LoadPace): void {
+    this.#pace = pace;
+    if (pace === 'full') this.#release();
   }
 
-  /** Sleeps until the time has passed and the load does not rest, or until the load stops. */
+  #release(): void {
+    this.#releasedMs = performance.now();
+    for (const resume of this.#held.splice(0)) resume();
+  }
+
+  /** Sleeps until the time has passed and the pace allows the next call, or until the load stops. */
   async #sleep(ms: number): Promise<void> {
-    const { signal } = this.#stopping;
-    await sleep(ms, undefined, { signal }).catch(() => {});
-    while (this.#isResting && !this.#isStopped) await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
+    await sleep(ms, undefined, { signal: this.#stopping.signal }).catch(() => {});
+    if (this.#pace !== 'full' && !this.#isStopped) await new Promise<void>(resume => this.#held.push(resume));
   }
 
   /** Asks all nodes at once, because some may be cut off. */
@@ -299,7 +315,7 @@ export class LiveLoad {
     }).run({
       isOver: () => this.#isStopped,
       pauseMs: () => {
-        dueMs = Math.max(dueMs + gapMs, performance.now() - 10 * gapMs);
+        dueMs = Math.max(dueMs + gapMs, this.#releasedMs + gapMs, performance.now() - 10 * gapMs);
         return Math.max(0, dueMs - performance.now());
       },
       next: () => this.#draw(isReader),

@@ -97,6 +97,7 @@ export class Connection implements ConnectedClient {
     this.state.lastCommandAtMs = Date.now();
     this.#input.push(bytes);
     this.#advance();
+    if (this.state.isApplication) this.#services.metrics.lastCallAtMs = this.state.lastCommandAtMs;
     if (isShared) this.#input.own();
     this.#backPressure.received(bytes.length);
   }

@@ -123,6 +123,7 @@ export class GatewayMetrics {
   /** Size of the input of all connections that is not executed yet, in bytes. */
   heldInputBytes = 0;
   slowReadersClosed = 0;
+  lastCallAtMs = 0;
   /** Number of commands that the gateway answered itself. */
   local = 0;
   writes = 0;
