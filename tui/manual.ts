@@ -272,6 +272,7 @@ The Keys and Clients panels always show the present, and your commands always af
 
 | option | effect |
 |---|---|
+| \`--matrix FILE\` | Sets the loss of each link. |
 | \`--no-gateway\` | Opens no TCP port. \`:load\` and \`:test\` then fail. |
 | \`--node PROGRAM\` | Runs [your own node](../learn/own-node.md). |
 | \`--exec 'A; B'\` | Runs the commands A and B, and exits. They may include \`:test\`, \`:tour\` and \`:scene\`. The first failure ends the program with exit code 1. |

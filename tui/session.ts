@@ -15,8 +15,9 @@ import { wantedDetails } from './actions/open-explanation.js';
 import { runLine } from './actions/prompt-input.js';
 import { LETTER_WAIT_MS } from './actions/typed-word.js';
 import type { Activities } from './activities/activities.js';
-import { MessageWatch } from './activities/message-watch.js';
+import { watchMessages } from './activities/message-watch.js';
 import { plays } from './activities/plays.js';
+import type { Poll } from './activities/poll.js';
 import { readDetails } from './activities/read-details.js';
 import { LivePast } from './activities/timeline/live-past.js';
 import { loadApp } from './app/load-app.js';
@@ -65,7 +66,7 @@ export class UiSession {
   /** Null until the cluster is up, and for a recording. */
   #live: LiveCluster | null = null;
   /** Watches the links of a recording. */
-  #messages: MessageWatch | null = null;
+  #messages: Poll | null = null;
   #app: MountedApp | null = null;
   /** Commands that were entered before the cluster was up. */
   readonly #early: LocalCommand[] = [];
@@ -189,7 +190,7 @@ export class UiSession {
     const player = this.#cluster?.player;
     if (player != null) {
       player.show();
-      this.#messages = new MessageWatch({
+      this.#messages = watchMessages({
         read: async link => player.messagesOf(link),
         watchedLink: () => watchedLink(this.#store.state),
         show: changed => this.#happen({ kind: 'activity', changed }, 'input'),

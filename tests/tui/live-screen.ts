@@ -58,10 +58,6 @@ export class LiveScreen {
     return this.#store.state.jobs.map(({ line }) => line);
   }
 
-  get state(): State {
-    return this.#store.state;
-  }
-
   get eventLines(): readonly EventLine[] {
     return this.#store.state.events.lines;
   }

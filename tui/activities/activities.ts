@@ -30,13 +30,14 @@ import type { LocalCommand } from '../state/local-command.js';
 import type { PanelId, Toast } from '../state/state.js';
 import type { ScriptMove } from '../state/step.js';
 import { linkLines } from '../state/undo.js';
-import { ClientWatch } from './client-watch.js';
-import { FateWatch, type FateWatchContext } from './fate-watch.js';
-import { FlightWatch } from './flight-watch.js';
-import { FollowWatch, type FollowWatchContext } from './follow-watch.js';
+import { watchClients } from './client-watch.js';
+import { type FateWatchContext, watchFates } from './fate-watch.js';
+import { watchFlights } from './flight-watch.js';
+import { type FollowWatchContext, watchFollowing } from './follow-watch.js';
 import { type GuestOptions, startGuest } from './guest-cluster.js';
 import { type LoadContext, LoadControl } from './load-control.js';
-import { MessageWatch } from './message-watch.js';
+import { watchMessages } from './message-watch.js';
+import type { Poll } from './poll.js';
 import { ScriptSession } from './script-session.js';
 import { StoreWatch, type StoreWatchContext } from './store-watch.js';
 
@@ -74,11 +75,7 @@ export class Activities {
   readonly #context: ActivityContext;
   #tour: Tour | null = null;
   #script: ScriptSession | null = null;
-  readonly #messages: MessageWatch;
-  readonly #clients: ClientWatch;
-  readonly #flights: FlightWatch;
-  readonly #following: FollowWatch;
-  readonly #fates: FateWatch;
+  readonly #polls: readonly Poll[];
   #guest: Cluster | null = null;
   /** Settles when the last requested tour is over. */
   #touring: Promise<void> = Promise.resolve();
@@ -87,15 +84,18 @@ export class Activities {
     this.#context = context;
     this.store = new StoreWatch(context);
     this.load = new LoadControl(context, () => this.#tour !== null || this.#script !== null);
-    this.#messages = new MessageWatch({
+    const messages = watchMessages({
       read: link => readMessages(context.handle, link),
       watchedLink: () => context.watchedLink(),
       show: changed => context.show(changed),
     });
-    this.#clients = new ClientWatch(context);
-    this.#flights = new FlightWatch(context);
-    this.#following = new FollowWatch(context);
-    this.#fates = new FateWatch(context);
+    this.#polls = [
+      messages,
+      watchClients(context),
+      watchFlights(context),
+      watchFollowing(context),
+      watchFates(context),
+    ];
   }
 
   perform(command: LocalCommand): void {
@@ -159,11 +159,7 @@ export class Activities {
   }
 
   async stop(): Promise<void> {
-    this.#messages.stop();
-    this.#clients.stop();
-    this.#flights.stop();
-    this.#following.stop();
-    this.#fates.stop();
+    for (const poll of this.#polls) poll.stop();
     this.moveTour('stop');
     this.moveScript('stop');
     this.store.stop();

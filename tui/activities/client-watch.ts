@@ -8,6 +8,7 @@ import { messageOf } from '../../src/base/text/errors.js';
 import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import type { ClientsView } from '../../src/explain/view/activity-views.js';
 import { CLIENTS_QUERY, readClients } from '../state/lists/clients.js';
+import { type Poll, poll } from './poll.js';
 
 const LOOK_MS = 500;
 
@@ -17,35 +18,18 @@ export interface ClientWatchContext {
   readonly show: (changed: { readonly clients: ClientsView }) => void;
 }
 
-export class ClientWatch {
-  readonly #context: ClientWatchContext;
-  readonly #timer: NodeJS.Timeout;
-  #view: ClientsView | null = null;
-  #isLooking = false;
-
-  constructor(context: ClientWatchContext) {
-    this.#context = context;
-    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  async #look(): Promise<void> {
-    const { handle, isShown, show } = this.#context;
-    if (this.#isLooking || !isShown('clients')) return;
-    this.#isLooking = true;
+export function watchClients({ handle, isShown, show }: ClientWatchContext): Poll {
+  let clients: ClientsView | null = null;
+  return poll(LOOK_MS, async () => {
+    if (!isShown('clients')) return;
     try {
       const { kind, text } = await handle.execute(CLIENTS_QUERY, 'tui');
-      this.#view = kind === 'done' ? readClients(text, this.#view, Date.now()) : failed(text);
+      clients = kind === 'done' ? readClients(text, clients, Date.now()) : failed(text);
     } catch (error) {
-      this.#view = failed(messageOf(error));
-    } finally {
-      this.#isLooking = false;
+      clients = failed(messageOf(error));
     }
-    show({ clients: this.#view });
-  }
+    show({ clients });
+  });
 }
 
 const failed = (problem: string): ClientsView => ({ atMs: Date.now(), clients: [], faults: [], problem });

@@ -7,6 +7,7 @@ import type { ListedFate } from '../../src/cluster/common/actions/write-fate.js'
 import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import { debugValueOf } from '../../src/cluster/control/old-texts.js';
 import type { PolledFates } from '../state/write-fates.js';
+import { type Poll, poll } from './poll.js';
 
 const LOOK_MS = 200;
 
@@ -38,27 +39,9 @@ export async function readFates(
   return { listed, missing };
 }
 
-export class FateWatch {
-  readonly #context: FateWatchContext;
-  readonly #timer: NodeJS.Timeout;
-  #isLooking = false;
-
-  constructor(context: FateWatchContext) {
-    this.#context = context;
-    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  async #look(): Promise<void> {
-    const { handle, wantedFates, showFates } = this.#context;
-    const wanted = this.#isLooking ? null : wantedFates();
-    if (wanted === null) return;
-    this.#isLooking = true;
-    const polled = await readFates(handle, wanted);
-    this.#isLooking = false;
-    showFates(polled);
-  }
+export function watchFates({ handle, wantedFates, showFates }: FateWatchContext): Poll {
+  return poll(LOOK_MS, async () => {
+    const wanted = wantedFates();
+    if (wanted !== null) showFates(await readFates(handle, wanted));
+  });
 }

@@ -8,6 +8,7 @@ import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import type { SeenMessages } from '../../src/cluster/router/message-tap.js';
 import { messagesIn } from '../../src/explain/view/messages.js';
 import { FLIGHTS_QUERY } from '../state/flights.js';
+import { type Poll, poll } from './poll.js';
 
 const LOOK_MS = 150;
 
@@ -17,30 +18,13 @@ export interface FlightWatchContext {
   readonly show: (changed: { readonly flights: SeenMessages }) => void;
 }
 
-export class FlightWatch {
-  readonly #context: FlightWatchContext;
-  readonly #timer: NodeJS.Timeout;
-  #isLooking = false;
-
-  constructor(context: FlightWatchContext) {
-    this.#context = context;
-    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  async #look(): Promise<void> {
-    const { handle, isRingShown, show } = this.#context;
-    if (this.#isLooking || !isRingShown()) return;
-    this.#isLooking = true;
+export function watchFlights({ handle, isRingShown, show }: FlightWatchContext): Poll {
+  return poll(LOOK_MS, async () => {
+    if (!isRingShown()) return;
     try {
       show({ flights: messagesIn(await handle.execute(FLIGHTS_QUERY, 'tui')) });
     } catch {
       // An older cluster does not support this request. The ring then shows only the nodes.
-    } finally {
-      this.#isLooking = false;
     }
-  }
+  });
 }

@@ -7,6 +7,7 @@ import type { Followed } from '../../src/cluster/common/actions/followed.js';
 import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import { debugValueOf } from '../../src/cluster/control/old-texts.js';
 import type { Following } from '../state/state.js';
+import { type Poll, poll } from './poll.js';
 
 const TURN_MS = 100;
 /** While nothing is expected, the cluster is asked only in every such turn. */
@@ -28,31 +29,15 @@ async function readFollowing(handle: Pick<ClusterHandle, 'execute'>): Promise<Fo
   return result?.kind === 'done' ? { record: debugValueOf(result) as Followed | null } : null;
 }
 
-export class FollowWatch {
-  readonly #context: FollowWatchContext;
-  readonly #timer: NodeJS.Timeout;
-  #isLooking = false;
-  #turnsToRest = 0;
-
-  constructor(context: FollowWatchContext) {
-    this.#context = context;
-    this.#timer = setInterval(() => void this.#look(), TURN_MS);
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  async #look(): Promise<void> {
-    const { handle, followInterest, show } = this.#context;
+export function watchFollowing({ handle, followInterest, show }: FollowWatchContext): Poll {
+  let turnsToRest = 0;
+  return poll(TURN_MS, async () => {
     const interest = followInterest();
-    this.#turnsToRest = interest === 'none' ? 0 : this.#turnsToRest - 1;
-    const isDue = interest === 'eager' || (interest === 'ready' && this.#turnsToRest <= 0);
-    if (this.#isLooking || !isDue) return;
-    this.#isLooking = true;
-    this.#turnsToRest = RESTING_TURNS;
+    turnsToRest = interest === 'none' ? 0 : turnsToRest - 1;
+    const isDue = interest === 'eager' || (interest === 'ready' && turnsToRest <= 0);
+    if (!isDue) return;
+    turnsToRest = RESTING_TURNS;
     const following = await readFollowing(handle);
-    this.#isLooking = false;
     if (following !== null && followInterest() !== 'none') show({ following });
-  }
+  });
 }

@@ -8,6 +8,7 @@ import { messageOf } from '../../src/base/text/errors.js';
 import type { SeenMessages } from '../../src/cluster/router/message-tap.js';
 import type { LinkMessages } from '../../src/explain/view/link-messages.js';
 import type { LinkAt } from '../../src/explain/view/selected.js';
+import { type Poll, poll } from './poll.js';
 
 /** Short enough that no message is missed, because the cluster keeps only the last few hundred messages of a link. */
 const LOOK_MS = 250;
@@ -20,36 +21,18 @@ export interface MessageWatchContext {
   readonly epochMs?: number;
 }
 
-export class MessageWatch {
-  readonly #context: MessageWatchContext;
-  readonly #timer: NodeJS.Timeout;
-  /** Measured only once, so that the shown time of a message does not change. */
-  #epochMs: number | null;
-  #isLooking = false;
-
-  constructor(context: MessageWatchContext) {
-    this.#context = context;
-    this.#epochMs = context.epochMs ?? null;
-    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
-  }
-
-  async #look(): Promise<void> {
-    const { read, watchedLink, show } = this.#context;
+export function watchMessages({ read, watchedLink, show, epochMs: knownMs }: MessageWatchContext): Poll {
+  // Measured only once, so that the shown time of a message does not change.
+  let epochMs = knownMs;
+  return poll(LOOK_MS, async () => {
     const link = watchedLink();
-    if (link === null || this.#isLooking) return;
-    this.#isLooking = true;
+    if (link === null) return;
     try {
       const { nowMs, messages } = await read(link);
-      this.#epochMs ??= Date.now() - nowMs;
-      show({ messages: { link, messages, epochMs: this.#epochMs, problem: '' } });
+      epochMs ??= Date.now() - nowMs;
+      show({ messages: { link, messages, epochMs, problem: '' } });
     } catch (error) {
       show({ messages: { link, messages: [], epochMs: 0, problem: messageOf(error) } });
-    } finally {
-      this.#isLooking = false;
     }
-  }
+  });
 }
