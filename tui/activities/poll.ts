@@ -4,10 +4,12 @@ export interface Poll {
 
 /** Calls `look` at an interval, but not while its previous call still runs. */
 export function poll(intervalMs: number, look: () => Promise<void>): Poll {
-  let running: Promise<void> | null = null;
+  let isLooking = false;
   const timer = setInterval(() => {
-    running ??= look().finally(() => {
-      running = null;
+    if (isLooking) return;
+    isLooking = true;
+    void look().finally(() => {
+      isLooking = false;
     });
   }, intervalMs);
   return { stop: () => clearInterval(timer) };
