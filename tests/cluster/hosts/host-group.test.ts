@@ -72,7 +72,7 @@ function runtimeOf(roster: Roster) {
       detach: (node: number) => routes.delete(node),
       arrive: ({ from, to }: Frame) => note('arrive', from, to),
       admit: () => {},
-      releaseHeld: () => {},
+      held: { deliverAll: () => {} },
     },
     clients: { faults: { faults: [], replace: () => {} }, spread: async () => note('clients') },
     time: {
