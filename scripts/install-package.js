@@ -10,11 +10,11 @@ import { join } from 'node:path';
 const timeOf = path => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** Runs `npm ci` in `folder`, unless the installation is newer than the lock file. Ends the process if npm fails. */
-export function installPackage(folder) {
+export function installPackage(folder, flags = '') {
   const installedMs = timeOf(join(folder, 'node_modules', '.package-lock.json'));
   if (installedMs >= timeOf(join(folder, 'package-lock.json'))) return;
   // On Windows, npm is a batch file that only a shell can start.
-  const { status } = spawnSync('npm ci --ignore-scripts --no-audit --no-fund', {
+  const { status } = spawnSync(`npm ci --ignore-scripts --no-audit --no-fund ${flags}`, {
     cwd: folder,
     shell: true,
     stdio: 'inherit',

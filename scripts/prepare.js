@@ -9,11 +9,15 @@ import { join } from 'node:path';
 
 const folder = join(import.meta.dirname, '..');
 
-/** An unpacked package file has no build scripts, and an installation with --omit=dev has no esbuild. */
+// An unpacked package file has no build scripts.
+const hasScripts = existsSync(join(folder, 'scripts', 'build.js'));
+if (hasScripts) (await import('./global-git-install.js')).repairGlobalGitInstall(folder);
+
+/** An installation with --omit=dev has no esbuild. */
 function hasBuildTools() {
   try {
     import.meta.resolve('esbuild');
-    return existsSync(join(folder, 'scripts', 'build.js'));
+    return hasScripts;
   } catch {
     return false;
   }
