@@ -6,6 +6,15 @@
  */
 import { isNodeRecent } from '../base/config/node-version.js';
 
+// Linux drops a signal that the first process of a container does not handle, and a command installs its handlers only after it has loaded.
+if (process.pid === 1) {
+  for (const [signal, exitCode] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(exitCode);
+    });
+  }
+}
+
 if (isNodeRecent('raftkv')) {
   void import('../base/system/start-program.js').then(({ startProgram }) =>
     startProgram(new URL('../../program/raftkv.js', import.meta.url), () => import('./raftkv.js')),

@@ -9,6 +9,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -128,6 +129,7 @@ async function worksWhenInstalled(
   );
   assert.is(await run(project, process.execPath, 'main.js'), 'hello redis: linearizable\n');
   assert.match(await run(project, 'node_modules/.bin/raftkv', '--version'), /^\d+\.\d+\.\d+/);
+  await packsItself(project, 'node_modules/.bin/raftkv');
   return installed;
 }
 
@@ -157,6 +159,15 @@ async function runsEveryProduct(project: string): Promise<void> {
   assert.ok(existsSync(join(project, 'node_modules/raftkv-tui/tools/challenge/course/go/0node/main.go')));
 }
 
+/** Unpacks what `deploy` would copy to a host, and runs a command that needs piscina there. */
+async function packsItself(project: string, ...raftkv: readonly string[]): Promise<void> {
+  const image = mkdtempSync(join(folder, 'image-'));
+  await run(project, ...raftkv, 'deploy', join(clone(), 'config.txt'), '--write-container', image);
+  await run(image, 'tar', '-xzf', 'program.tar.gz');
+  assert.ok(existsSync(join(image, 'dist/src/cli/main.js')));
+  await run(image, 'bin/raftkv', 'sim', '--seeds', '2');
+}
+
 test('npm ci builds a fresh clone', async () => {
   await createClone();
   await run(clone(), 'npm', 'ci');
@@ -178,6 +189,47 @@ test('a package file', async () => {
 inLongForm(test)('a git URL', async () => {
   await worksWhenInstalled('from-git', `git+file://${clone()}`);
   await runsEveryProduct(join(folder, 'from-git'));
+});
+
+inLongForm(test)('a git URL with npm install --global, also over an earlier installation', async () => {
+  const prefix = join(folder, 'global');
+  for (let count = 0; count < 2; count++) {
+    await run(folder, 'npm', 'install', '--global', '--prefix', prefix, `git+file://${clone()}`);
+    await packsItself(folder, join(prefix, 'bin/raftkv'));
+  }
+});
+
+const packageFile = (): string => join(folder, readdirSync(folder).find(name => name.endsWith('.tgz')) ?? '');
+
+inLongForm(test)('deploy from a global installation of pnpm', async () => {
+  const home = join(folder, 'pnpm-home');
+  const pnpm = [
+    'env',
+    `PNPM_HOME=${home}`,
+    `PATH=${home}:${ENVIRONMENT.PATH}`,
+    'npx',
+    '--yes',
+    'pnpm@10.34.10',
+  ];
+  await run(folder, ...pnpm, 'add', '--global', packageFile());
+  await packsItself(folder, join(home, 'raftkv'));
+});
+
+inLongForm(test)('deploy from Plug’n’Play of Yarn 4', async () => {
+  const project = join(folder, 'plug-n-play');
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{ "private": true }');
+  const registry = new URL((await run(project, 'npm', 'config', 'get', 'registry')).trim());
+  const settings = {
+    npmRegistryServer: registry,
+    unsafeHttpWhitelist: [registry.hostname],
+    globalFolder: join(folder, 'yarn-4'),
+    enableTelemetry: false,
+  };
+  writeFileSync(join(project, '.yarnrc.yml'), JSON.stringify(settings));
+  const yarn = ['npx', '--yes', '--package', '@yarnpkg/cli-dist@4.9.2', 'yarn'];
+  await run(project, ...yarn, 'add', `raftkv-tui@file:${packageFile()}`);
+  await packsItself(project, ...yarn, 'raftkv');
 });
 
 inLongForm(test)('a git URL with Yarn 1', async () => {

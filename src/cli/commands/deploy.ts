@@ -4,14 +4,14 @@
  * @module
  */
 
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { configOf, readName, wholeNumber } from '../../flags/arguments.js';
-import { collectConfig } from '../../ops/deploy/config-files.js';
+import { CONFIG_NAME, collectConfig } from '../../ops/deploy/config-files.js';
 import { containerFiles } from '../../ops/deploy/container-files.js';
 import { deploy, type HostReport } from '../../ops/deploy/deploy.js';
 import { DeployError } from '../../ops/deploy/deploy-error.js';
@@ -306,15 +306,19 @@ export const writeSystemd = (target: DeployTarget, folder: string): void => {
 /** Writes a folder from which an image can be built: the program, the config and its files, a Dockerfile, and a compose file. */
 export const writeContainer = async (target: DeployTarget, folder: string): Promise<void> => {
   const program = collectProgram();
-  makeDirectory(folder);
-  const write = (name: string, content: string | Buffer, mode: number): void => {
+  const { files } = collectConfig(target.configFile);
+  // This folder protects the secrets. The files themselves must be readable for any user of a container that mounts them.
+  makeDirectory(join(folder, 'config'));
+  chmodSync(join(folder, 'config'), 0o700);
+  const write = (name: string, content: string | Buffer): void => {
     const file = join(folder, name);
     makeDirectory(dirname(file));
-    writeFileSync(file, content, { mode });
+    writeFileSync(file, content);
+    chmodSync(file, 0o644);
     print(file);
   };
   print(await packProgram(program, join(folder, PROGRAM_ARCHIVE)));
-  for (const [name, content] of collectConfig(target.configFile).files)
-    write(`config/${name}`, content, 0o600);
-  for (const [name, text] of containerFiles(target.config, program.entry)) write(name, text, 0o644);
+  for (const [name, content] of files) write(`config/${name}`, content);
+  const secrets = [...files.keys()].filter(name => name !== CONFIG_NAME);
+  for (const [name, text] of containerFiles(target.config, secrets)) write(name, text);
 };

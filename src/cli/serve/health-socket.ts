@@ -1,9 +1,10 @@
 /**
- * Answers `deploy` on a Unix socket: one line of request, one line of JSON. The socket needs no password, and works during the start and
+ * Answers `deploy` and the image's health check on a Unix socket: one line of request, one line of JSON. The socket needs no password, and works during the start and
  * on a full disk. `deploy` puts it into a private folder.
  *
  * @module
  */
+import { lstatSync, unlinkSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import { hostRows } from '../../cluster/control/status/host-states.js';
@@ -17,8 +18,10 @@ export function openHealthSocket(path: string, host: string, started: () => Clus
     const cluster = started();
     if (cluster === null) return { rows: null };
     const rollCall = request === 'may-stop' ? await rollCallOf(cluster, host) : undefined;
-    return { rows: hostRows(await cluster.status()), rollCall };
+    const rows = hostRows(await cluster.status());
+    return { rows, rollCall, canServe: rows.some(({ name, canServe }) => name === host && canServe) };
   };
+  removeOldSocket(path);
   return createServer(socket => {
     socket.unref().on('error', () => {});
     socket.once('data', request => {
@@ -32,6 +35,15 @@ export function openHealthSocket(path: string, host: string, started: () => Clus
     .on('error', error => log(`cannot listen on ${path}: ${messageOf(error)}`))
     .listen({ path })
     .unref();
+}
+
+/** A killed server leaves its socket behind. */
+function removeOldSocket(path: string): void {
+  try {
+    if (lstatSync(path).isSocket()) unlinkSync(path);
+  } catch {
+    // Usually there is none. Listening reports any other cause.
+  }
 }
 
 export const rollCallOf = (cluster: Pick<Cluster, 'checkHostStop'>, host: string): Promise<RollCall> =>

@@ -4,52 +4,75 @@
  * @module
  */
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import { CONFIG_NAME } from './config-files.js';
 import { PROGRAM_ARCHIVE } from './pack.js';
 
-/** Returns the text files by name. The archive of the program must be in the same folder. */
-export function containerFiles(config: ClusterConfig, entry: string): ReadonlyMap<string, string> {
+/**
+ * Returns the text files by name. The archive of the program and the folder `config` must be beside them.
+ * @param secrets the files that the config names, relative to it. They stay out of the image and of its build context
+ */
+export function containerFiles(
+  config: ClusterConfig,
+  secrets: readonly string[],
+): ReadonlyMap<string, string> {
   return new Map([
-    ['Dockerfile', dockerfile(config, entry)],
-    ['compose.yaml', compose(config)],
+    ['Dockerfile', dockerfile(config)],
+    ['.dockerignore', `config/*\n!config/${CONFIG_NAME}\n`],
+    ['compose.yaml', compose(config, secrets)],
   ]);
 }
 
-const dockerfile = (config: ClusterConfig, entry: string): string => {
+/** Asks `src/cli/serve/health-socket.ts`, which needs no password, certificate or port. */
+const HEALTH_CHECK = [
+  "let reply = ''",
+  "const socket = require('net').connect(process.env.RAFTKV_HEALTH_SOCKET)",
+  "socket.on('data', chunk => reply += chunk)",
+  "socket.on('end', () => { console.log(reply); process.exitCode = JSON.parse(reply).canServe ? 0 : 1 })",
+  "socket.write('health')",
+].join('; ');
+
+const dockerfile = (config: ClusterConfig): string => {
   const ports = Array.from({ length: config.nodesPerServer }, (_, i) => config.portStart + i);
-  const health = healthCheck(config);
   return `# Runs the nodes of one host: RAFTKV_HOST is its name in the config.
 FROM node:24-slim
 ADD ${PROGRAM_ARCHIVE} /opt/raftkv/
-COPY --chown=node:node config/ /etc/raftkv/
-RUN chmod -R a+rX /opt/raftkv && mkdir /data && chown node:node /data
-USER node
+# Mount the passwords and keys beside the config, as compose.yaml does.
+COPY config/${CONFIG_NAME} /etc/raftkv/
+RUN chmod -R a+rX /opt/raftkv /etc/raftkv && ln -sf /opt/raftkv/bin/raftkv /usr/local/bin/raftkv
+# Any other numeric user works too.
+RUN mkdir -m 1777 /data && chown 1000:1000 /data
+USER 1000:1000
 VOLUME /data
 EXPOSE ${ports.join(' ')}
 ENV RAFTKV_HOST=${config.servers[0] ?? 'localhost'}
+# /dev/shm is writable even if the root file system is read-only.
+ENV RAFTKV_HEALTH_SOCKET=/dev/shm/raftkv.sock
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=10s --timeout=3s --start-period=30s CMD ["node", "-e", ${JSON.stringify(health)}]
-CMD exec node /opt/raftkv/${entry} serve /etc/raftkv/config.txt --host "$RAFTKV_HOST" --data /data
+HEALTHCHECK --interval=10s --timeout=3s --start-period=30s CMD ["node", "-e", ${JSON.stringify(HEALTH_CHECK)}]
+CMD exec /opt/raftkv/bin/raftkv serve /etc/raftkv/${CONFIG_NAME} --host "$RAFTKV_HOST" --data /data
 `;
 };
 
-/** Waits for any reply, because a port still accepts connections while its process is suspended. */
-const healthCheck = ({ portStart, tlsCertFile }: ClusterConfig): string => {
-  const [end, well] = ['.on("error",()=>process.exit(1))', '()=>process.exit(0)'];
-  const at = `port:${portStart},host:process.env.RAFTKV_HOST`;
-  return tlsCertFile === ''
-    ? `process.exitCode=1;require("net").connect({${at}}).on("data",${well})${end}.write("PING\\r\\n")`
-    : `process.exitCode=1;require("tls").connect({${at},rejectUnauthorized:false}).on("secureConnect",${well})${end}`;
-};
+/** Each file has a mount of its own, so the container's user need not enter the private folder `config`. */
+function mountOf(name: string): string {
+  const [source, target] = [`./config/${name}`, `/etc/raftkv/${name}`];
+  // `z` lets a container read the file under SELinux. That short syntax allows no colon in a path.
+  const mount = name.includes(':')
+    ? { type: 'bind', source, target, read_only: true }
+    : `${source}:${target}:ro,z`;
+  // Compose reads a single dollar sign as the beginning of a variable.
+  return JSON.stringify(mount).replaceAll('$', () => '$$');
+}
 
 /** Uses the network of the host, so that the address of a node is the one in the config. */
-const compose = (config: ClusterConfig): string => `services:
+const compose = (config: ClusterConfig, secrets: readonly string[]): string => `services:
   raftkv:
     build: .
     network_mode: host
     environment:
       RAFTKV_HOST: \${RAFTKV_HOST:-${config.servers[0] ?? 'localhost'}}
     volumes:
-      - data:/data
+      - ${['data:/data', ...secrets.map(mountOf)].join('\n      - ')}
     restart: unless-stopped
     stop_grace_period: 60s
 volumes:

@@ -209,7 +209,7 @@ class Deployment {
   async #probe(host: string): Promise<void> {
     const answers = await this.#run(host, PROBE_SCRIPT, {
       files: JSON.stringify([...this.#config.files.keys()].sort()),
-      program_files: JSON.stringify(this.#program.files),
+      program_files: JSON.stringify([...this.#program.files.keys()]),
     });
     const pid = numberIn(answers, 'pid');
     const isCurrent =

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { constants, copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { DeployError } from './deploy-error.js';
@@ -13,13 +13,14 @@ import { runProgram } from './run-program.js';
 export const PROGRAM_ARCHIVE = 'program.tar.gz';
 
 /** Returns the path of the archive. @throws DeployError `local` */
-export async function packProgram({ base, files }: ProgramFiles, archive: string): Promise<string> {
+export async function packProgram({ files }: ProgramFiles, archive: string): Promise<string> {
   const staging = mkdtempSync(join(tmpdir(), 'raftkv-program-'));
   try {
-    for (const file of files) {
+    for (const [file, content] of files) {
       const copy = join(staging, file);
       mkdirSync(dirname(copy), { recursive: true });
-      copyFileSync(join(base, file), copy, constants.COPYFILE_FICLONE);
+      const isScript = content.toString('latin1', 0, 2) === '#!';
+      writeFileSync(copy, content, { mode: isScript ? 0o755 : 0o644 });
     }
     await tar(archive, staging);
   } finally {

@@ -5,17 +5,16 @@
  * @module
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { createRequire } from 'node:module';
+import { dirname, join, posix, relative, sep } from 'node:path';
 import { shippedFile } from '../../base/config/load-config.js';
 import { DeployError } from './deploy-error.js';
 import { hashOfFiles } from './files-hash.js';
 
 export interface ProgramFiles {
-  /** Folder to which the file names are relative. */
-  readonly base: string;
-  /** Sorted names relative to `base`. The layout is kept, so that packages find each other. */
-  readonly files: readonly string[];
-  /** Path of the command line program, relative to `base`. */
+  /** The contents, sorted by their paths in a release. These paths are the same whatever has installed the program. */
+  readonly files: ReadonlyMap<string, Buffer>;
+  /** Path of the command line program in a release. */
   readonly entry: string;
   /** Version plus a hash over all names and contents. Equal names mean equal programs. */
   readonly name: string;
@@ -29,9 +28,11 @@ interface PackageManifest {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-/** Folder and packages of the terminal UI. Servers do not need them, and they would be most of the files. */
+/** Servers do not need the terminal UI. */
 const TERMINAL_FOLDER = 'dist/tui';
-const TERMINAL_PACKAGES: ReadonlySet<string> = new Set(['ink', 'react']);
+
+/** Before version 0.13, a package that npm had installed kept this path in a release. The systemd units of that time name it. */
+export const FORMER_ENTRY = 'node_modules/raftkv-tui/dist/src/cli/main.js';
 
 /** Files that are needed only for building or reading, not for running. */
 const LEFT_OUT = /\.(map|md|markdown|d\.[cm]?ts|compiled)$|(^|\/)(\.bin|\.package-lock\.json)$/;
@@ -45,24 +46,35 @@ export function collectProgram(): ProgramFiles {
     .filter(path => !path.startsWith(TERMINAL_FOLDER))
     .map(path => path.replace(/^dist\//, `${build}/`));
   const own = ['package.json', 'package-lock.json', 'LICENSE', ...roots];
-  const base = baseOf(root);
-  const ownFiles = own.flatMap(path => filesUnder(join(root, path)));
-  const packages = packagesUsed(root);
-  const paths = [...ownFiles, ...packages.flatMap(folder => filesUnder(folder))].map(path =>
-    relativeTo(base, path),
-  );
-  const files = [...new Set(paths)].filter(path => !LEFT_OUT.test(path)).sort();
-  const name = `${manifest.version ?? '0'}-${hashOfFiles(files, file => readFileSync(join(base, file)))}`;
-  return { base, files, entry: programEntry(), name };
+  const contents = new Map<string, Buffer>();
+  const add = (source: string, place: string): void => {
+    for (const file of filesUnder(source)) {
+      const path = posix.join(place, ...relative(source, file).split(sep));
+      if (!LEFT_OUT.test(path)) contents.set(path, readFileSync(file));
+    }
+  };
+  for (const path of own) add(join(root, path), path);
+  for (const { folder, place } of packagesUsed({ folder: root, place: '' })) add(folder, place);
+  const entry = programEntry();
+  for (const path of ['bin/raftkv', FORMER_ENTRY]) contents.set(path, launcher(path, entry));
+  const names = [...contents.keys()].sort();
+  const read = (name: string): Buffer => contents.get(name) ?? Buffer.alloc(0);
+  return {
+    files: new Map(names.map(name => [name, read(name)])),
+    entry,
+    name: `${manifest.version ?? '0'}-${hashOfFiles(names, read)}`,
+  };
 }
+
+const launcher = (path: string, entry: string): Buffer =>
+  Buffer.from(
+    `#!/usr/bin/env node\nimport(${JSON.stringify(posix.relative(posix.dirname(path), entry))});\n`,
+  );
 
 const packageRoot = (): string => dirname(realpathSync(shippedFile('package.json')));
 
 /** Returns the path of the command line program in a release. */
-export function programEntry(): string {
-  const root = packageRoot();
-  return relativeTo(baseOf(root), join(root, buildFolder(root), 'src/cli/main.js'));
-}
+export const programEntry = (): string => `${buildFolder(packageRoot())}/src/cli/main.js`;
 
 const readManifest = (folder: string): PackageManifest =>
   JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as PackageManifest;
@@ -73,43 +85,49 @@ function buildFolder(root: string): string {
   return folder ?? 'dist';
 }
 
-/**
- * Returns the folder to which all names are relative. If this package is installed in another project, both share the
- * packages of that project, so the layout starts at the project's folder.
- */
-function baseOf(root: string): string {
-  const at = `${root}${sep}`.indexOf(`${sep}node_modules${sep}`);
-  return at < 0 ? root : root.slice(0, at);
+interface PlacedPackage {
+  /** On this machine. */
+  readonly folder: string;
+  /** In a release. */
+  readonly place: string;
 }
 
-/** Returns the folders of all packages that are used at run time, directly or indirectly. */
-function packagesUsed(root: string): readonly string[] {
-  const found = new Set<string>();
-  const visit = (folder: string): void => {
-    const { dependencies = {}, optionalDependencies = {} } = readManifest(folder);
-    for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
-      if (folder === root && TERMINAL_PACKAGES.has(name)) continue;
-      const used = findPackage(folder, name);
-      if (used === null && !(name in optionalDependencies)) {
-        throw new DeployError(
-          'local',
-          `package ${name}, which ${folder} needs, is not installed: run npm ci`,
-        );
-      }
-      if (used === null || found.has(used)) continue;
-      found.add(used);
-      visit(used);
-    }
-  };
-  visit(root);
-  return [...found];
+/**
+ * Returns the packages that a package uses at run time, directly or indirectly. Each lies inside its user, so versions cannot collide.
+ * @param outer the folders of the packages that contain this one
+ */
+function packagesUsed(
+  { folder, place }: PlacedPackage,
+  outer: readonly string[] = [],
+): readonly PlacedPackage[] {
+  const { dependencies = {}, optionalDependencies = {} } = readManifest(folder);
+  return Object.keys({ ...dependencies, ...optionalDependencies }).flatMap(name => {
+    const found = process.versions.pnp === undefined ? findPackage(folder, name) : findInYarn(folder, name);
+    if (found === null && !(name in optionalDependencies))
+      throw new DeployError('local', `package ${name}, which ${folder} needs, is not installed: run npm ci`);
+    if (found === null || outer.includes(found)) return [];
+    const used = { folder: found, place: posix.join(place, 'node_modules', name) };
+    return [used, ...packagesUsed(used, [...outer, folder])];
+  });
+}
+
+/** Yarn's Plug'n'Play has no `node_modules`. It keeps the packages in zip files, which it lets `node:fs` read. */
+function findInYarn(folder: string, name: string): string | null {
+  const user = join(folder, 'package.json');
+  const yarn = createRequire(user)('pnpapi') as { resolveToUnqualified(name: string, user: string): string };
+  try {
+    const found = yarn.resolveToUnqualified(name, user);
+    return existsSync(join(found, 'package.json')) ? found : null;
+  } catch {
+    return null;
+  }
 }
 
 /** Returns the folder in which Node.js would find the package from `folder`. Returns null if the package is not installed. */
 function findPackage(folder: string, name: string): string | null {
   for (let place = folder; ; place = dirname(place)) {
     const candidate = join(place, 'node_modules', name);
-    if (existsSync(join(candidate, 'package.json'))) return candidate;
+    if (existsSync(join(candidate, 'package.json'))) return realpathSync(candidate);
     if (dirname(place) === place) return null;
   }
 }
@@ -121,13 +139,4 @@ function filesUnder(path: string): readonly string[] {
   return readdirSync(path)
     .filter(name => name !== 'node_modules')
     .flatMap(name => filesUnder(join(path, name)));
-}
-
-/** @throws DeployError if the path lies outside of `base`, as with a linked package */
-function relativeTo(base: string, path: string): string {
-  const name = relative(base, path).split(sep).join('/');
-  if (name.startsWith('../')) {
-    throw new DeployError('local', `${path} lies outside ${base}: install the program with npm ci`);
-  }
-  return name;
 }

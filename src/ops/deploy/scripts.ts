@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { FORMER_ENTRY } from './program-files.js';
 
 const SHARED = String.raw`
 set -u
@@ -316,6 +317,7 @@ main() {
     *) ask_files || return 0 ;;
   esac
   if [ -f "$health_file" ]; then say health "$(cat "$health_file")"; return 0; fi
+  [ -f "$dir/releases/$running_release/$entry" ] || entry=${FORMER_ENTRY}
   say status "$("$node" "$dir/releases/$running_release/$entry" status "$dir/configs/$running_config/config.txt" --json 2>/dev/null | tr -d '\\n')"
 }`;
 

@@ -19,6 +19,8 @@ export interface HealthReply {
   /** Null while the server starts. */
   readonly rows: readonly HostRow[] | null;
   readonly rollCall?: RollCall | undefined;
+  /** Whether the host that replies can serve. Absent during the start, and before version 0.13. */
+  readonly canServe?: boolean;
 }
 
 /** The value of `serve --deploy-check`. Only the same release sends it. */

@@ -1,52 +1,30 @@
-/** Tests that the container image runs the nodes of one host, and that its health check uses their first port. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
+/** Tests the texts of the container files. `tests/e2e/deployment/container.test.ts` runs them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { parse } from 'yaml';
 import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
 import { containerFiles } from '../../../src/ops/deploy/container-files.js';
 
 const test = suite('container files');
+const config = { ...DEFAULT_CONFIG, servers: ['one', 'two'], nodesPerServer: 2 };
 
-function dockerfile(portStart: number): string {
-  const config = { ...DEFAULT_CONFIG, servers: ['one', 'two'], nodesPerServer: 2, portStart };
-  return containerFiles(config, 'dist/src/cli/main.js').get('Dockerfile') ?? '';
-}
-
-/** Returns the exit code of the health check for a host at this address. */
-async function health(port: number): Promise<number> {
-  const [, command = '[]'] = /^HEALTHCHECK .* CMD (\[.*\])$/m.exec(dockerfile(port)) ?? [];
-  const [program, ...args] = JSON.parse(command) as readonly string[];
-  assert.is(program, 'node');
-  const env = { ...process.env, RAFTKV_HOST: '127.0.0.1' };
-  const [exitCode] = await once(spawn(process.execPath, args, { env, stdio: 'ignore' }), 'exit');
-  return exitCode;
-}
-
-test('it starts the nodes of the host it is told, on the ports of the config', () => {
-  const text = dockerfile(5001);
+test('the image has the ports of the config, and a numeric user, as runAsNonRoot demands', () => {
+  const text = containerFiles(config, []).get('Dockerfile') ?? '';
   assert.match(text, /^EXPOSE 5001 5002$/m);
   assert.match(text, /^ENV RAFTKV_HOST=one$/m);
-  assert.match(
-    text,
-    /^CMD exec node \/opt\/raftkv\/dist\/src\/cli\/main\.js serve .* --host "\$RAFTKV_HOST"/m,
-  );
+  assert.match(text, /^USER 1000:1000$/m);
 });
 
-test('it is healthy while the port answers', async () => {
-  let answer = '+PONG\r\n';
-  const server = createServer(socket => socket.resume().end(answer));
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  const port = typeof address === 'object' && address !== null ? address.port : 0;
-  assert.is(await health(port), 0);
-  answer = '';
-  assert.is(await health(port), 1);
-  server.close();
-  await once(server, 'close');
-  assert.is(await health(port), 1);
+test('the compose file uses the host’s network, and mounts the data and secrets of any name', () => {
+  const { services, volumes } = parse(containerFiles(config, ['a #$b', '::1.key']).get('compose.yaml') ?? '');
+  const { build, network_mode, environment, volumes: mounts } = services.raftkv;
+  assert.equal([build, network_mode], ['.', 'host']);
+  assert.is(environment.RAFTKV_HOST, `\${RAFTKV_HOST:-one}`);
+  assert.equal(mounts, [
+    `${Object.keys(volumes)[0]}:/data`,
+    './config/a #$$b:/etc/raftkv/a #$$b:ro,z',
+    { type: 'bind', source: './config/::1.key', target: '/etc/raftkv/::1.key', read_only: true },
+  ]);
 });
 
 test.run();

@@ -1,14 +1,6 @@
 /** Tests that any `tar` can create the archives, including that of BusyBox, and that they contain every file name. */
 import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -26,15 +18,13 @@ test.after(() => {
 const FILES = ['package.json', 'dist/src/cli/main.js', 'dist/a name with\nlines', '-dash'];
 
 async function holdsAll(name: string): Promise<void> {
-  const [base, unpacked] = [join(folder, name), join(folder, `${name}-unpacked`)];
-  mkdirSync(join(base, 'dist/src/cli'), { recursive: true });
-  for (const file of [...FILES, 'left out']) writeFileSync(join(base, file), `text of ${file}`);
+  const unpacked = join(folder, name);
+  const files = new Map(FILES.map(file => [file, Buffer.from(`text of ${file}`)]));
   const archive = join(folder, `${name}.tar.gz`);
-  await packProgram({ base, files: FILES, entry: '', name: '' }, archive);
+  await packProgram({ files, entry: '', name: '' }, archive);
   mkdirSync(unpacked);
   assert.is(spawnSync('tar', ['-xzof', archive, '-C', unpacked]).status, 0);
   for (const file of FILES) assert.is(readFileSync(join(unpacked, file), 'utf8'), `text of ${file}`);
-  assert.not(readdirSync(unpacked).includes('left out'));
 }
 
 test('with the tar of this machine', () => holdsAll('usual'));
