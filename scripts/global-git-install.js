@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { existsSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { installPackage } from './install-package.js';
 
@@ -24,4 +24,10 @@ export function repairGlobalGitInstall(folder) {
   // npm would unpack the package through this link, and then delete the clone.
   unlinkSync(installed);
   mkdirSync(installed);
+  // The link has replaced the folder into which the first npm had unpacked the dependencies.
+  const { packages } = JSON.parse(readFileSync(join(folder, 'package-lock.json'), 'utf8'));
+  for (const [path, { dev }] of Object.entries(packages)) {
+    if (path !== '' && !dev && existsSync(join(folder, path)))
+      cpSync(join(folder, path), join(installed, path), { recursive: true });
+  }
 }
