@@ -35,6 +35,7 @@ import type { HostReport } from './host-report.js';
 import { type HostSurroundings, realSurroundings } from './host-surroundings.js';
 import { dismissalText, untilFounded } from './host-texts.js';
 import type { HostIdentity } from './identity.js';
+import { heldData, joinRefusal } from './join-room.js';
 import { type LinkSecurity, type LinkTls, linkEnds, linkSecurity } from './link-security.js';
 import { LoggedNodes } from './logged-nodes.js';
 import { callOf, type NodeAction } from './node-calls.js';
@@ -69,6 +70,8 @@ interface Running {
 export class HostGroup implements OtherHosts {
   readonly #self: string;
   readonly #config: ClusterConfig;
+  readonly #spec: RuntimeSpec;
+  readonly #joining = new AbortController();
   readonly #cluster: HostCluster;
   #security: LinkSecurity;
   readonly #tlsFiles: HostsSpec['tls'];
@@ -101,6 +104,7 @@ export class HostGroup implements OtherHosts {
     this.#security = security;
     this.#tlsFiles = tls;
     this.#config = config;
+    this.#spec = spec;
     this.#self = self;
     this.#say = text => {
       if (this.#running === null) notify('host-problem', text);
@@ -134,7 +138,7 @@ export class HostGroup implements OtherHosts {
       mayProbe: () => this.#cluster.founded === null || this.#cluster.level >= HOST_LIST_LEVEL,
       security,
       book: this.#book,
-      identity: () => this.#cluster.identity(),
+      identity: () => this.#identity(),
       formerClusterId: surroundings.former?.clusterId ?? null,
       versions: () => this.#cluster.linkVersions,
       ...(times === undefined ? {} : { times }),
@@ -240,17 +244,19 @@ export class HostGroup implements OtherHosts {
   /**
    * Resolves when the cluster is known. This is immediate if the host has data. Otherwise enough other hosts must
    * connect first.
+   * @throws ControlError `refused` if the data of the cluster exceed the limit of this host
    */
   async join(): Promise<Placement> {
     await this.#links.open();
     try {
       this.#cluster.listen();
+      this.#watchCertificates();
+      await untilFounded(this.#cluster, () => this.#lastRefusal, this.#say, this.#joining.signal);
     } catch (error) {
+      this.#certificates?.close();
       await this.#links.close();
       throw error;
     }
-    this.#watchCertificates();
-    await untilFounded(this.#cluster, () => this.#lastRefusal, this.#say);
     this.#sendIdentity();
     const { founded } = this.#cluster;
     if (founded === null) throw new ControlError('refused', 'the host is stopping');
@@ -457,10 +463,10 @@ export class HostGroup implements OtherHosts {
   }
 
   #onUp(host: string, identity: HostIdentity): void {
-    this.#cluster.receive(identity);
+    this.#receive(identity);
     const newer = this.#earlyIdentities.get(host);
     this.#earlyIdentities.delete(host);
-    if (newer?.instance === identity.instance) this.#cluster.receive(newer);
+    if (newer?.instance === identity.instance) this.#receive(newer);
     // A host that has not started yet sends its identity again. It may just have adopted the peer's list, and its greeting then lacks its
     // requests for new incarnations.
     if (this.#running === null) this.#sendIdentity();
@@ -472,7 +478,7 @@ export class HostGroup implements OtherHosts {
     const { runtime, publisher, faults } = this.#started();
     const peer = this.#links.peer(host);
     const notices: readonly Notice[] = [
-      { kind: 'identity', identity: this.#cluster.identity() },
+      { kind: 'identity', identity: this.#identity() },
       { kind: 'faults', table: faults.table },
       { kind: 'report', report: publisher.whole() },
     ];
@@ -566,7 +572,7 @@ export class HostGroup implements OtherHosts {
     switch (notice.kind) {
       case 'identity':
         if (!this.#links.isUp(host)) this.#earlyIdentities.set(host, notice.identity);
-        this.#cluster.receive(notice.identity);
+        this.#receive(notice.identity);
         return;
       case 'faults':
         this.#running?.faults.receive(notice.table);
@@ -606,8 +612,22 @@ export class HostGroup implements OtherHosts {
     return peer.call(operation, args, timeLimitMs);
   }
 
+  #identity(): HostIdentity {
+    const identity = this.#cluster.identity();
+    return this.#running === null ? identity : { ...identity, data: heldData(this.#running.runtime) };
+  }
+
+  /** A host that is too small ends before it has stored anything, so its next start checks again. */
+  #receive(identity: HostIdentity): void {
+    if (this.#cluster.founded === null && identity.data !== undefined) {
+      const refusal = joinRefusal(this.#spec, identity.data);
+      if (refusal !== null) this.#joining.abort(new ControlError('refused', refusal));
+    }
+    if (!this.#joining.signal.aborted) this.#cluster.receive(identity);
+  }
+
   #sendIdentity(): void {
-    this.#notify({ kind: 'identity', identity: this.#cluster.identity() });
+    this.#notify({ kind: 'identity', identity: this.#identity() });
   }
 
   #notify(notice: Notice): void {

@@ -14,7 +14,9 @@ export async function untilFounded(
   cluster: HostCluster,
   lastRefusal: () => string,
   say: (text: string) => void,
+  signal: AbortSignal,
 ): Promise<void> {
+  signal.throwIfAborted();
   if (cluster.founded !== null) return;
   const publish = (): void => {
     const text = cluster.list.hosts.length === 0 ? `not joined yet: ${lastRefusal()}` : cluster.waitingText;
@@ -24,9 +26,11 @@ export async function untilFounded(
   const timer = setInterval(publish, STILL_WAITING_MS);
   await new Promise<void>(resolve => {
     cluster.onFounded = resolve;
+    signal.addEventListener('abort', () => resolve());
   });
   clearTimeout(first);
   clearInterval(timer);
+  signal.throwIfAborted();
 }
 
 export function dismissalText(dismissal: Dismissal, self: string, dataDirectory: string | null): string {

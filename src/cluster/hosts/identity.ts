@@ -9,6 +9,7 @@ import { FIRST_LEVEL } from '../../store/kv/level.js';
 import type { Testimony } from '../data/disk-witness.js';
 import { type HostMove, isHostMove, withMoves } from '../data/host-moves.js';
 import { isResidence, type Residence } from '../data/residence.js';
+import type { HeldData } from './join-room.js';
 import { LinkError } from './link-error.js';
 
 export interface IncarnationRequest {
@@ -42,6 +43,8 @@ export interface HostIdentity {
   readonly requests?: readonly IncarnationRequest[];
   /** What the host knows about the disks of the nodes. Absent without a cluster, and in older versions. */
   readonly disks?: Testimony;
+  /** The size of the cluster's data. Absent without a leader, and in older versions. */
+  readonly data?: HeldData | undefined;
   /** Id of a cluster that a host without data knows of. No cluster is founded with such a host. */
   readonly heardOf?: string;
   /** Set if the host wants the greeting of a listener that rejects it. Older versions would take that greeting for an open link. */

@@ -8,7 +8,7 @@ import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import type { NodeDriver } from '../../store/node/driver.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
-import type { DataRoom } from '../control/status/node-report.js';
+import type { DataRoom, HeldBytes } from '../control/status/node-report.js';
 import { BASE_BYTES, LiveMemory } from './live-memory.js';
 import { processMemory } from './process-memory.js';
 
@@ -114,11 +114,19 @@ export class MeasuredLimit implements NodeLimit {
   }
 }
 
-export function autoLimitBytes({ shareMb, heapMb }: MemoryPlan): number {
+export function autoLimitBytes(
+  { shareMb, heapMb }: MemoryPlan,
+  heapLimitBytes = getHeapStatistics().heap_size_limit,
+): number {
   // V8's limit includes the young generation, where data cannot stay. In a small heap that is as large as the rest.
-  const maxBytes = Math.min(getHeapStatistics().heap_size_limit, heapMb * MIB, shareMb * MIB);
+  const maxBytes = Math.min(heapLimitBytes, heapMb * MIB, shareMb * MIB);
   return Math.round(BASE_BYTES + SHARE_FOR_DATA * Math.max(0, maxBytes - BASE_BYTES));
 }
+
+export const heldBytesOf = (limit: NodeLimit, machine: StateMachine): HeldBytes => ({
+  fixed: machine.chargedBytes,
+  auto: limit instanceof MeasuredLimit ? limit.usedBytes() : BASE_BYTES + machine.memoryBytes,
+});
 
 export function nodeLimitOf(
   setting: ClusterConfig['dataLimitMb'],

@@ -20,7 +20,7 @@ import type { NodeFlags } from '../router/node-flags.js';
 import type { ClusterLimit } from './cluster-limit.js';
 import type { NodeDisk } from './node-disk.js';
 import type { NodeGateway } from './node-gateway.js';
-import type { NodeLimit } from './node-limit.js';
+import { heldBytesOf, type NodeLimit } from './node-limit.js';
 import type { NodePlace } from './node-place.js';
 
 /** After this time without activity, the node sends another report, because the last one still shows it as busy. */
@@ -189,6 +189,7 @@ export class NodeReporter {
       ...(gateway !== null && { gateway: gateway.counters() }),
       ...(isFull && { isFull }),
       ...(dataLimit !== undefined && { dataLimit }),
+      ...(raft.role === 'leader' && { heldBytes: heldBytesOf(ownLimit, this.#parts.machine) }),
       ...(room !== undefined && { room }),
       ...(timerLagMs !== undefined && { timerLagMs }),
       ...(snapshotError !== null && { snapshotError }),

@@ -11,6 +11,7 @@ import {
   endpointsOf,
   nodeCountOf,
   nodesOnServer,
+  onLoopback,
   withNodeCount,
 } from '../../../src/base/config/cluster-config.js';
 import { ConfigError } from '../../../src/base/config/config-error.js';
@@ -268,6 +269,15 @@ test('a missing file is an error with its name', () => {
   const load = () => loadConfig({ path: 'nowhere/config.txt' });
   assert.throws(load, /^ConfigError: .*nowhere\/config\.txt: no such file$|no such file$/);
   assert.throws(() => loadConfig({ path: '.' }), /expected a file, found a folder/);
+});
+
+test('listen takes one address without a port, and never opens a test cluster', () => {
+  for (const address of ['::', 'fd00::1', 'inner.example'])
+    assert.is(parseConfig(`listen: ${address}`).listen, address);
+  assert.is(parseConfig('listen: [::]').listen, '::');
+  for (const text of ['0.0.0.0:5001', ':5001', '5001', '*', '10.0.0.1 127.0.0.1'])
+    assert.throws(() => parseConfig(`listen: ${text}`), /listen: expected one address without a port/);
+  assert.is(onLoopback(parseConfig('listen: 0.0.0.0')).listen, undefined);
 });
 
 test.run();

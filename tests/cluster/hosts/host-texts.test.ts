@@ -16,7 +16,9 @@ function waiting(founded: object | null = null) {
     onFounded: (): void => {},
   };
   const say = (text: string): void => calls.add('say', text);
-  void untilFounded(stub(cluster), () => 'refused', say).then(() => calls.add('done'));
+  void untilFounded(stub(cluster), () => 'refused', say, new AbortController().signal).then(() =>
+    calls.add('done'),
+  );
   const within = async (ms: number): Promise<string> => {
     await sleep(ms);
     return calls.take();

@@ -15,6 +15,9 @@ export interface DataRoom {
   readonly isReserveSpent?: true;
 }
 
+/** The size of the data, as each kind of limit counts it. */
+export type HeldBytes = Readonly<Record<'auto' | 'fixed', number>>;
+
 /** A node sends this report several times per second. */
 export interface NodeReport extends NodeFigures {
   /** Null if the node does not report its Raft state. */
@@ -23,6 +26,8 @@ export interface NodeReport extends NodeFigures {
   readonly isFull?: true;
   /** Absent if the node has no data limit, or runs a version before 0.11. */
   readonly room?: DataRoom;
+  /** Only a leader reports this, from version 0.13 on. */
+  readonly heldBytes?: HeldBytes;
   /** Reason why the node rejects writes. Absent if it is healthy. */
   readonly trouble?: HealthProblem;
   /** Latencies of writes since the last report. Null if there were no writes. */
