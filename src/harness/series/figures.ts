@@ -57,14 +57,14 @@ export const FIGURE_ROWS = {
   },
   unavailableShare: {
     name: 'unavailable_share',
-    title: 'Share of the time without an acknowledged call',
+    title: 'Share of the time in outages',
     heading: 'unavailable',
     kind: 'share',
     better: 'less',
   },
   messagesPerWrite: {
     name: 'messages_per_write',
-    title: 'Messages between nodes per acknowledged write',
+    title: 'Messages between nodes per write',
     heading: 'messages/write',
     kind: 'amount',
     better: 'less',

@@ -37,6 +37,9 @@ export function linearAxis(highest: number, format: Format, isCount = false): Ax
   };
 }
 
+/** An axis of up to this many decades also has marks at 2 and 5. */
+const FEW_DECADES = 3;
+
 /** Zero has no place on a logarithmic axis. If it occurs, it gets a mark of its own, half a decade below the lowest one. */
 function logarithmicAxis(lowest: number, highest: number, format: Format, hasZero = false): Axis {
   const first = Math.floor(Math.log10(lowest));
@@ -44,9 +47,13 @@ function logarithmicAxis(lowest: number, highest: number, format: Format, hasZer
   const last = Math.max(first + 1, Math.log10(highest));
   const start = hasZero ? first - 0.5 : first;
   const decades = Array.from({ length: Math.floor(last) - first + 1 }, (_, index) => 10 ** (first + index));
+  const factors = last - first <= FEW_DECADES ? [1, 2, 5] : [1];
+  const values = decades
+    .flatMap(decade => factors.map(factor => factor * decade))
+    .filter(value => Math.log10(value) <= last);
   return {
     isLogarithmic: true,
-    marks: marksOf(hasZero ? [0, ...decades] : decades, format),
+    marks: marksOf(hasZero ? [0, ...values] : values, format),
     shareOf: value => (Math.max(start, Math.log10(value)) - start) / (last - start),
   };
 }

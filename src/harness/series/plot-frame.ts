@@ -62,7 +62,7 @@ const SIGNS = {
   outlier: {
     path: 'm-4 3l4-6l4 6',
     colour: INK,
-    text: 'a run lies above the axis; the number is the highest',
+    text: 'off the scale: the number is the highest run',
   },
   partial: {
     path: 'm7-12v8m-3.5-6l7 4m0-4l-7 4',
