@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { clientLines, clientLineText } from '../../src/explain/texts/client-lines.js';
+import { clientLines, markedReply, sentText } from '../../src/explain/texts/client-lines.js';
 import { addClusterEvents, NO_EVENTS } from '../../tui/state/event-lines.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 
 const linesOf = async (cluster: Cluster, max = 20): Promise<readonly string[]> =>
-  clientLines(await cluster.status(), max).map(clientLineText);
+  clientLines(await cluster.status(), max).map(line => `${sentText(line)}  ${markedReply(line)}`);
 
 async function run(cluster: Cluster, ...lines: readonly string[]): Promise<void> {
   for (const line of lines) await cluster.execute(line, 'script');

@@ -141,7 +141,7 @@ export class TraceProjector {
     if (kind === 'crash' && this.#hasLog) return null;
     const { node, text, detail } = reported;
     if (detail?.code !== 'command') return [reported.kind, node ?? -1, text];
-    if (this.#isInTour && detail.action === 'wait-until') return null;
+    if (this.#isInTour && ['wait-until', 'expect'].includes(detail.action)) return null;
     // Commands that prepare a scene are left out, because their effect is visible on the links.
     return detail.action === 'filter' ? null : [reported.kind, -1, commandText(detail)];
   }

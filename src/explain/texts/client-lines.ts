@@ -49,8 +49,6 @@ export const sentText = ({ client, target, command }: ClientLine): string =>
 
 export const markedReply = ({ state, text }: ClientLine): string => `${CALL_MARKS[state]} ${text}`;
 
-export const clientLineText = (line: ClientLine): string => `${sentText(line)}  ${markedReply(line)}`;
-
 /** Describes the start or the reply of a call for a list of events. */
 export function callEventText(call: ClientCall): string {
   const line = lineOf(call, null);

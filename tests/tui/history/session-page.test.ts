@@ -70,29 +70,32 @@ test('a live session: its states, commands with their answers, captions and time
   assert.equal(notesOf(moments), [
     'The leader dies.',
     'kill 0 — killed: 0',
-    '✓ another leads',
     'leads in term 8',
+    '✓ another leads',
   ]);
   assert.is(captionAt(moments, 1), 'The leader dies.');
   assert.ok(moments.at(0).nodes.some(({ timer }) => timer !== null));
   assert.not.match(html, 'class="verdict');
 });
 
-test('a call is listed at its start and at its reply, and missed calls are counted', async () => {
+test('a call is listed at its start and at its reply, before the result of its step, and missed calls are counted', async () => {
   const line = new TimeLine();
   const sent = { id: 1, client: null, node: 0, command: 'get k', sentAtMs: NOW_MS, reply: null };
   const ended = { ...sent, reply: { outcome: 'done', text: '"1"', atMs: NOW_MS + 500 } } as const;
   const later = { ...sent, id: 4, command: 'get j', sentAtMs: NOW_MS + 600 };
-  for (const [at, calls] of [[sent], [ended, later]].entries()) {
-    const picture = nextPicture(NO_PICTURE, { ...statusOf(), calls });
+  const tour = { ...TOUR, state: 'seen', result: 'It reads 1.' } as const;
+  for (const [at, calls] of [[sent], [sent], [ended, later]].entries()) {
+    const picture = nextPicture(NO_PICTURE, { ...statusOf(), atMs: NOW_MS + at * 1_000, calls });
     const events = addCommand(NO_EVENTS, 'get k', NOW_MS);
-    line.add({ atMs: NOW_MS + at * 1_000, picture, events, tour: null, messages: null });
+    line.add({ atMs: NOW_MS + at * 1_000, picture, events, tour: at === 0 ? TOUR : tour, messages: null });
   }
   const html = await pageOfPast({ trace: null, moments: line.moments, state: stateWith([]) });
   assert.equal(notesOf(filmIn(html)), [
+    'The leader dies.',
     'client → n0  get k',
     'client ← n0  get k  ✓ "1"',
     'client → n0  get j',
+    'It reads 1.',
   ]);
   assert.match(html, 'The list lacks 2 calls');
 });

@@ -7,7 +7,7 @@
 import { undoLines } from '../../../src/cluster/common/actions/undo.js';
 import { commandText } from '../../../src/cluster/common/events/event-text.js';
 import type { LoggedEvent } from '../../../src/contract/status/event-detail.js';
-import type { RaftStatus } from '../../../src/contract/status/status.js';
+import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/status.js';
 import { faultOf } from '../../../src/explain/page/recorder/recorder.js';
 import type { RoleChange } from '../../../src/explain/page/recording/recording.js';
 import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.js';
@@ -351,7 +351,7 @@ export class Projector {
     this.#lastLine = newest.at(-1)?.sequence ?? this.#lastLine;
     const isStaging = ({ detail }: LoggedEvent): boolean =>
       this.#isScene && detail?.code === 'command' && detail.source === 'script';
-    const events = newest
+    const events = withFaultsFirst(newest)
       // The picture shows each lost message.
       .filter(event => !isStaging(event) && event.detail?.code !== 'message-lost')
       .flatMap(event => lineOf(event, event.atMs - startedAtMs) ?? []);
@@ -375,6 +375,22 @@ export class Projector {
       };
     });
   }
+}
+
+/** Moves each fault to its start, because the event log has a command only after its effects. */
+function withFaultsFirst(events: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const ordered: ClusterEvent[] = [];
+  for (const event of events) {
+    const { kind, detail } = event;
+    const atMs =
+      kind === 'fault' && detail !== undefined && 'startedAtMs' in detail ? detail.startedAtMs : undefined;
+    if (atMs === undefined) ordered.push(event);
+    else {
+      const before = ordered.findLastIndex(other => other.atMs < atMs || other.node === null);
+      ordered.splice(before + 1, 0, { ...event, atMs });
+    }
+  }
+  return ordered;
 }
 
 function exclusionLine({ atMs, keys, command }: Exclusion): Line {

@@ -10,6 +10,7 @@ import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
 import { CallNotes, causesFirst } from '../../../src/explain/page/recorder/call-notes.js';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
 import type { Note, Verdict } from '../../../src/explain/page/recording/recording.js';
+import { isCaption } from '../../../src/explain/page/recording/words.js';
 import { replayPage } from '../../../src/explain/page/replay-page.js';
 import { aboutText } from '../../../src/explain/trace-page/about.js';
 import { grouped } from '../../../src/harness/report/html.js';
@@ -32,7 +33,8 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
   const calls = new CallNotes(startMs - RECENT_MS);
   // A server of an older version reports no calls, so the commands themselves are listed.
   const hasCalls = moments.at(-1)?.picture.status?.calls !== undefined;
-  for (const { atMs, picture, events, tour } of moments) {
+  let resultSinceMs: number | null = null;
+  for (const [at, { atMs, picture, events, tour }] of moments.entries()) {
     if (picture.status === null) continue;
     const timed = calls.next(picture.status);
     for (; shown < events.nextId; shown++) {
@@ -40,7 +42,15 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
       if (line !== undefined && !isLeftOut(line, hasCalls))
         timed.push({ atMs: line.atMs, note: noteOf(line) });
     }
-    const notes = [...recorder.followTour(tour), ...causesFirst(timed)];
+    // The tour knows a result before the screen gets the status that shows it.
+    resultSinceMs = tour?.result === undefined ? null : (resultSinceMs ?? picture.status.atMs);
+    const isAhead = picture.status.atMs === resultSinceMs && moments[at + 1]?.tour === tour;
+    const texts = isAhead ? [] : recorder.followTour(tour);
+    const notes = [
+      ...texts.filter(isCaption),
+      ...causesFirst(timed),
+      ...texts.filter(note => !isCaption(note)),
+    ];
     recorder.add(atMs - startMs, picture.status, notes);
   }
   const endMs = (moments.at(-1)?.atMs ?? 0) - startMs;
@@ -61,7 +71,7 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
 /** A call has notes of its own. A `filter` of this terminal only prepares a scene, and its effect is visible on the links. */
 function isLeftOut({ kind, text, detail }: EventLine, hasCalls: boolean): boolean {
   const action = kind === 'you' ? parseQuietly(text) : null;
-  if (action === null) return detail?.code === 'command' && detail.isCall === true;
+  if (action === null) return hasCalls && detail?.code === 'command' && detail.isCall === true;
   return withoutTry(action).kind === 'filter' || (hasCalls && logKindOf(action) === 'kv');
 }
 

@@ -69,7 +69,7 @@ export class Labels {
   }
 
   addToMessage(sender: number, [from, to]: Way, text: string): void {
-    const beside = [16, 0, 44, 72].flatMap(aside =>
+    const beside = [16, 0, 40].flatMap(aside =>
       [0.5, 0.7, 0.3].map(share => between(wayOf(from, to, 0, aside), share)),
     );
     this.#add('label', text, beside, this.#roomOf(sender));
