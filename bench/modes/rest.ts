@@ -46,7 +46,7 @@ export async function benchRest(flags: BenchFlags): Promise<void> {
   if (flags.build === null)
     throw new NoEarlierBuild('rest needs --build with the dist folder of another build');
   const pairs: { readonly own: number; readonly other: number }[] = [];
-  await withEarlierBuild(flags.build, undefined, async folder => {
+  await withEarlierBuild(flags, undefined, async folder => {
     while (pairs.length < (flags.roundsGiven ? flags.rounds : PAIRS)) {
       const [own = 0, other = 0] =
         pairs.length % 2 === 0

@@ -40,7 +40,7 @@ const withScreen = (use: (screen: LiveScreen, cluster: Cluster, load: LiveLoad) 
 test('a key, an event and a single call each end the rest, but the built-in load and status requests do not', () =>
   withScreen(async (screen, cluster) => {
     const { host = '', port = 0 } = (await cluster.status()).nodes[1] ?? {};
-    const client = await connect({ host, port });
+    const client = await connect({ host, port, timeoutMs: 5_000 });
     const uses = {
       key: async () => screen.press('down'),
       read: () => client.command(['GET', 'a']),

@@ -31,7 +31,14 @@ export interface MemberFacts {
 
 type Total = Exclude<
   keyof GatewayFacts,
-  'clients' | 'durations' | 'members' | 'isLed' | 'alarms' | 'inFlightBytes' | 'heldInputBytes'
+  | 'clients'
+  | 'durations'
+  | 'members'
+  | 'isLed'
+  | 'alarms'
+  | 'inFlightBytes'
+  | 'heldInputBytes'
+  | 'lastCallAtMs'
 >;
 
 const TOTALS: Readonly<Record<Total, readonly [name: string, help: string]>> = {
