@@ -40,7 +40,7 @@ import {
   addClusterEvents,
   addCommand,
   answerCommand,
-  type CommandOutcome,
+  outcomeOf,
   removeLine,
   selectLines,
   shownLine,
@@ -230,14 +230,6 @@ function entryIndex(result: CommandResult): number | null {
   return typeof index === 'number' ? index : null;
 }
 
-function outcomeOf(result: CommandResult): CommandOutcome {
-  if (result.kind === 'invalid') return 'failed';
-  if (result.kind === 'failed')
-    return result.code === 'unknown' || result.isUnanswered ? 'unknown' : 'failed';
-  // `try` succeeds also if its write has got no reply.
-  return result.hasFailed && result.fate?.outcome.kind === 'unknown' ? 'unknown' : 'done';
-}
-
 const TOAST_KINDS = { done: 'good', failed: 'bad', unknown: 'unknown' } as const;
 
 /** Cells of the result line that the command and the latency need. */
@@ -334,7 +326,9 @@ function takeFates(state: State, { polled, nowMs }: Extract<SessionEvent, { kind
 function placeOfTour(state: State, tour: TourView): Partial<State> {
   const isNew = state.tour?.scene !== tour.scene || state.tour.panel !== tour.panel;
   const focus = isOverview({ ...state, tour }) ? 'nodes' : tour.panel;
-  return { toast: null, ...(isNew ? { focus, zoomed: false } : {}) };
+  const entry =
+    focus === 'log' && tour.entry != null ? { node: tour.entry.node, entry: tour.entry.index } : {};
+  return { toast: null, ...entry, ...(isNew ? { focus, zoomed: false } : {}) };
 }
 
 /** Whether a polled result changes nothing on the screen. A frozen view keeps its keys and its record. */

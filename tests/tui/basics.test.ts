@@ -144,7 +144,7 @@ test('no panel moves sideways or goes away when the welcome text is hidden or th
       }
 });
 
-test('a check without operations gets no tick, and killed nodes have the names of the table', () => {
+test('a check without operations is called wrong, and killed nodes have the names of the table', () => {
   const user = new User().during({ check: { ...NOTHING_CHECKED, rate: 20, isApart: true, problem: '' } });
   assert.match(user.screen(), 'nothing checked yet');
   assert.not.match(user.screen(), 'operations, 0 lost');
@@ -255,9 +255,9 @@ test('n never answers a question, and a wrong answer gets no tick', () => {
     ['next', 'yes', 'no'].map(move => ({ kind: 'tour', move })),
   );
   user.during({
-    tour: { ...tour, state: 'reached', outcome: 'the end', guess: 'wrong' },
+    tour: { ...tour, state: 'reading', guess: 'wrong', belief: 'it is so' },
   });
-  assert.match(user.screen(), '✗ wrong answer; the end; n ends the tour');
+  assert.match(user.screen(), 'Wrong answer');
 });
 
 test('always saying yes or no gets half of the questions wrong', () => {

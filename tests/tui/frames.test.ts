@@ -197,7 +197,7 @@ function flying(speed: number): State {
     on(3, 3, 2, 'RequestVote', 'node-down', 1_250),
     on(4, 0, 3, 'RequestVoteReply', 'held', 1_000),
   ];
-  return during(state, { flights: { nowMs: 1_200, messages } });
+  return during({ ...state, view: 'overview' }, { flights: { nowMs: 1_200, messages } });
 }
 
 /** Opens the explanation of the last entries of a node that is behind. */

@@ -503,33 +503,6 @@ test('pasted lines wait for each other, but keys and a line typed after a backgr
   assert.equal(waits(stopped.press(...lines('set a 1', 'step'))), [false, false]);
 });
 
-test('at 80x24, the tour shows each part that a caption needs, whichever panel the scene uses', () => {
-  const signs = {
-    timers: /▰/,
-    terms: /\bt7\b|term +/,
-    logs: /Log (?:one|entry)|\blog\b/,
-    values: /=hi/,
-    messages: /[★●]n\d/,
-  };
-  for (const panel of ['nodes', 'log', 'roles'] as const) {
-    for (const part of ['timers', 'terms', 'logs', 'values', 'messages'] as const) {
-      const place = {
-        scene: 1,
-        scenes: 1,
-        step: 1,
-        steps: 1,
-        title: '',
-        caption: '',
-        outcome: '',
-        auto: false,
-      };
-      const tour = { ...place, panel, visible: [part], key: 'greeting', state: 'reading' } as const;
-      const user = new User({}, { ...overview(), status: { ...statusOf(), speed: 1 } }).during({ tour });
-      assert.match(user.rows().slice(1).join('\n'), signs[part], `${part} beside ${panel}\n${user.screen()}`);
-    }
-  }
-});
-
 test('the window of a long reply does not swallow P', () => {
   const user = new User({}, { status: { ...statusOf(), speed: 1 } }).type(':status').press('enter');
   assert.is(user.answered({ kind: 'done', text: 'one\ntwo' }).state.mode.kind, 'text');

@@ -56,6 +56,7 @@ test('a fault removes the text, whoever injects it and whenever, and b starts ag
   withScene(['scene election'], async (screen, cluster) => {
     const faults = [
       async () => screen.press('K'),
+      async () => screen.run('kill follower'),
       () => cluster.execute('kill leader'),
       async () => {
         await pressInTurn(screen, 'enter');

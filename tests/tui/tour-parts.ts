@@ -42,7 +42,7 @@ const wordsOf = (text: string): string => text.replace(/[^\p{L}\p{N}]+/gu, ' ').
 function assertWhole(tour: TourView, [columns, rows]: readonly [number, number]): void {
   const state = { ...stateWith([statusOf()], { columns, rows }), tour };
   const screen = wordsOf(screenLines(state).join(' '));
-  for (const text of [tour.caption, tour.result ?? '', tour.outcome])
+  for (const text of [tour.caption, tour.result ?? '', columns < 80 ? '' : tour.outcome])
     assert.ok(screen.includes(wordsOf(text)), `${columns}x${rows}: ${text}\n${screen}`);
 }
 

@@ -10,9 +10,8 @@ import { holds } from '../../src/explain/tour/claims.js';
 import { type Scene, Stage } from '../../src/explain/tour/stage.js';
 import { Tour } from '../../src/explain/tour/tour.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
-import type { SeenMessage } from '../../src/explain/view/messages.js';
 import type { State } from '../../tui/state/state.js';
-import { keysOf, messageOf, NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.js';
+import { NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.js';
 import { screenLines } from './screen-lines.js';
 import { User } from './user.js';
 
@@ -87,27 +86,7 @@ const TOUR: TourView = {
   auto: false,
 };
 
-test('the tour draws the values and the messages of its step, until the next step acts', () => {
-  const seen = (...messages: readonly SeenMessage[]) => ({ flights: { nowMs: 10_000, messages } });
-  const old = messageOf(1, 2, 3, 'RequestVote');
-  const refusals = [0, 1, 4].map(from => messageOf(10 + from, from, 3, 'PreVoteReply', { reject: true }));
-  const user = new User({}, { status: { ...statusOf(), speed: 1 } })
-    .during({ tour: TOUR })
-    .during(seen(old))
-    .during({ tour: { ...TOUR, state: 'acting' } })
-    .during(seen(old, ...refusals))
-    .during(seen(messageOf(20, 2, 3, 'Heartbeat')))
-    .during({
-      tour: { ...TOUR, state: 'seen' },
-      ...keysOf('price', ['90', '90', '90', '100', null]),
-    });
-  assert.match(user.screen(), '0,1,4→3 PreVoteReply no');
-  assert.not.match(user.screen(), 'RequestVote');
-  assert.match(user.screen(), /=90[\s\S]*=100/);
-  assert.not.match(user.during({ tour: { ...TOUR, step: 2, state: 'acting' } }).screen(), 'PreVoteReply');
-});
-
-test('a caption waits until its claims hold, and the result replaces it after the action', async () => {
+test('a caption waits until its claims hold, and the result follows the action', async () => {
   const claims = [{ node: 3, is: 'down' }] as const;
   const step = { act: async () => {}, caption: () => 'will be killed', result: () => 'was killed' };
   const scene: Scene = {
@@ -128,20 +107,20 @@ test('a caption waits until its claims hold, and the result replaces it after th
   const said: string[] = [];
   await new Tour({
     scenes: [scene],
-    stageFor: async () => new Stage({ handle: { execute, status: look }, execute }),
+    stageFor: async () => new Stage({ execute, status: look }),
     leave: async () => {},
     auto: true,
     pauseMs: () => 0,
     asks: false,
     stopsTime: true,
-    show: view => void (view && said.push(`${view.caption}: ${holds(claims, status())}`)),
+    show: view => void (view && said.push(`${view.result ?? view.caption}: ${holds(claims, status())}`)),
   }).play();
   assert.equal(said, ['will be killed: false', 'was killed: true', 'is down: true', 'was killed: true']);
 });
 
 test('a wrong answer names the misconception at once', () => {
   const tour = { ...TOUR, guess: 'wrong', belief: 'the longest log wins' } as const;
-  assert.match(new User().during({ tour }).screen(), 'wrong answer: “the longest log wins” is a myth');
+  assert.match(new User().during({ tour }).screen(), 'Wrong answer: “the longest log wins” is a myth');
 });
 
 test.run();

@@ -232,7 +232,11 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
     const node = state.query.node === null ? state.node : null;
     return only(withQuery(state, { ...state.query, node }));
   },
-  'tour-next': state => withEffect(state, { kind: 'tour', move: 'next' }),
+  'tour-next': state =>
+    withEffect(
+      state,
+      state.replay === null ? { kind: 'tour', move: 'next' } : { kind: 'replay', move: 'step-on' },
+    ),
   'tour-back': state => withEffect(state, { kind: 'tour', move: 'back' }),
   'tour-auto': state => withEffect(state, { kind: 'tour', move: 'auto' }),
   'tour-stop': state => withEffect(state, { kind: 'tour', move: 'stop' }),

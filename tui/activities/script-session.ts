@@ -14,6 +14,7 @@ import {
 import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
 import type { CommandResult, Sender } from '../../src/cluster/control/handle.js';
 import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.js';
+import { outcomeOf } from '../state/event-lines.js';
 
 function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] {
   return statements.flatMap(statement => {
@@ -112,7 +113,8 @@ export class ScriptSession {
           const runs = (this.#view.steps[at]?.runs ?? 0) + 1;
           const state = result.kind === 'done' ? 'done' : 'failed';
           const answer = result.text.split('\n', 1)[0] ?? '';
-          this.#showStep(at, { state, runs, elapsedMs: stepMs, answer }, elapsedMs());
+          const isUnknown = outcomeOf(result) === 'unknown';
+          this.#showStep(at, { state, isUnknown, runs, elapsedMs: stepMs, answer }, elapsedMs());
         },
       },
     );

@@ -5,14 +5,6 @@
  */
 import type { KeyBinding } from './key-binding.js';
 
-const NEXT_STEP = {
-  keys: ['enter', 'right', 'page-down', 'n'],
-  summary: 'next step',
-  footer: 'next',
-  footerKey: 'enter',
-  shown: 'enter → pgdn n',
-};
-
 export const ACTIVITY_KEYS: readonly KeyBinding[] = [
   {
     keys: ['1', 'y'],
@@ -22,8 +14,15 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     footer: 'yes',
   },
   { keys: ['2'], scopes: ['asked'], action: 'tour-no', summary: 'no, it will not happen', footer: 'no' },
-  { ...NEXT_STEP, scopes: ['tour'], action: 'tour-next' },
-  { ...NEXT_STEP, scopes: ['past-tour'], action: 'replay-step-on' },
+  {
+    keys: ['enter', 'right', 'page-down', 'n'],
+    scopes: ['tour', 'past-tour'],
+    action: 'tour-next',
+    summary: 'next step',
+    footer: 'next',
+    footerKey: 'enter',
+    shown: 'enter → pgdn n',
+  },
   {
     keys: ['p', 'left', 'page-up'],
     scopes: ['tour', 'past-tour', 'after-tour'],

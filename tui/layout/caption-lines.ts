@@ -11,6 +11,8 @@ import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
 import { replyRowCount } from './reply-lines.js';
 
 const MAX_TEXT_WIDTH = 120;
+/** A narrower screen has no room for the summary of a scene below its last result. */
+const MIN_SUMMARY_COLUMNS = 80;
 /** Rows for the caption and the replies together. Most steps fit, so the picture rarely moves. */
 const USUAL_ROWS = 10;
 /** On a lower screen, the caption gets only the rows that it needs. */
@@ -26,7 +28,10 @@ interface Paragraph {
 const styled = (text: string, style: StyleName): Paragraph => ({ text, style });
 
 /** Returns the paragraphs below the explanation. */
-function endingOf({ state, result = '', outcome, guess, belief }: TourView): readonly Paragraph[] {
+function endingOf(
+  { state, result = '', outcome, guess, belief }: TourView,
+  columns: number,
+): readonly Paragraph[] {
   switch (state) {
     case 'asking':
       return [styled('What do you expect? 1 yes, 2 no', 'accent')];
@@ -41,7 +46,10 @@ function endingOf({ state, result = '', outcome, guess, belief }: TourView): rea
     case 'reached':
       return [
         styled(result && `Result: ${result}`, 'good'),
-        styled(outcome && `In this scene, ${outcome}.`, 'accent'),
+        styled(
+          outcome !== '' && columns >= MIN_SUMMARY_COLUMNS ? `In this scene, ${outcome}.` : '',
+          'accent',
+        ),
       ];
     case 'interrupted':
     case 'failed':
@@ -55,7 +63,7 @@ function endingOf({ state, result = '', outcome, guess, belief }: TourView): rea
 export function captionLines(tour: TourView, columns: number): readonly Paragraph[] {
   const width = Math.min(columns - FRAME_WIDTH, MAX_TEXT_WIDTH);
   // Once the result is there, the explanation describes the moment before it.
-  return [styled(tour.caption, tour.result === undefined ? 'bold' : 'plain'), ...endingOf(tour)]
+  return [styled(tour.caption, tour.result === undefined ? 'bold' : 'plain'), ...endingOf(tour, columns)]
     .filter(({ text }) => text !== '')
     .flatMap(({ text, style }) => wrap(printable(text), width).map(line => styled(line, style)));
 }

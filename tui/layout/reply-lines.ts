@@ -17,8 +17,8 @@ export interface ReplyLine extends Omit<Toast, 'kind'> {
 }
 
 const KINDS = { waiting: 'waiting', done: 'good', refused: 'bad', unknown: 'unknown' } as const;
-/** Cells for the margin, the arrow and the mark, and for the arrow and the gaps of a client. ASCII needs the most. */
-const MARKS_WIDTH = 8;
+/** Cells for a mark or an arrow with its gaps, and for the arrow and the gaps of a client. ASCII needs the most. */
+const MARK_WIDTH = 4;
 const CLIENT_WIDTH = 6;
 export const MORE_INDENT = 3;
 /** A long command keeps at least this many cells. */
@@ -27,14 +27,18 @@ const MIN_COMMAND_WIDTH = 24;
 const ROWS_PER_CALL = 13;
 const TOUR_ROWS_PER_CALL = 8;
 const MAX_CALLS = 4;
+/** On a lower screen, the caption needs the rows of the calls. */
+const MIN_TOUR_ROWS = 20;
 /** Share of the screen's rows that one reply may fill. */
 const MAX_REPLY_SHARE = 0.25;
 
 function callLines({ status, tour, rows }: State): readonly ReplyLine[] {
-  if (status?.calls === undefined) return [];
+  if (status?.calls === undefined || (tour !== null && rows < MIN_TOUR_ROWS)) return [];
   const max = Math.min(MAX_CALLS, Math.floor(rows / (tour === null ? ROWS_PER_CALL : TOUR_ROWS_PER_CALL)));
   const calls = status.calls.filter(({ id }) => id > (tour?.afterCall ?? -1));
-  return clientLines({ ...status, calls }, max).map(call => ({
+  // An open call and the newest reply never hide each other.
+  const min = calls.some(({ reply }) => reply === null) ? 2 : 1;
+  return clientLines({ ...status, calls }, Math.max(min, max)).map(call => ({
     call,
     kind: KINDS[call.state],
     line: printable(call.command),
@@ -47,7 +51,9 @@ function callLines({ status, tour, rows }: State): readonly ReplyLine[] {
 function fitted(reply: ReplyLine, columns: number, maxRows: number): ReplyLine {
   const { call, shortText } = reply;
   const room =
-    columns - MARKS_WIDTH - (call === undefined ? 0 : textWidth(call.client + call.target) + CLIENT_WIDTH);
+    columns -
+    (reply.line === '' ? MARK_WIDTH : 2 * MARK_WIDTH) -
+    (call === undefined ? 0 : textWidth(call.client + call.target) + CLIENT_WIDTH);
   const whole = reply.text.slice(0, columns * (maxRows + 1));
   if (textWidth(reply.line + whole) <= room) return reply;
   if (shortText !== undefined)
@@ -69,9 +75,10 @@ export function replyLines(state: State): readonly ReplyLine[] {
     const typed = lines.findLast(({ line }) =>
       ` ${toast.line}`.toLowerCase().endsWith(` ${line.toLowerCase()}`),
     );
-    if (typed === undefined || state.replay !== null || /\b(?:start|try) /.test(toast.line))
-      lines.push(toast);
-    else lines[lines.indexOf(typed)] = { ...typed, ...toast, line: typed.line };
+    // These lines succeed whatever becomes of their call.
+    const hidesOutcome = /^(?:try|(?:as \S+ )?(?:via \S+ )?start) /.test(toast.line);
+    if (typed === undefined || state.replay !== null) lines.push(toast);
+    else if (!hidesOutcome) lines[lines.indexOf(typed)] = { ...typed, ...toast, line: typed.line };
   }
   // A long value opens in a window.
   const maxRows = state.mode.kind === 'text' ? 1 : Math.floor(rows * MAX_REPLY_SHARE);

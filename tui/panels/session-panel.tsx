@@ -23,7 +23,8 @@ const MARKS: Readonly<Record<ScriptStepView['state'], readonly [keyof Glyphs, St
 function StepRow({ step }: { readonly step: ScriptStepView }) {
   const { glyphs } = useTheme();
   const { line, state, depth, command, runs, elapsedMs, answer } = step;
-  const mark = MARKS[state];
+  const mark =
+    step.isUnknown === true && state !== 'running' ? (['unknown', 'warning'] as const) : MARKS[state];
   return (
     <Box height={1} flexShrink={0}>
       <Cell width={4} as="dim">

@@ -10,6 +10,7 @@ import { maskLogin } from '../../src/base/text/secrets.js';
 import type { Followed } from '../../src/cluster/common/actions/followed.js';
 import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import { commandText, eventOf, eventText, lossText } from '../../src/cluster/common/events/event-text.js';
+import type { CommandResult } from '../../src/cluster/control/handle.js';
 import { detailOf } from '../../src/cluster/control/old-texts.js';
 import type { EventDetail, LossDetail } from '../../src/contract/status/event-detail.js';
 import type { ClusterEvent, ClusterEventKind, ClusterStatus } from '../../src/contract/status/status.js';
@@ -92,6 +93,14 @@ export type EventLineKind = ClusterEventKind | 'you' | 'step' | 'fate';
 
 /** `unknown`: the command has got no certain reply, so it may still take effect. */
 export type CommandOutcome = 'done' | 'failed' | 'unknown';
+
+export function outcomeOf(result: CommandResult): CommandOutcome {
+  if (result.kind === 'invalid') return 'failed';
+  if (result.kind === 'failed')
+    return result.code === 'unknown' || result.isUnanswered ? 'unknown' : 'failed';
+  // `try` succeeds also if its write has got no reply.
+  return result.hasFailed && result.fate?.outcome.kind === 'unknown' ? 'unknown' : 'done';
+}
 
 /** Names for kinds whose internal name would be misleading. For example, the first start of a node is also reported as `restart`. */
 const KIND_NAMES: Partial<Record<EventLineKind, string>> = { you: 'command', restart: 'start' };

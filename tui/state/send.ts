@@ -85,9 +85,8 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
 /** Whether a command changes more than keys or the speed. */
 function isFault(line: string): boolean {
   const action = actionOf(line);
-  return (
-    action !== null && !isKeyCommand(action) && timeEffectOf(action) === null && changeOf(line) !== 'nothing'
-  );
+  const movesTime = (timeEffectOf(action)?.kind ?? 'nodes') !== 'nodes';
+  return action !== null && !isKeyCommand(action) && !movesTime && changeOf(line) !== 'nothing';
 }
 
 /** Sends commands that the user has requested directly. They can be undone. */

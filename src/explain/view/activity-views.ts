@@ -65,6 +65,8 @@ export interface ScriptStepView {
   /** Number of enclosing `repeat`s. */
   readonly depth: number;
   readonly state: 'waiting' | 'running' | 'done' | 'failed';
+  /** Whether the step was a call whose outcome is unknown. */
+  readonly isUnknown?: boolean;
   /** Number of times that the step ran. */
   readonly runs: number;
   readonly elapsedMs: number;

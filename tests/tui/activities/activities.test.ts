@@ -107,7 +107,7 @@ test('the caption takes its rows from the panels at every size', () => {
       const lines = screenLines(state);
       assert.is(lines.length, rows, `${columns}x${rows}`);
       assert.match(lines.join('\n'), 'Tour 2/6 Split vote  step 1 of 4');
-      assert.match(lines.join('\n'), 'happening now');
+      assert.match(lines.join('\n'), 'Happening now');
     }
   }
 });

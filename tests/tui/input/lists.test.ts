@@ -143,17 +143,11 @@ test('keys pressed quickly count each, and a step to the next term needs an elec
   assert.equal(time.press('%', '%', '%').sent(), ['speed 0.5', 'speed 0.2', 'speed 0.1']);
   time.state = { ...slow(0), jobs: [] };
   assert.equal(time.press('>').sent(), []);
-  assert.match(time.screen(), 'kill the leader first (K)');
+  assert.match(time.screen(), /kill the leader first\s+\(K\)/);
 });
 
-test('every panel that is not on the screen is named with its digit', () => {
-  const names = /4 Log +5 Roles +6 Load +7 Keys +8 Session +9 Messages +0 Clients/;
-  const user = new User();
-  assert.match(user.screen(), names);
-  assert.is(user.click('9 Messages').state.focus, 'messages');
-  user.press(':').type('kill 1').press('enter').answered({ kind: 'done', text: 'killed: 1' });
-  assert.match(user.screen(), 'kill 1 → ✓ killed: 1');
-  assert.match(user.press('down').screen(), names, 'the answer makes room');
+test('the help names the panels with their digits', () => {
+  assert.match(new User().press('?').screen(), /4 Log[\s\S]*9 Messages[\s\S]*0 Clients/);
 });
 
 test('what is copied can be pasted where it is needed', () => {

@@ -32,7 +32,7 @@ async function playFigure8(terminal: TmuxTerminal): Promise<void> {
   terminal.press('Enter');
   const said: string[] = [];
   const isNew = (screen: string): boolean => {
-    const now = /(begins now|1 yes, 2 no|n for the next step)/.exec(screen)?.[1] ?? '';
+    const now = /(Press Enter|Wrong answer|1 yes, 2 no|Result:)/.exec(screen)?.[1] ?? '';
     const step = /step (\d) of 6/.exec(screen)?.[1] ?? '';
     return (
       screen.includes('majority of the nodes was replaced') ||
@@ -42,7 +42,7 @@ async function playFigure8(terminal: TmuxTerminal): Promise<void> {
   for (;;) {
     const screen = await terminal.waitFor('something to press', isNew, HANG_MS);
     if (screen.includes('majority of the nodes was replaced')) break;
-    const [, now = ''] = /(begins now|1 yes, 2 no|n for the next step)/.exec(screen) ?? [];
+    const [, now = ''] = /(Press Enter|Wrong answer|1 yes, 2 no|Result:)/.exec(screen) ?? [];
     said.push(`${/step (\d) of 6/.exec(screen)?.[1]} ${now}`);
     terminal.type(now.startsWith('1') ? '1' : 'n');
   }

@@ -209,16 +209,20 @@ step('the mouse is reported only while it is on, and a click selects', async ter
 
 step('a scene of the tour is stepped with its keys, and ended with the cluster in order', async terminal => {
   await terminal.runInPrompt('scene election');
-  await terminal.waitFor('the first step', screen => screen.includes('result; n for the next step'));
+  await terminal.waitFor('the first step', screen => screen.includes('Press Enter to see'));
+  terminal.press('Enter');
+  await terminal.waitFor('its result', screen => screen.includes('Result:'));
+  terminal.press('Right');
+  await terminal.waitFor('the second explanation', screen => screen.includes('step 2 of 4'));
   terminal.type('n');
   await terminal.waitFor(
     'the second step',
-    screen => screen.includes('step 2 of 4') && screen.includes('✓ the panels'),
+    screen => screen.includes('step 2 of 4') && screen.includes('Result:'),
   );
   terminal.type('p');
   await terminal.waitFor(
     'how it was at the beginning',
-    screen => screen.includes('step 1 of 4') && screen.includes('✓ the panels'),
+    screen => screen.includes('step 1 of 4') && screen.includes('Result:'),
   );
   terminal.press('Escape');
   await terminal.waitFor(

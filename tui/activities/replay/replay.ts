@@ -177,7 +177,8 @@ export class Replay implements Recorded {
       ({ tour }, at) => at === 0 || !isSameStep(tour, this.#captions[at - 1]?.tour ?? null),
     );
     const now = steps.findLastIndex(({ position }) => position < this.#position);
-    const other = now + direction;
+    const isMidStep = this.tour !== null && this.#position < (steps[now + 1]?.position ?? 0);
+    const other = direction === 1 && isMidStep ? now : now + direction;
     if ((steps[other]?.tour ?? null) === null) this.stepToEvent(direction);
     // Move to the end of the step, where the result that the caption announces is visible.
     else this.step((steps[other + 1]?.position ?? this.#events.length) - this.#position);
