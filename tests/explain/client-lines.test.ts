@@ -62,6 +62,8 @@ test('the status has no password, no whole large value, and no call of the libra
     const { calls = [] } = await cluster.status();
     assert.is(calls.length, 7);
     assert.not.match(JSON.stringify(calls), /hunter2|x{200}/);
+    await run(cluster, 'acl genpass', 'config get maxmemory');
+    assert.match((await linesOf(cluster, 2)).join(), /genpass {2}✓ \(hidden.*✓ 1\) "maxmemory"/);
   }));
 
 test('the events panel lists a fault before its effect', () =>

@@ -5,7 +5,7 @@
  */
 
 import { printableLine } from '../../base/text/printable.js';
-import { hasSecretArguments, sendsPassword } from '../../base/text/secret-commands.js';
+import { SECRET_SETTING, sendsPassword } from '../../base/text/secret-commands.js';
 import { hideAllPasswords, maskLogin } from '../../base/text/secrets.js';
 import type { CallReply } from '../../contract/status/client-call.js';
 import type { CommandDetail } from '../../contract/status/event-detail.js';
@@ -118,11 +118,19 @@ function shownCommand(action: KvAction): string {
 function shownReply(action: KvAction, result: KvResult): Omit<CallReply, 'atMs'> {
   if (action.kind === 'cas' && result.ok && replyOf(result)?.type === 'nil')
     return { outcome: 'refused', text: shown(casRefusal(action)) };
-  const args = kvArguments(action);
-  const isAboutPasswords = hasSecretArguments(args) || args[0]?.toLowerCase() === 'acl';
-  const isHidden = isAboutPasswords && result.reply?.type !== 'status';
-  return {
-    outcome: callOutcomeOf(result).outcome,
-    text: isHidden ? '(hidden: the reply may contain a password)' : shown(result.text),
-  };
+  const { outcome } = callOutcomeOf(result);
+  if (!mayHavePassword(kvArguments(action), result)) return { outcome, text: shown(result.text) };
+  const [code = ''] = /^\(error\) [A-Z]+ /.exec(result.text) ?? [];
+  return { outcome, text: `${code}(hidden: the reply may contain a password)` };
+}
+
+function mayHavePassword(args: readonly string[], { ok, text }: KvResult): boolean {
+  // An error may quote the arguments of its command.
+  if (!ok) return sendsPassword(args);
+  const command = args.slice(0, 2).join(' ');
+  if (/^acl (?:genpass|getuser|list)$/i.test(command)) return true;
+  const words = /^(?:config|sentinel|exec)\b/i.test(command)
+    ? text.slice(0, SEARCHED_CHARACTERS).split('"')
+    : [];
+  return words.some(word => SECRET_SETTING.test(word));
 }

@@ -22,7 +22,7 @@ export interface ClientLine {
 }
 
 /** An unknown outcome is no failure, so it has a mark of its own. */
-export const CALL_MARKS: Readonly<Record<CallState, string>> = {
+const CALL_MARKS: Readonly<Record<CallState, string>> = {
   waiting: '…',
   done: '✓',
   refused: '✗',
