@@ -89,6 +89,7 @@ export class SceneView {
       case 'reached':
         return [...remark, `The end: ${outcome}.`];
       case 'failed':
+      case 'interrupted':
         return [`This scene cannot go on: ${outcome}`];
     }
   }
@@ -112,6 +113,7 @@ export class SceneView {
         return [this.#button('Skip to the result', skip)];
       case 'reached':
       case 'failed':
+      case 'interrupted':
         return [this.#button('Next scene', next), this.#button('Other scenes', chooseOther)];
     }
   }
