@@ -38,7 +38,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Node {{ $labels.node }} on {{ $labels.instance }} is in the state {{ $labels.state }}."
+          summary: "Node {{ or $labels.exported_node $labels.node }} on {{ $labels.instance }} is in the state {{ $labels.state }}."
           description: The node refuses writes, or does not answer. `raftkv status` names the cause.
 
       - alert: RaftkvHostDown
@@ -56,7 +56,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.node }} on {{ $labels.instance }} is down."
+          summary: "Node {{ or $labels.exported_node $labels.node }} on {{ $labels.instance }} is down."
           description: "`raftkv status` names the cause, and says whether another node may stop."
 
       - alert: RaftkvHostUnreachable
@@ -84,7 +84,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.node }} on {{ $labels.instance }} stays behind the leader."
+          summary: "Node {{ or $labels.exported_node $labels.node }} on {{ $labels.instance }} stays behind the leader."
           description: Check its disk, its CPU and its links.
 
       - alert: RaftkvCrashLoop
@@ -103,7 +103,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The p99 of fsync is {{ $value | humanizeDuration }} for node {{ $labels.node }} on {{ $labels.instance }}."
+          summary: "The p99 of fsync is {{ $value | humanizeDuration }} for node {{ or $labels.exported_node $labels.node }} on {{ $labels.instance }}."
           description: Writes wait for the disk. Give the data directory a local SSD of its own.
 
       - alert: RaftkvDiskFilling
@@ -121,7 +121,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.node }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of the data limit."
+          summary: "Node {{ or $labels.exported_node $labels.node }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of the data limit."
           description: Writes get -OOM at the limit. Delete keys, add memory, or raise data_limit_mb.
 
       - alert: RaftkvCertificateExpiring
@@ -151,3 +151,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets {{ $value | humanize }} wrong passwords per second."
           description: A client has an old password, or somebody is guessing.
+
+      # A gateway in front of your own etcd has no nodes, so the alerts for nodes do not cover it.
+      - alert: RaftkvEtcdAlarm
+        expr: raftkv_etcd_alarms > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The etcd behind {{ $labels.instance }} is full or corrupt, and refuses writes."
+          description: The log of the gateway names the alarm and its remedy.
+
+      - alert: RaftkvEtcdMemberDown
+        expr: raftkv_etcd_member_up == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the etcd member {{ or $labels.exported_endpoint $labels.endpoint }}."
+          description: Start the member, or correct --endpoints.

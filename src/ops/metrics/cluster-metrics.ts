@@ -50,12 +50,10 @@ const SUPERVISOR_METRICS: readonly NodeMetric[] = [
   total('node_restarts', 'Times the node was started again', ({ restarts }) => restarts),
 ];
 
-/** Only a running node has these. The status keeps the last report of a dead node, in which it may still lead. */
+/** A dead node has none of these, although the status keeps its last report. A paused node still has its data and its totals. */
 const NODE_METRICS: readonly NodeMetric[] = [
-  gauge(
-    'node_is_leader',
-    '1 while the node takes itself for the leader',
-    ofRaft(({ role }) => (role === 'leader' ? 1 : 0)),
+  gauge('node_is_leader', '1 while the node runs and takes itself for the leader', ({ raft, state }) =>
+    raft === null ? null : Number(state === 'up' && raft.role === 'leader'),
   ),
   gauge(
     'raft_term',
@@ -218,7 +216,7 @@ export async function clusterMetrics(status: ClusterStatus, host?: string): Prom
   const isOwn = (node: NodeStatus): boolean => host === undefined || node.host === host;
   const nodes = status.nodes.filter(node => node.state !== 'removed' && isOwn(node));
   const own = new Set(status.nodes.filter(isOwn).map(({ node }) => node));
-  const running = nodes.filter(({ state }) => state === 'up');
+  const alive = nodes.filter(({ state }) => state === 'up' || state === 'paused');
   const addMetric = ({ name, help, kind, read }: NodeMetric, ofNodes: readonly NodeStatus[]): void => {
     const shape = { name, help, registers, labelNames: ['node'] };
     const record = kind === 'gauge' ? intoGauge(shape) : intoCounter(shape);
@@ -228,7 +226,7 @@ export async function clusterMetrics(status: ClusterStatus, host?: string): Prom
     }
   };
   for (const metric of SUPERVISOR_METRICS) addMetric(metric, nodes);
-  for (const metric of NODE_METRICS) addMetric(metric, running);
+  for (const metric of NODE_METRICS) addMetric(metric, alive);
   const health = new Gauge({
     name: 'raftkv_node_health',
     help: '1 for the health state of the node',
@@ -266,7 +264,7 @@ export async function clusterMetrics(status: ClusterStatus, host?: string): Prom
     const record = intoCounter({ name, help, registers, labelNames: ['from', 'to'] });
     for (const link of links) record({ from: String(link.from), to: String(link.to) }, read(link));
   }
-  return (await registry.metrics()) + histogramsOf(running);
+  return (await registry.metrics()) + histogramsOf(alive);
 }
 
 interface Shape {

@@ -17,6 +17,7 @@ const withPromtool = hasProgram('promtool') ? test : test.skip;
 /**
  * Each history has a character for each minute of a target. `A`, `B`: it serves in that cluster. `o`: it serves without an id.
  * `s`: it is starting. `-`: it is down. A space: Prometheus does not scrape it.
+ * `e`: it is a gateway of a healthy etcd. `f`: that etcd is full. `m`: a member of it is down.
  */
 const HISTORIES: readonly [name: string, targets: string[], firingAtEnd: string[]][] = [
   ['all hosts are down for over a day', [`A${'-'.repeat(1500)}`], ['HostDown', 'NoLeader']],
@@ -30,6 +31,9 @@ const HISTORIES: readonly [name: string, targets: string[], firingAtEnd: string[
   ['the last old host of an upgrade is down', ['o-AAAA', 'ooo---'], ['HostDown']],
   ['Prometheus has paused', [`A${' '.repeat(30)}---`], ['HostDown', 'NoLeader']],
   ['a target of another program is down', ['----', 'AAAA'], []],
+  ['etcd is full', ['efff'], ['EtcdAlarm']],
+  ['a member of etcd is down', ['emmm'], ['EtcdMemberDown']],
+  ['etcd has recovered', ['fffmmme'], []],
 ];
 
 function seriesOf(history: string, instance: number) {
@@ -37,9 +41,12 @@ function seriesOf(history: string, instance: number) {
     series: `${name}{job="any",instance="${instance}",${labels}}`,
     values: Array.from(history, state => values[state] ?? 'stale').join(' '),
   });
+  const serving = { A: 1, B: 1, o: 1, e: 1, f: 1, m: 1 };
   return [
-    series('up', '', { A: 1, B: 1, o: 1, s: 1, '-': 0 }),
-    series('raftkv_has_leader', '', { A: 1, B: 1, o: 1, s: 0 }),
+    series('up', '', { ...serving, s: 1, '-': 0 }),
+    series('raftkv_has_leader', '', { ...serving, s: 0 }),
+    series('raftkv_etcd_alarms', '', { e: 0, f: 1, m: 0 }),
+    series('raftkv_etcd_member_up', '', { e: 1, f: 1, m: 0 }),
     ...['A', 'B'].map(id => series('raftkv_cluster_info', `cluster_id="${id}"`, { [id]: 1 })),
   ];
 }
@@ -60,10 +67,11 @@ for (const [name, targets, firing] of HISTORIES) {
   });
 }
 
-test('the manual explains each alert, and the table of faults raises each', () => {
+test('the manual explains each alert, and the table of faults raises each that needs no etcd', () => {
   const page = readProjectText(shippedFile('docs/operate/monitoring.md'));
   assert.deepEqual(page.match(/Raftkv\w+/g), ALERT_NAMES);
-  assert.deepEqual(new Set(FAULTS.flatMap(({ alerts }) => Object.keys(alerts))), new Set(ALERT_NAMES));
+  const ofOwnNodes = ALERT_NAMES.filter(name => !name.includes('Etcd'));
+  assert.deepEqual(new Set(FAULTS.flatMap(({ alerts }) => Object.keys(alerts))), new Set(ofOwnNodes));
 });
 
 test.run();

@@ -19,7 +19,7 @@ import { type Prometheus, startPrometheus } from '../../helpers/servers/promethe
 import { skipFile } from '../../helpers/skip-file.js';
 import { FAULTS, type Fault } from './faults.js';
 import { ALL, MonitoredHosts, targetOf } from './monitored-hosts.js';
-import { DASHBOARD, RULES, type Rule } from './shipped-files.js';
+import { ALERT_NAMES, DASHBOARD, RULES, type Rule } from './shipped-files.js';
 
 const JOB = 'shop';
 const OTHER_CLUSTER = '127.0.0.1:9100';
@@ -59,7 +59,17 @@ async function checkTexts(): Promise<void> {
   for (const { annotations } of alerts) assert.doesNotMatch(annotations.summary, /[<{]|^ | [ .]/);
 }
 
-async function raise({ alerts, begin, repeat, end }: Fault): Promise<void> {
+/** A failed scrape also ends an alert, so all hosts must have answered meanwhile. */
+function untilEnded(names: readonly string[]): Promise<void> {
+  const answering = `min_over_time(up{instance=~"${ALL.map(targetOf).join('|')}"}[3s])`;
+  return until(`sum(${answering}) == ${ALL.length} unless on () ALERTS{alertname=~"${names.join('|')}"}`);
+}
+
+/** Such an alert outlasts its fault by the range of its query. The short form waits for these alerts only once, after all faults. */
+const hasRange = (name: string): boolean =>
+  RULES.some(({ alert, expr }) => alert === name && expr.includes('['));
+
+async function raiseAndEnd({ alerts, begin, repeat, end }: Fault): Promise<void> {
   const selectors = Object.entries(alerts).map(
     ([name, labels]) => `ALERTS{alertname="${name}",alertstate="firing",${labels}}`,
   );
@@ -72,6 +82,8 @@ async function raise({ alerts, begin, repeat, end }: Fault): Promise<void> {
   } finally {
     await end?.(hosts);
   }
+  await hosts.untilAllWork();
+  await untilEnded(isLong ? ALERT_NAMES : Object.keys(alerts).filter(name => !hasRange(name)));
 }
 
 test.before(async () => {
@@ -140,9 +152,10 @@ test('a rolling restart raises no critical alert', async () => {
 });
 
 for (const fault of FAULTS.filter(each => isLong || !each.isLong))
-  test(`${fault.name} raises ${Object.keys(fault.alerts).join(', ')}`, () => raise(fault));
+  test(`${fault.name} raises ${Object.keys(fault.alerts).join(', ')} while it lasts`, () =>
+    raiseAndEnd(fault));
 
-test('every alert ends after its fault', () => until('absent_over_time(ALERTS[2s])'));
+test('no alert remains after the last fault', () => untilEnded(ALERT_NAMES));
 
 test('no rule has failed, or accused a target that is not ours', async () => {
   await until('prometheus_rule_evaluation_failures_total == 0');

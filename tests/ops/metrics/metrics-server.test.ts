@@ -150,6 +150,18 @@ test('a cluster without link certificates reports no expiry', async () => {
   assert.not.match(await (await ask('/metrics')).text(), /^raftkv_link_certificate_expiry/m);
 });
 
+test('a paused leader keeps its data and its totals, but does not lead', async () => {
+  const leader = await cluster.waitForLeader(PATIENTLY);
+  await cluster.pause(leader);
+  const text = await (await ask('/metrics')).text();
+  await cluster.resume(leader);
+  await cluster.waitForLeader(PATIENTLY);
+  const ofLeader = (name: string) => sample(text, `raftkv_${name}{node="${leader}"}`);
+  assert.equal(['node_up', 'node_is_leader', 'store_keys'].map(ofLeader), [0, 0, 10]);
+  for (const name of ['raft_applied_index', 'node_mailbox_frames', 'writes_total'])
+    assert.type(ofLeader(name), 'number', name);
+});
+
 test('health is 200 while there is a leader and 503 while there is none', async () => {
   const healthy = await ask('/health');
   assert.is(healthy.status, 200);
