@@ -238,7 +238,7 @@ export class Activities {
     this.#note('note', `${count(options.nodes, 'node')} start for ${store} …`);
     const guest = await startGuest({ ...options, gateway: this.#context.hasGateway });
     this.#guest = guest;
-    this.#context.visit(guest, { nodes: options.nodes, store, panel });
+    this.#context.visit(guest, { nodes: options.nodes, store, panel, status: await guest.status() });
     return guest;
   }
 
@@ -309,7 +309,7 @@ export class Activities {
       stageFor: async ({ minNodes }) => {
         if (minNodes > nodes)
           throw new Error(`this takes at least ${count(minNodes, 'node')}; there are ${nodes}`);
-        return new Stage(home);
+        return new Stage(home, await home.status());
       },
       leave: () => restore(new Stage(home)).catch(() => {}),
     };

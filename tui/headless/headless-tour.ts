@@ -46,11 +46,10 @@ export async function playTour(options: TourOptions): Promise<number> {
   const { handle, scene, json, traceFile = null, print, ended } = options;
   const captions = traceFile === null ? null : new CaptionTrace(traceFile);
   const named = scene === null ? null : sceneNamed(scene);
-  const stage = new Stage(handle);
   const tour = new Tour({
     scenes: named === null ? SCENES : [named],
-    stageFor: async () => stage,
-    leave: () => stage.restore().catch(() => {}),
+    stageFor: async () => new Stage(handle, await handle.status()),
+    leave: () => new Stage(handle).restore().catch(() => {}),
     auto: true,
     pauseMs: () => 0,
     asks: false,

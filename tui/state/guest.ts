@@ -3,8 +3,10 @@
  *
  * @module
  */
+
+import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { NO_EVENTS } from './event-lines.js';
-import { NO_PICTURE } from './picture.js';
+import { NO_PICTURE, nextPicture } from './picture.js';
 import type { PanelId, SessionFacts, State } from './state.js';
 
 /** Parts of the state that are restored when the other cluster is closed. */
@@ -54,14 +56,16 @@ export const homeOf = (state: State): Home =>
 export interface GuestFacts extends Pick<SessionFacts, 'store' | 'nodes'> {
   /** Panel that shows the cluster best. */
   readonly panel: PanelId;
+  /** The first status, so that no caption appears without its picture. */
+  readonly status: ClusterStatus;
 }
 
-export const withGuest = (state: State, { panel, ...facts }: GuestFacts): State => ({
+export const withGuest = (state: State, { panel, status, ...facts }: GuestFacts): State => ({
   ...state,
-  ...NO_PICTURE,
-  live: NO_PICTURE,
+  ...nextPicture(NO_PICTURE, status),
+  live: nextPicture(NO_PICTURE, status),
   facts: { ...state.facts, ...facts, isAttached: false, isReadOnly: false, isGuest: true },
-  phase: { kind: 'starting' },
+  phase: { kind: 'running' },
   events: { ...NO_EVENTS, nextId: state.events.nextId },
   leadersKilled: 0,
   frozen: false,

@@ -72,6 +72,7 @@ export const MINORITY_LEADER: Scene = {
       },
       {
         claims: () => [{ node: old, isCutOff: true, uncommitted: written }],
+        visible: ['logs', 'values'],
         caption: () =>
           'Next, the partition ends. The minority learns of the newer term and receives the writes of the majority.',
         result: () => `n${old} has replaced its uncommitted entry with the entries of the majority.`,

@@ -73,11 +73,15 @@ const POLL_MS = 50;
 const MAX_PROBES = 3;
 
 export class Stage {
+  /** Id of the last call before the scene. */
+  readonly afterCall: number;
   readonly #cluster: StagedCluster;
   readonly #open = new Set<Promise<CommandResult>>();
   #isClosed = false;
 
-  constructor(cluster: StagedCluster) {
+  /** @param before the status before the scene, if clients may have used the cluster */
+  constructor(cluster: StagedCluster, before?: ClusterStatus) {
+    this.afterCall = before?.calls?.at(-1)?.id ?? -1;
     this.#cluster = cluster;
   }
 

@@ -146,7 +146,7 @@ export class Tour {
     try {
       const stage = await this.#options.stageFor(scene);
       const steps = scene.play(stage);
-      place = { ...place, steps: steps.length, afterCall: (await stage.status()).calls?.at(-1)?.id ?? -1 };
+      place = { ...place, steps: steps.length, afterCall: stage.afterCall };
       if (this.#options.stopsTime === true)
         watch = setInterval(() => void this.#checkClaims(stage), CHECK_MS);
       for (const step of steps) {

@@ -191,9 +191,9 @@ step('resizes: every size is drawn whole, and below the smallest it says so', as
     screen =>
       ['Log', 'Roles over time', 'Load'].every(title => screen.includes(` ${title} `)) &&
       screen.trimEnd().split('\n').length === 45 &&
-      /q quit\s*$/.test(screen),
+      /q quit\n: type a command/.test(screen),
   );
-  assert.match(wide, /q quit\s*$/);
+  assert.match(wide, /q quit\n: type a command/);
   terminal.resize(80, 24);
 });
 
@@ -249,7 +249,7 @@ inLongForm(step)(
     terminal.resize(140, 45);
     const screen = await terminal.waitFor('140x45', text => {
       const lines = text.trimEnd().split('\n');
-      return lines.length === 45 && (lines[1] ?? '').length === 140 && / q quit *$/.test(lines[44] ?? '');
+      return lines.length === 45 && (lines[1] ?? '').length === 140 && / q quit *$/.test(lines[43] ?? '');
     });
     const sides = screen.split('\n').filter(line => /^[│┃].*[│┃]$/.test(line));
     assert.ok(sides.length > 25, screen);
