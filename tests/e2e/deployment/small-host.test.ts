@@ -48,14 +48,33 @@ test('the host ends with the reason at each start, and a full store still takes 
   }
 });
 
+const machineOf = (memoryMb: number) => ({
+  config: DEFAULT_CONFIG,
+  memory: planMemory(1, { bytes: memoryMb * MIB, isLimited: true }),
+});
+
 test('with the limit auto, the memory of the machine decides', () => {
   const refusalWith = (memoryMb: number): string | null =>
-    joinRefusal(
-      { config: DEFAULT_CONFIG, memory: planMemory(1, { bytes: memoryMb * MIB, isLimited: true }) },
-      { bytes: { auto: 8000 * MIB, fixed: 20_000 * MIB } },
-    );
+    joinRefusal(machineOf(memoryMb), { bytes: { auto: 8000 * MIB, fixed: 20_000 * MIB } }, '');
   assert.match(refusalWith(16_000) ?? '', /need 8000 MiB.* more memory/);
   assert.equal(refusalWith(32_000), null);
+});
+
+test('a machine of the same type joins a store that is nearly full', () => {
+  // The limit of a machine with 8,000 MiB.
+  const limit = { bytes: 2415 * MIB, node: 0, host: FIRST, isAuto: true, isDown: false, isReached: false };
+  const data = (usedMb: number) => ({ bytes: { auto: usedMb * MIB, fixed: 2000 * MIB }, limit });
+  assert.equal(joinRefusal(machineOf(7900), data(2400), ''), null);
+  // A larger leader may use more memory than the smallest member may.
+  assert.equal(joinRefusal(machineOf(8000), data(2500), ''), null);
+  assert.match(joinRefusal(machineOf(7000), data(2400), '') ?? '', /cannot join/);
+});
+
+test('the last --max-old-space-size lowers the limit auto', () => {
+  const data = { bytes: { auto: 100 * MIB, fixed: 70 * MIB } };
+  const [small, large] = ['--max-old-space-size=100', '--max_old_space_size=1000'];
+  assert.match(joinRefusal(machineOf(8000), data, `${large} ${small}`) ?? '', /limit of 74 MiB/);
+  assert.equal(joinRefusal(machineOf(8000), data, `${small} ${large}`), null);
 });
 
 test.run();
