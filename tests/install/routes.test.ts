@@ -159,13 +159,14 @@ async function runsEveryProduct(project: string): Promise<void> {
   assert.ok(existsSync(join(project, 'node_modules/raftkv-tui/tools/challenge/course/go/0node/main.go')));
 }
 
-/** Unpacks what `deploy` would copy to a host, and runs a command that needs piscina there. */
-async function packsItself(project: string, ...raftkv: readonly string[]): Promise<void> {
+/** Unpacks what `deploy` would copy to a host, and runs a command that needs piscina there. Returns that folder. */
+async function packsItself(project: string, ...raftkv: readonly string[]): Promise<string> {
   const image = mkdtempSync(join(folder, 'image-'));
   await run(project, ...raftkv, 'deploy', join(clone(), 'config.txt'), '--write-container', image);
   await run(image, 'tar', '-xzf', 'program.tar.gz');
   assert.ok(existsSync(join(image, 'dist/src/cli/main.js')));
   await run(image, 'bin/raftkv', 'sim', '--seeds', '2');
+  return image;
 }
 
 test('npm ci builds a fresh clone', async () => {
@@ -198,6 +199,18 @@ inLongForm(test)('a git URL with npm install --global', async () => {
 });
 
 const packageFile = (): string => join(folder, readdirSync(folder).find(name => name.endsWith('.tgz')) ?? '');
+
+inLongForm(test)('deploy from an alias keeps the path that the systemd units of 0.12 name', async () => {
+  const project = join(folder, 'alias');
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{ "private": true }');
+  await run(project, 'npm', 'install', `store@file:${packageFile()}`);
+  const image = await packsItself(project, 'node_modules/.bin/raftkv');
+  assert.match(
+    await run(image, process.execPath, 'node_modules/store/dist/src/cli/main.js', '--version'),
+    /^\d/,
+  );
+});
 
 inLongForm(test)('deploy from a global installation of pnpm', async () => {
   const home = join(folder, 'pnpm-home');

@@ -12,7 +12,7 @@ import { DeployError } from './deploy-error.js';
 import { hashOfFiles } from './files-hash.js';
 
 export interface ProgramFiles {
-  /** The contents, sorted by their paths in a release. These paths are the same whatever has installed the program. */
+  /** The contents, sorted by their paths in a release. The program lies at the same paths whatever has installed it. */
   readonly files: ReadonlyMap<string, Buffer>;
   /** Path of the command line program in a release. */
   readonly entry: string;
@@ -56,7 +56,8 @@ export function collectProgram(): ProgramFiles {
   for (const path of own) add(join(root, path), path);
   for (const { folder, place } of packagesUsed({ folder: root, place: '' })) add(folder, place);
   const entry = programEntry();
-  for (const path of ['bin/raftkv', FORMER_ENTRY]) contents.set(path, launcher(path, entry));
+  for (const path of ['bin/raftkv', FORMER_ENTRY, formerEntryOf(root)])
+    contents.set(path, launcher(path, entry));
   const names = [...contents.keys()].sort();
   const read = (name: string): Buffer => contents.get(name) ?? Buffer.alloc(0);
   return {
@@ -64,6 +65,13 @@ export function collectProgram(): ProgramFiles {
     entry,
     name: `${manifest.version ?? '0'}-${hashOfFiles(names, read)}`,
   };
+}
+
+/** With pnpm or under an alias, the package lies elsewhere in `node_modules`, and so did the former entry. */
+function formerEntryOf(root: string): string {
+  const folders = root.split(sep);
+  const at = folders.indexOf('node_modules');
+  return at < 0 ? FORMER_ENTRY : posix.join(...folders.slice(at), 'dist/src/cli/main.js');
 }
 
 const launcher = (path: string, entry: string): Buffer =>
