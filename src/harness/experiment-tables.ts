@@ -12,6 +12,15 @@ import type { ExperimentTable } from './test-run.js';
 
 const round1 = (value: number): number => Math.round(value * 10) / 10;
 
+/** Stands for the time of a window without calls. */
+const NO_TIME = '-';
+
+/** In JSON, every cell is a number. A time without calls is 0 there, as in `Measurements`. */
+export const tableJson = (table: ExperimentTable): ExperimentTable => ({
+  ...table,
+  rows: table.rows.map(row => row.map(cell => (cell === NO_TIME ? 0 : cell))),
+});
+
 export interface LeaderKill {
   readonly node: number;
   readonly atMs: number;
@@ -33,7 +42,7 @@ export function killLeaderTable(
     if (election === null) return [];
     const window = { fromMs: starts[round] ?? atMs, toMs: starts[round + 1] ?? measurements.toMs };
     const { longestGap } = gapsIn(window, times);
-    const gapMs = atMs < measurements.toMs ? round1(lengthOf(longestGap)) : '-';
+    const gapMs = atMs < measurements.toMs ? round1(lengthOf(longestGap)) : NO_TIME;
     return [[round + 1, node, election.leader, round1(election.elapsedMs), gapMs]];
   });
   return {
@@ -61,7 +70,7 @@ function figuresOfStep({ phase, durationMs }: Step, calls: PhaseCalls, onlyOp?: 
 
 const speedCells = ({ perSecond, p50, p99 }: WindowFigures): readonly (string | number)[] => [
   Math.round(perSecond),
-  ...[p50, p99].map(sample => (sample === null ? '-' : round1(sample.ms))),
+  ...[p50, p99].map(sample => (sample === null ? NO_TIME : round1(sample.ms))),
 ];
 
 export const valueSizeTable = (steps: readonly Step[], { calls }: Measured): ExperimentTable => ({

@@ -10,6 +10,7 @@ import { printableLine } from '../base/text/printable.js';
 import type { CheckResult } from './check.js';
 import { endingsText } from './conversations/endings.js';
 import { isConversation } from './conversations/recording.js';
+import { tableJson } from './experiment-tables.js';
 import { MAX_LOST } from './guarantees/key-histories.js';
 import { guaranteesText } from './guarantees/verdict-text.js';
 import { READS } from './history/history.js';
@@ -306,6 +307,7 @@ export function summaryJson(description: TestDescription, result: TestResult): o
   return {
     ...description,
     ...rest,
+    table: result.table && tableJson(result.table),
     verdict: check.verdict,
     violations: check.violations,
     undecidedKeys: check.undecidedKeys,

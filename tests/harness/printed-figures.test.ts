@@ -10,7 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { EXPERIMENTS, type ExperimentName, runExperiment } from '../../src/harness/experiments.js';
+import {
+  EXPERIMENTS,
+  type ExperimentName,
+  type ExperimentOptions,
+  runExperiment,
+} from '../../src/harness/experiments.js';
 import { reportPage } from '../../src/harness/report/page.js';
 import { resultScreen } from '../../src/harness/screen/result-screen.js';
 import type { SeriesLoad } from '../../src/harness/series/cell-run.js';
@@ -20,6 +25,7 @@ import { runSeries, type Turn } from '../../src/harness/series/series.js';
 import { seriesCsvFiles, seriesJson, seriesPage } from '../../src/harness/series/series-report.js';
 import { seriesText } from '../../src/harness/series/series-text.js';
 import { summaryJson, summaryText } from '../../src/harness/summary.js';
+import { CONCURRENT } from '../../src/harness/test-kinds.js';
 import { type TestResult, TestRun } from '../../src/harness/test-run.js';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
 import { runSimulatedCell } from '../../src/sim/cluster/simulated-run.js';
@@ -115,6 +121,9 @@ function stepsOf(experiment: ExperimentName, calls: Calls): readonly Row[] {
   });
 }
 
+const asNumbers = (rows: readonly Row[]): readonly Row[] =>
+  rows.map(row => row.map(cell => (cell === '-' ? 0 : cell)));
+
 /** The history does not say who was elected, or when. */
 function roundsOf(calls: Calls, { faults, table, measurements }: TestResult): readonly Row[] {
   const starts = faults.map(({ fromMs }) => Math.max(...repliesOf(calls).filter(ms => ms <= fromMs)));
@@ -140,7 +149,11 @@ function assertShows(text: string, ...row: Row): void {
   assert.ok(isShown, `${row.join(' ')} is missing in\n${text.slice(0, 3_000)}`);
 }
 
-function runAlone(experiment: ExperimentName, fault?: string): Promise<TestResult> {
+interface Variant extends Partial<ExperimentOptions> {
+  readonly fault?: string;
+}
+
+function runAlone(experiment: ExperimentName, { fault, ...options }: Variant = {}): Promise<TestResult> {
   writeFileSync(historyPath, '');
   const plan = faultlessPlan({
     seed: 1,
@@ -162,6 +175,7 @@ function runAlone(experiment: ExperimentName, fault?: string): Promise<TestResul
       cleanUp: false,
       check: { isInThisThread: true },
     });
+    run.probes.maxConversations = 1;
     return runExperiment(experiment, run, {
       durationMs: DURATIONS_MS[experiment],
       readShare: 0.65,
@@ -169,6 +183,7 @@ function runAlone(experiment: ExperimentName, fault?: string): Promise<TestResul
       rate: 50,
       kill: 2,
       allMove: true,
+      ...options,
     });
   });
 }
@@ -250,12 +265,53 @@ for (const experiment of EXPERIMENTS)
     assertTotals(calls, outputs);
     assertParts(calls, outputs);
     const rows = experiment === 'kill-leader' ? roundsOf(calls, result) : stepsOf(experiment, calls);
-    assert.deepEqual(outputs.json.table?.rows ?? [], rows);
+    assert.deepEqual(outputs.json.table?.rows ?? [], asNumbers(rows));
     for (const output of [outputs.text, outputs.screen, outputs.page]) assertShows(output, ...rows.flat());
   });
 
+const SPEED_PHASES = ['put', 'get', 'put-then-get', 'register'];
+
+for (const experiment of ['static', 'dynamic'] as const)
+  test(`the headline of concurrent-test ${experiment} equals the speed phases of its history`, async () => {
+    const { text, screen, page, json } = outputsOf(
+      await runAlone(experiment, { workloads: CONCURRENT.workloads }),
+    );
+    const all = readHistory();
+    const calls = all.filter(({ phase }) => SPEED_PHASES.includes(phase));
+    assert.ok(calls.length > 0 && calls.length < all.length);
+    const [fromMs, toMs] = [startOf(calls), Math.max(...calls.map(call => call.toMs))];
+    const seconds = (toMs - fromMs) / 1000;
+    const [reads, writes] = [speedOf(having(calls, 'op', 'get')), speedOf(writesOf(calls))];
+    const byOperation = namesOf(calls, 'op')
+      .sort()
+      .map(op => ({ op, ...speedOf(having(calls, 'op', op)) }));
+    assert.deepEqual(json.measurements.speed, {
+      phases: SPEED_PHASES,
+      fromMs,
+      toMs,
+      reads,
+      writes,
+      byOperation,
+    });
+    assertShows(screen, reads.ok / seconds, 'reads/s median', reads.p50Ms);
+    assertShows(screen, writes.ok / seconds, 'writes/s median', writes.p50Ms);
+    for (const output of [text, page])
+      assertShows(output, speedOf(calls).ok / seconds, 'acknowledged per second');
+    for (const { op, timed, p50Ms, p99Ms, maxMs } of byOperation)
+      assertShows(text, op, timed, p50Ms, p99Ms, maxMs);
+    assertShows(text, 'Operations', all.length);
+    assertShows(screen, speedOf(all).ok, 'acknowledged');
+    assertShows(screen, 'Longest stall', Math.max(...gapsOf(all, fromMs, json.measurements.toMs)));
+  });
+
+test('a step without calls shows no latency, and has only numbers in JSON', async () => {
+  const { text, json } = outputsOf(await runAlone('value-size', { rate: 1 }));
+  assertShows(text, 0, '- -');
+  assert.ok(json.table.rows.flat().every(Number.isFinite));
+});
+
 test('a test that timeouts have used up names --timeout and --seconds', async () => {
-  const { isUndecided, reasons } = await runAlone('static', 'partition 0 | 1 | 2');
+  const { isUndecided, reasons } = await runAlone('static', { fault: 'partition 0 | 1 | 2' });
   assert.ok(isUndecided);
   assert.match(reasons.join(), /calls timed out.*--timeout.*--seconds/);
 });
@@ -285,10 +341,12 @@ async function runAsSeries(experiment: ExperimentName, maxCalls: number | null =
     new AbortController().signal,
   );
   const about = { ...description, model: null };
+  const [cell] = JSON.parse(JSON.stringify(seriesJson(about, result))).cells;
   return {
     outputs: [seriesText(about, result, 200), seriesPage(about, result)],
     csv: (name: string): string => seriesCsvFiles(result).get(name)?.replaceAll(',', ' ') ?? '',
-    run: JSON.parse(JSON.stringify(seriesJson(about, result))).cells[0].runs[0],
+    cell,
+    run: cell.runs[0],
   };
 }
 
@@ -319,7 +377,7 @@ for (const experiment of EXPERIMENTS)
     assert.ok(least - 1 <= downMs && downMs <= most + 1, `${least} ≤ ${downMs} ≤ ${most}`);
     assert.ok(Math.abs(run.longestOutageMs - (downMs === 0 ? 0 : Math.max(...gaps))) < 1);
     const steps = stepsOf(experiment, calls);
-    assert.deepEqual(run.table?.rows ?? [], steps);
+    assert.deepEqual(run.table?.rows ?? [], asNumbers(steps));
     for (const output of outputs) {
       assertShows(output, 'PASS', ...row, run.elections);
       assertShows(output, run.seconds, 100 * run.unavailableShare, run.messagesPerWrite, run.longestOutageMs);
@@ -334,11 +392,16 @@ for (const experiment of EXPERIMENTS)
   });
 
 test('a run that is shorter than an election timeout shows its length, but no errors, elections or outages', async () => {
-  const { outputs, run } = await runAsSeries('static', 12);
-  assert.deepEqual(
-    [run.errors, run.elections, run.unavailableShare, run.longestOutageMs],
-    [null, null, null, null],
-  );
+  const { outputs, csv, cell, run } = await runAsSeries('static', 12);
+  assert.ok(run.isTooShort);
+  for (const figure of ['errors', 'elections', 'unavailableShare', 'longestOutageMs'])
+    assert.deepEqual(
+      [run[figure], cell[figure]],
+      [0, { median: 0, min: 0, max: 0 }],
+      'JSON keeps its numbers',
+    );
+  assertShows(csv('series.csv'), ...thrice([run.p99Ms, 0, 0, 0, run.messagesPerWrite, 0]));
+  assertShows(csv('series.csv'), ...thrice([run.seconds]), 1);
   for (const output of outputs) {
     assertShows(output, run.seconds, '-', run.messagesPerWrite, '-');
     assertShows(output, '1 of 1 run ended too soon');

@@ -21,7 +21,7 @@ import type { AnyWorkloadName } from '../workloads/workload-names.js';
 import { callFiguresOf } from './call-figures.js';
 import { setFaults } from './cell-faults.js';
 import type { CellSettings } from './cells.js';
-import type { Figure } from './figures.js';
+import { FIGURES_BY_LENGTH, type Figure } from './figures.js';
 import { MeasuredTime } from './measured-time.js';
 import type { MeasuredCall } from './outages.js';
 import { isSpeedRising } from './rising-speed.js';
@@ -74,6 +74,8 @@ export interface RunResult extends Readonly<Record<Figure, number | null>> {
   /** Calls of a fixed rate that were due, but had not left at the end. */
   readonly unsent: number;
   readonly throughput: number;
+  readonly errors: number;
+  readonly elections: number;
   /** The steps of `kill-nodes`, or the sizes of `value-size`. */
   readonly table?: ExperimentTable;
   readonly failovers: readonly Sample[];
@@ -81,6 +83,8 @@ export interface RunResult extends Readonly<Record<Figure, number | null>> {
   readonly lowerBounds: readonly Figure[];
   /** Set if a real cluster became clearly faster during the experiment `static`. */
   readonly isSpeedRising?: true;
+  /** Set if the run had no errors, elections or outages, but was too short for that to mean anything. */
+  readonly isTooShort?: true;
   /** Set if the measured time ended during an outage. */
   readonly endsInOutage?: true;
   /** The file with the history, if it was kept. */
@@ -144,7 +148,8 @@ export async function runCell(
       readShare: settings.readShare,
     });
     const result = await runMeasured({ run, controls, time, runScript }, task);
-    return withoutUnknownFigures(resultOf(result, task, time, cluster.connect === undefined), task);
+    const figures = resultOf(result, task, time, cluster.connect === undefined);
+    return isTooShort(figures, task) ? { ...figures, isTooShort: true } : figures;
   } finally {
     time.cancel();
     await run.close();
@@ -246,18 +251,10 @@ function verdictOf({ ok, isUndecided }: TestResult): RunVerdict {
 const LONG_ENOUGH_MS = 1_000;
 
 /** In less than an election timeout, a cluster cannot lose its leader. The absence of errors, elections and outages then means nothing. */
-function withoutUnknownFigures(run: RunResult, { settings, load }: RunTask): RunResult {
+function isTooShort(run: RunResult, { settings, load }: RunTask): boolean {
   const neededMs = Math.min(settings.config.electionTimeoutMaxMs, LONG_ENOUGH_MS);
-  if (load.experiment !== 'static' || Math.round(1000 * run.seconds) >= neededMs) return run;
-  const lowerBounds = run.lowerBounds.filter(figure => figure !== 'longestOutageMs');
-  return {
-    ...run,
-    errors: null,
-    elections: null,
-    unavailableShare: null,
-    longestOutageMs: null,
-    lowerBounds,
-  };
+  const isUneventful = FIGURES_BY_LENGTH.every(figure => (run[figure] ?? 0) === 0);
+  return load.experiment === 'static' && isUneventful && Math.round(1000 * run.seconds) < neededMs;
 }
 
 function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isReal: boolean): RunResult {

@@ -82,6 +82,14 @@ export type Figure = keyof typeof FIGURE_ROWS;
 
 export const FIGURES = Object.keys(FIGURE_ROWS) as readonly Figure[];
 
+/** These figures depend on the length of a run. */
+export const FIGURES_BY_LENGTH: readonly Figure[] = [
+  'errors',
+  'elections',
+  'unavailableShare',
+  'longestOutageMs',
+];
+
 /** Formats a number: `12,346`, `12.3`, `1.23`. */
 export function numberText(value: number): string {
   const digits = value >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { FIGURE_ROWS, type Figure, figureText, numberText } from './figures.js';
+import { FIGURE_ROWS, FIGURES_BY_LENGTH, type Figure, figureText, numberText } from './figures.js';
 import { type Axis, fittingAxis, nameAxis, parameterAxis, scaleEndOf } from './plot-axes.js';
 import { type Place, Plot, signsOfVerdict } from './plot-frame.js';
 import { lengthWarnings, type PlotLayout } from './presentation.js';
@@ -22,11 +22,8 @@ function figureAxis(cells: readonly CellResult[], figure: Figure): Axis {
   return fittingAxis(values, medians, format, FIGURE_ROWS[figure].kind === 'count');
 }
 
-/** These figures depend on the length of a run. */
-const BY_LENGTH: readonly Figure[] = ['errors', 'elections', 'unavailableShare', 'longestOutageMs'];
-
 function notesOn(cells: readonly CellResult[], figure: Figure): readonly string[] {
-  if (!BY_LENGTH.includes(figure)) return [];
+  if (!FIGURES_BY_LENGTH.includes(figure)) return [];
   const missing = cells.filter(cell => cell[figure] === null).length;
   const absent = `No point for ${missing} of ${cells.length} cells: the runs were too short for this figure.`;
   return [...lengthWarnings(cells), ...(missing === 0 ? [] : [absent])];

@@ -132,7 +132,7 @@ export function lengthWarnings(cells: readonly CellResult[]): readonly string[] 
 
 function lengthRemarks(result: SeriesResult): readonly string[] {
   const { cells } = result;
-  const short = cells.flatMap(({ runs }) => runs).filter(({ elections }) => elections === null);
+  const short = cells.flatMap(({ runs }) => runs).filter(({ isTooShort }) => isTooShort);
   const sentences = [...lengthWarnings(cells)];
   if (short.length > 0)
     sentences.push(

@@ -37,7 +37,7 @@ export function mainFigure(result: SeriesResult): RankedFigure {
   const hasRate = plan.cells.some(({ settings }) => (settings.rate ?? plan.load.rate) !== null);
   const hasFailovers = cells.every(({ failoverMs }) => failoverMs !== null);
   const hasOutages =
-    cells.every(({ runs }) => runs.every(({ elections }) => elections !== null)) &&
+    cells.every(({ runs }) => runs.every(({ isTooShort }) => !isTooShort)) &&
     cells.some(({ unavailableShare }) => (unavailableShare?.median ?? 0) > 0);
   if (experiment === 'kill-leader' || (experiment === 'script' && hasFailovers)) return 'failoverMs';
   if (isRateVaried(result)) return 'throughput';

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import type { OutputKind } from '../../base/text/output-file.js';
+import { tableJson } from '../experiment-tables.js';
 import { framed } from '../report/frame.js';
 import { escapeHtml, type Section, table } from '../report/html.js';
 import { failoverPlot } from './failover-plot.js';
@@ -21,6 +23,7 @@ import {
   type Spread,
   secondsOf,
   seriesVerdict,
+  withAllRuns,
 } from './series.js';
 import { type StepRows, stepRows } from './step-rows.js';
 import { seriesTables } from './tables.js';
@@ -83,15 +86,18 @@ function stepsCsv(plan: SeriesPlan, { stepName, headings, rows }: StepRows): str
 /** Returns one row for each cell. */
 export function seriesCsv({ plan, cells }: SeriesResult): string {
   const figureColumns = FIGURES.flatMap(figure => spreadColumns(FIGURE_ROWS[figure].name));
-  const rows = cells.map(cell => [
-    ...cellFields(plan, cell),
-    cell.verdict,
-    cell.runs.length,
-    ...FIGURES.flatMap(figure => spreadFields(cell[figure])),
-    pooledFailovers(cell).length,
-    FIGURES.flatMap(figure => (cell[figure]?.isLowerBound ? [FIGURE_ROWS[figure].name] : [])).join(' '),
-    ...spreadFields(secondsOf(cell.runs)),
-  ]);
+  const rows = cells
+    .map(withAllRuns)
+    .map(cell => [
+      ...cellFields(plan, cell),
+      cell.verdict,
+      cell.runs.length,
+      ...FIGURES.flatMap(figure => spreadFields(cell[figure])),
+      pooledFailovers(cell).length,
+      FIGURES.flatMap(figure => (cell[figure]?.isLowerBound ? [FIGURE_ROWS[figure].name] : [])).join(' '),
+      ...spreadFields(secondsOf(cell.runs)),
+      cell.runs.filter(({ isTooShort }) => isTooShort).length,
+    ]);
   return csvOf([
     [
       ...cellColumns(plan),
@@ -101,6 +107,7 @@ export function seriesCsv({ plan, cells }: SeriesResult): string {
       'failovers',
       'lower_bounds',
       ...spreadColumns('seconds'),
+      'short_runs',
     ],
     ...rows,
   ]);
@@ -142,7 +149,10 @@ export function seriesJson(description: SeriesDescription, result: SeriesResult)
       parameters.map(({ name, values }) => [name, values.map(({ text }) => text)]),
     ),
     rankedBy: mainFigure(result),
-    cells: result.cells,
+    cells: result.cells.map(cell => ({
+      ...withAllRuns(cell),
+      runs: cell.runs.map(run => ({ ...run, table: run.table && tableJson(run.table) })),
+    })),
   };
 }
 

@@ -10,7 +10,7 @@ import type { RunMetadata } from '../run-metadata.js';
 import { medianOf, type Sample, sortedByTime } from '../samples.js';
 import type { RunResult, RunVerdict, SeriesLoad } from './cell-run.js';
 import type { Cell } from './cells.js';
-import { FIGURES, type Figure } from './figures.js';
+import { FIGURES, FIGURES_BY_LENGTH, type Figure } from './figures.js';
 import type { Parameter } from './parameters.js';
 
 export interface SeriesPlan {
@@ -138,8 +138,16 @@ export function seriesVerdict({ cells, end }: SeriesResult): RunVerdict | 'INCOM
 export const pooledFailovers = ({ runs }: Pick<CellResult, 'runs'>): readonly Sample[] =>
   sortedByTime(runs.flatMap(({ failovers }) => failovers));
 
-function cellResultOf(cell: Cell, runs: readonly RunResult[]): CellResult {
-  const spreads = Object.fromEntries(FIGURES.map(figure => [figure, figureSpread(runs, figure)]));
+/** Whether the tables and the plots use this figure of the run. */
+const isShown = (run: RunResult, figure: Figure): boolean =>
+  run[figure] !== null && !(run.isTooShort && FIGURES_BY_LENGTH.includes(figure));
+
+/** Also counts the runs that were too short, because programs expect numbers in the JSON and CSV files. */
+export const withAllRuns = (cell: CellResult): CellResult => cellResultOf(cell, cell.runs, () => true);
+
+function cellResultOf(cell: Cell, runs: readonly RunResult[], counts = isShown): CellResult {
+  const runsFor = (figure: Figure) => runs.filter(run => counts(run, figure));
+  const spreads = Object.fromEntries(FIGURES.map(figure => [figure, figureSpread(runsFor(figure), figure)]));
   return { ...cell, verdict: worstVerdict(runs), ...(spreads as Record<Figure, Spread | null>), runs };
 }
 
@@ -158,7 +166,7 @@ export const secondsOf = (runs: readonly RunResult[]): Spread | null =>
 
 /** Whether some runs of the cell lack a figure that others have. Failovers are pooled, so a run may have none. */
 export const isPartial = (cell: CellResult, figure: Figure): boolean =>
-  figure !== 'failoverMs' && cell[figure] !== null && cell.runs.some(run => run[figure] === null);
+  figure !== 'failoverMs' && cell[figure] !== null && cell.runs.some(run => !isShown(run, figure));
 
 /** @param values one for each run */
 export function spreadOf(values: readonly Sample[], forMedian = values): Spread | null {

@@ -229,8 +229,8 @@ test('the CSV file has numbers, and no latency for a cell without one', async ()
   const [head = '', ...rows] = seriesCsv(result).trimEnd().split('\n');
   assert.match(head, /^cell,loss,verdict,runs,throughput,throughput_min,throughput_max,p50_ms,/);
   assert.equal(rows, [
-    '1,0,PASS,3,1000,900,1100,1,1,1,4,4,4,0,0,0,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,,1,1,1',
-    '2,0.2,PASS,3,100,90,110,,,,4,4,4,2,1,3,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,,1,1,1',
+    '1,0,PASS,3,1000,900,1100,1,1,1,4,4,4,0,0,0,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,,1,1,1,0',
+    '2,0.2,PASS,3,100,90,110,,,,4,4,4,2,1,3,0,0,0,,,,0,0,0,8,8,8,0,0,0,0,,1,1,1,0',
   ]);
 });
 
@@ -332,7 +332,7 @@ test('tables and plots mark a lower bound and a failed cell', async () => {
   assert.equal(signsIn('p50_ms.svg'), ['FAIL', 'FAIL']);
   assert.equal(signsIn('failover_cdf.svg'), ['beyond', 'FAIL', 'beyond', 'FAIL']);
   assert.match(seriesText(DESCRIPTION, result, 100), /^ +20% +FAIL .* ≥600 [\s\S]*^ +20% +9 +≥900 /m);
-  assert.match(seriesCsv(result), /,9,p99_ms failover_ms,1,1,1\n$/);
+  assert.match(seriesCsv(result), /,9,p99_ms failover_ms,1,1,1,0\n$/);
 });
 
 test('long names of files differ in the plots and in the bars', async () => {
