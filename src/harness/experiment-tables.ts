@@ -36,7 +36,9 @@ export function killLeaderTable(
   const times = acknowledgementsOf(calls.select());
   const starts = kills.map(({ atMs }, round) => {
     const lastMs = times[countUpTo(times, atMs) - 1] ?? 0;
-    return lastMs > (kills[round - 1]?.atMs ?? 0) ? lastMs : atMs;
+    if (lastMs > (kills[round - 1]?.atMs ?? 0)) return lastMs;
+    // On a busy machine, the first kill can precede the first call.
+    return Math.max(atMs, measurements.fromMs);
   });
   const rows = kills.flatMap(({ node, atMs, election }, round) => {
     if (election === null) return [];

@@ -10,12 +10,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import { killLeaderTable } from '../../src/harness/experiment-tables.js';
 import {
   EXPERIMENTS,
   type ExperimentName,
   type ExperimentOptions,
   runExperiment,
 } from '../../src/harness/experiments.js';
+import { measureHistoryUntil } from '../../src/harness/load/measure.js';
 import { reportPage } from '../../src/harness/report/page.js';
 import { resultScreen } from '../../src/harness/screen/result-screen.js';
 import type { SeriesLoad } from '../../src/harness/series/cell-run.js';
@@ -303,6 +305,14 @@ for (const experiment of ['static', 'dynamic'] as const)
     assertShows(screen, speedOf(all).ok, 'acknowledged');
     assertShows(screen, 'Longest stall', Math.max(...gapsOf(all, fromMs, json.measurements.toMs)));
   });
+
+test('a round of kill-leader does not count the time before the first call', async () => {
+  const call = { op: 'get', key: 'a', ok: true, phase: 'mixed', call_ns: 800e6, return_ns: 1_100e6 };
+  writeFileSync(historyPath, `${JSON.stringify(call)}\n`);
+  const measured = await measureHistoryUntil(new AbortController().signal, historyPath, 1_200, {});
+  const kill = { node: 0, atMs: 700, election: { leader: 1, elapsedMs: 200 } };
+  assert.deepEqual(killLeaderTable([kill], measured).rows, [[1, 0, 1, 200, 300]]);
+});
 
 test('a step without calls shows no latency, and has only numbers in JSON', async () => {
   const { text, json } = outputsOf(await runAlone('value-size', { rate: 1 }));
