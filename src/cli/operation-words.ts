@@ -31,11 +31,13 @@ const QUESTIONS: ReadonlyMap<string, string> = new Map([
   ['-h', 'help'],
   ['--help', 'help'],
 ]);
-/** Number of words that the operations need whose syntax is not that of Redis. */
+/** Number of words of the operations that the store's table lacks, or has with another syntax. */
 const OWN_ARITIES: ReadonlyMap<string, number> = new Map([
   ['put', 3],
   ['cas', 4],
   ['scan', 1],
+  ['publish', 3],
+  ['spublish', 3],
 ]);
 /** What may stand before a key command in a line of `chaos`, with its number of words. */
 const PREFIXES: ReadonlyMap<string, number> = new Map([

@@ -1,5 +1,8 @@
 /** @module Tests that the operations of `raftkv client` work at every port of a server, and enter its recording. */
 import { rejects } from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadConfig } from '../../src/base/config/load-config.js';
@@ -48,10 +51,52 @@ for (const [key, port] of Object.entries({ follower: FOLLOWER, control: CONTROL 
     await runKeyOperation(at, { kind: 'put', key, value }, 0);
     assert.is((await runKeyOperation(at, { kind: 'get', key }, 0)).value, value);
     assert.is(await run(at, `set ${key} 1`), 'OK');
-    await rejects(run(at, `incr ${key}`, 2));
-    await rejects(run(at, 'blpop none 0'), /connect to the leader/);
     assert.is(await run(at, `incr ${key}`), '(integer) 2');
   });
+
+test('the control port refuses another database and a wait', async () => {
+  await rejects(run(onlyAt(CONTROL), 'incr other', 2));
+  await rejects(run(onlyAt(CONTROL), 'blpop none 0'), /connect to the leader/);
+  assert.is((await cluster.get('other')).value, null);
+});
+
+async function withServer(
+  accept: (socket: Socket) => void,
+  use: (at: LocatedCluster) => Promise<void>,
+): Promise<void> {
+  const server = createServer(accept).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await use({ ...config, reported: { nodes: [{ host: '127.0.0.1', port }], control: [] } }).finally(() =>
+    server.close(),
+  );
+}
+
+test('a command that no server can relay waits until a load balancer chooses the leader', async () => {
+  let connections = 0;
+  await withServer(
+    socket =>
+      pipeline(
+        socket,
+        createConnection(++connections > 3 ? FOLLOWER + 2 : FOLLOWER, config.servers[0]),
+        socket,
+        () => {},
+      ),
+    async at => assert.is(await run(at, 'incr balanced', 2), '(integer) 1'),
+  );
+});
+
+test('a refused login is not repeated for the recording', async () => {
+  let connections = 0;
+  await withServer(
+    socket => {
+      connections++;
+      socket.on('error', () => {}).once('data', () => socket.write('-WRONGPASS invalid password\r\n'));
+    },
+    at => rejects(run(at, 'incr a'), /WRONGPASS/),
+  );
+  assert.is(connections, 1);
+});
 
 test('a script runs once, although its error looks like a redirection', async () => {
   await rejects(

@@ -68,6 +68,7 @@ test('a word like an option is a value with a warning, but no key', async () => 
   for (const line of [
     'rpush args -p 80',
     'sadd s a --jsonl',
+    'publish flags --jsonl',
     'mset a 1 b --jsno',
     'eval s 1 k -n 2',
     'as ann redis rpush l -p 80',

@@ -23,6 +23,8 @@ export interface FindOptions extends Omit<ConnectOptions, 'host' | 'port' | 'tim
   readonly question: readonly ClientArgument[];
   /** Timeout for the whole search. */
   readonly withinMs: number;
+  /** Ends the search as soon as all nodes redirect to one other node. */
+  readonly stopsAtRedirect?: boolean;
 }
 
 export interface FoundNode {
@@ -38,7 +40,7 @@ const ROUND_PAUSE_MS = 50;
 /**
  * Resolves with the first reply.
  *
- * @throws ClientError: immediately if all nodes refuse the connection, have a certificate error or redirect to one other node, or if the error would be the same at every node, such as a wrong password.
+ * @throws ClientError: immediately if all nodes refuse the connection or have a certificate error, or if the error would be the same at every node, such as a wrong password.
  * After a timeout: the most informative error
  */
 export async function findNode(options: FindOptions): Promise<FoundNode> {
@@ -71,7 +73,7 @@ export async function findNode(options: FindOptions): Promise<FoundNode> {
         }
       }
       if (nodes.every(node => ['refused', 'untrusted'].includes(failures.get(node)?.code ?? ''))) break;
-      if (redirectAlike(nodes.map(node => failures.get(node)))) break;
+      if (options.stopsAtRedirect && redirectAlike(nodes.map(node => failures.get(node)))) break;
       await pause(ROUND_PAUSE_MS, over.signal);
     }
     const [answer = mostInformative(nodes, failures, withinMs)] = answers;

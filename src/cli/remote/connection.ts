@@ -6,6 +6,7 @@
  */
 
 import { createConnection } from 'node:net';
+import type { FindOptions } from '../../base/client/find-node.js';
 import {
   ClientError,
   type ClientReply,
@@ -94,7 +95,7 @@ export const askNode = (
 /** Finds the first node that can reach a majority. @throws ClientError */
 export const findServing = (
   config: LocatedCluster,
-  access: ClientAccess,
+  access: ClientAccess & Pick<FindOptions, 'stopsAtRedirect'>,
   question: readonly string[] = HAS_MAJORITY,
 ): ReturnType<typeof findNode> => {
   const withinMs = config.rpcTimeoutMs + ANSWER_MARGIN_MS;

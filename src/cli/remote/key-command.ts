@@ -4,6 +4,7 @@
  * @module
  */
 import { type ClusterClientOptions, mayFailAfterWriting } from '../../base/client/cluster-client.js';
+import type { FindOptions } from '../../base/client/find-node.js';
 import { ClientError, type ClientReply, ClusterClient } from '../../base/client/index.js';
 import { clientAccess } from '../../base/config/client-access.js';
 import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
@@ -30,7 +31,7 @@ export async function runKeyCommand(
   config: LocatedCluster,
   words: readonly string[],
   database: number,
-  choices: Pick<ClusterClientOptions, 'keepsTypes' | 'failsWhenFull'> = {},
+  choices: Pick<ClusterClientOptions & FindOptions, 'keepsTypes' | 'failsWhenFull' | 'stopsAtRedirect'> = {},
 ): Promise<ClientReply> {
   const access = { ...clientAccess(config, process.env), ...choices, database, encoding: 'latin1' } as const;
   const waitMs = blockingMsOf(words);

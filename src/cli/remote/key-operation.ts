@@ -20,30 +20,49 @@ import { printedReply } from './printed-reply.js';
 /** `text` has the form of redis-cli. `value` has the bytes that `get` has found. */
 type Answer = Pick<KvResult, 'text' | 'value'>;
 
+/** The server has refused the user. A request for the recording would fail too, and could count as another failed login. */
+const ACCESS_DENIED = /^(?:WRONGPASS|NOAUTH|NOPERM)\b/;
+
 /** @throws OperationFailed */
 export const runKeyOperation = (
   config: LocatedCluster,
   action: KvAction,
   database: number,
-): Promise<Answer> =>
-  withStoppedTimeHint(config, () =>
-    explained(() => runAtNode(config, action, database)).catch(error => {
-      if (error instanceof KeysElsewhere) return relay(config, action, database, error);
-      throw error;
-    }),
-  );
+): Promise<Answer> => withStoppedTimeHint(config, () => explained(() => route(config, action, database)));
 
-async function runAtNode(config: LocatedCluster, action: KvAction, database: number): Promise<Answer> {
+async function route(config: LocatedCluster, action: KvAction, database: number): Promise<Answer> {
+  try {
+    return await runAtNode(config, action, database, { stopsAtRedirect: true });
+  } catch (error) {
+    if (!(error instanceof KeysElsewhere)) throw error;
+  }
+  const relayed = database === 0 ? await relay(config, action) : null;
+  if (relayed !== null) return relayed;
+  // After an election, or behind a load balancer, the same address may still lead to the leader.
+  return runAtNode(config, action, database, { stopsAtRedirect: false }).catch(error => {
+    throw error instanceof KeysElsewhere
+      ? new OperationFailed(`${error.message}; connect to the leader`)
+      : error;
+  });
+}
+
+async function runAtNode(
+  config: LocatedCluster,
+  action: KvAction,
+  database: number,
+  search: { readonly stopsAtRedirect: boolean },
+): Promise<Answer> {
   const words = kvArguments(action);
   const printsReply = action.kind !== 'get' && action.kind !== 'put';
-  const choices = { keepsTypes: printsReply, failsWhenFull: printsReply };
+  const choices = { ...search, keepsTypes: printsReply, failsWhenFull: printsReply };
   let reply: ClientReply;
   try {
     reply = await runKeyCommand(config, words, database, choices);
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     // A script may have written before its error.
-    if (!error.certain || error.code === 'reply') await record(config, action, database, 'try ');
+    const mayHaveRun = !error.certain || (error.code === 'reply' && !ACCESS_DENIED.test(error.message));
+    if (mayHaveRun) await record(config, action, database, 'try ');
     if (!printsReply || !error.certain || error.code !== 'reply') throw error;
     throw new OperationFailed(printedReply(words, { kind: 'error', text: error.message }));
   }
@@ -55,22 +74,21 @@ async function runAtNode(config: LocatedCluster, action: KvAction, database: num
   return { text: '', value: isNil ? null : String(plain(reply)) };
 }
 
-/** Lets the server pass the command to the leader, and record it. That needs an admin and database 0, and never waits for data. */
-async function relay(
-  config: LocatedCluster,
-  action: KvAction,
-  database: number,
-  { message }: KeysElsewhere,
-): Promise<Answer> {
-  const refusal = new OperationFailed(`${message}; connect to the leader`);
-  if (database !== 0) throw refusal;
-  const { text, data } = await runOnControl(config, print(action)).catch(error => {
-    throw messageOf(error).startsWith('NOPERM') ? refusal : error;
+/**
+ * Lets the server pass the command to the leader, and record it. That needs an admin, uses database 0, and never waits for data.
+ * Returns null if the server cannot answer in this way. No key has changed then.
+ */
+async function relay(config: LocatedCluster, action: KvAction): Promise<Answer | null> {
+  const answer = await runOnControl(config, print(action)).catch(error => {
+    if (/^NOPERM .* 'chaos' command$/.test(messageOf(error))) return null;
+    throw error;
   });
+  if (answer === null) return null;
+  const { text, data } = answer;
   const result = data as KvResult | undefined;
   const wouldWait = result?.reply?.type === 'nil' && blockingMsOf(kvArguments(action)) > 0;
   // An old server replies only with text.
-  if (wouldWait || (result === undefined && action.kind === 'get')) throw refusal;
+  if (wouldWait || (result === undefined && action.kind === 'get')) return null;
   return { text, value: result?.value ?? null };
 }
 
