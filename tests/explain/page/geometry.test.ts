@@ -181,11 +181,22 @@ if (!hasBrowser()) {
       'First.|One.',
       'First.|',
     ]);
+    const listed = async () => (await page.locator('#story li:visible').allTextContents()).join();
+    assert.match(await listed(), /First\.$/, 'the list gives no answer away');
     await page.emulateMedia({ reducedMotion: 'no-preference' });
     await page.selectOption('#speed', '16');
     await page.click('#on');
     await page.locator('#play:not(.playing)').waitFor();
     assert.is(await shown(), 'First.|One.');
+    assert.match(await listed(), /First\..*something happens.*One\.$/);
+    await page.close();
+  });
+
+  test('captions and long replies leave room for the logs of ten nodes', async () => {
+    const script = `# Ten nodes.\nnodes 10\nsay "Read."\nput doc ${'x'.repeat(300)}\nget doc\nget doc\nput a 1\n`;
+    const page = await open(pageOfScript(script));
+    await page.keyboard.press('End');
+    assert.is(await page.$eval('#logs', logs => logs.scrollHeight - logs.clientHeight), 0);
     await page.close();
   });
 

@@ -65,8 +65,9 @@ export class EventList {
       event.preventDefault();
       const focused = this.#lines.findIndex(({ button }) => button === event.target);
       const line = this.#lines[focused + (event.key === 'ArrowDown' ? 1 : -1)];
-      line?.button.focus();
+      // In a tour, the next line is hidden until the click.
       line?.button.click();
+      line?.button.focus();
     });
   }
 
@@ -80,6 +81,10 @@ export class EventList {
 
   get isEmpty(): boolean {
     return this.#lines.length === 0;
+  }
+
+  hideAfter(lastAt: number): void {
+    for (const { at, item } of this.#lines) item.toggleAttribute('hidden', at > lastAt);
   }
 
   /** Marks the last event up to this moment, and scrolls the list to it. The page itself does not scroll. */

@@ -115,6 +115,8 @@ function show(at: number, isPlaying: boolean): void {
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
   byId('play').setAttribute('aria-label', isPlaying ? 'Stop' : 'Play');
   byId('play').classList.toggle('playing', isPlaying);
+  // Later events and texts would answer the question of a tour.
+  eventList.hideAfter(texts.length > 0 && captionAt(moments, at) !== '' ? at : moments.last);
   eventList.show(at);
   lines.show(now.atMs);
   const address = `#${(now.atMs / 1_000).toFixed(4)}`;
