@@ -196,7 +196,7 @@ if (!hasBrowser()) {
     const script = `# Ten nodes.\nnodes 10\nsay "Read."\nput doc ${'x'.repeat(300)}\nget doc\nget doc\nput a 1\n`;
     const page = await open(pageOfScript(script));
     await page.keyboard.press('End');
-    assert.is(await page.$eval('#logs', logs => logs.scrollHeight - logs.clientHeight), 0);
+    assert.is(await page.evaluate('logs.scrollHeight - logs.clientHeight'), 0);
     await page.close();
   });
 
