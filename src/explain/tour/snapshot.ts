@@ -5,19 +5,15 @@
  */
 import { followersOf, leaderOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
-const WRITES_PER_ROUND = 400;
-const WRITES_AT_ONCE = 10;
+/** Each round writes twice as much as the one before, because a cluster keeps up to 5,000 entries after a snapshot. */
+const FIRST_ROUND_WRITES = 50;
 /** Maximum number of rounds. Together they write more entries than any setting keeps after a snapshot. */
-const MAX_ROUNDS = 40;
+const MAX_ROUNDS = 8;
 
+/** Sends one write at a time, because concurrent writes would share a log entry. */
 async function writeMany(stage: Stage, round: number): Promise<void> {
-  for (let from = 0; from < WRITES_PER_ROUND; from += WRITES_AT_ONCE) {
-    await Promise.all(
-      Array.from({ length: WRITES_AT_ONCE }, (_, at) =>
-        stage.run(`put tour:key${(from + at) % 20} ${round}`),
-      ),
-    );
-  }
+  const writes = FIRST_ROUND_WRITES * 2 ** (round - 1);
+  for (let at = 0; at < writes; at++) await stage.run(`put tour:key${at % 20} ${round}`);
 }
 
 export const SNAPSHOT: Scene = {

@@ -142,7 +142,13 @@ function showWords(at: number, now: View, isPlaying: boolean): void {
 }
 
 const callElement = ([state, call, reply]: CallLine): HTMLElement =>
-  html('li', {}, html('span', { class: 'sent' }, foreignText(call)), '  ', html('b', { class: state }, foreignText(reply)));
+  html(
+    'li',
+    {},
+    html('span', { class: 'sent' }, foreignText(call)),
+    '  ',
+    html('b', { class: state }, foreignText(reply)),
+  );
 
 /** In a tour, plays the events up to the next text. Elsewhere, and with Shift, goes to the next event. */
 function advance({ shiftKey }: KeyboardEvent | MouseEvent): void {
