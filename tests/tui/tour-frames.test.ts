@@ -22,6 +22,7 @@ const EVIDENCE: readonly (readonly [RegExp, string])[] = [
   [/\btimers\b/g, 'timer ▰'],
   [/(\d+ entries)/g, '$1'],
   [/entr(?:y|ies from) (\d+)/g, 'entry $1 of n'],
+  [/commit index|not committed/g, String.raw`committed (?:up to )?\d`],
   [/ends at index (\d+)/g, 'log ends at $1'],
   [/snapshot up to index (\d+)/g, 'snapshot to $1'],
   [/(?:balance|price)(?: of| to| is)? (\d+)/g, '┃.*"$1"'],

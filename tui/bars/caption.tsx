@@ -16,7 +16,7 @@ export function Caption({ tour }: { readonly tour: TourView }) {
   return (
     <Frame
       title={title}
-      note={tour.auto && span('plays by itself', 'dim')}
+      note={tour.auto && state.replay === null && span('plays by itself', 'dim')}
       height={captionHeight(state)}
       edge="accent"
     >

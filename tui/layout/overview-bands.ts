@@ -29,7 +29,9 @@ const MAX_RING_HEIGHT = 30;
 const SMALL_RING_HEIGHT = 11;
 const SMALL_RING_SHARE = 0.42;
 const USUAL_BAR_ROWS = 5;
+/** In the tour, a large screen has room for a box around each entry of the log. */
 const SCENE_RING_HEIGHT = 20;
+const SCENE_LOG_SHARE = 0.4;
 const MIN_LOWER_HEIGHT = 5;
 const MIN_RING_WIDTH = 53;
 const SMALL_RING_WIDTH = 40;
@@ -224,7 +226,8 @@ function sceneBands(input: LayoutInput, choices: OverviewChoices, available: num
   const { columns, focus } = input;
   const hasLog =
     columns >= WIDE_COLUMNS || focus === 'log' || choices.tour?.visible?.includes('logs') !== false;
-  const side = hasLog ? sideWidth({ ...input, nodes: 0 }, choices) : 0;
+  const logWidth = columns >= WIDE_COLUMNS ? Math.floor(columns * SCENE_LOG_SHARE) : linksWidth(0, 0);
+  const side = hasLog ? logWidth : 0;
   const height = available >= SCENE_RING_HEIGHT + MIN_LOWER_HEIGHT ? SCENE_RING_HEIGHT : available;
   const ring = { panel: 'nodes', width: columns - side, height } as const;
   return [

@@ -64,9 +64,11 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const { width, height } = usePanel();
   const cursor = entryCursor(state) ?? state.tour?.entry ?? null;
   const nodes = listedNodes(state, status);
-  const hasRemarks = width >= MIN_REMARKED_WIDTH;
+  const hasRemarks = width >= (state.tour === null ? MIN_REMARKED_WIDTH : MIN_TALL_WIDTH);
   const room = width - LABEL_WIDTH - (hasRemarks ? REMARK_WIDTH : 0);
-  const isBoxed = !theme.ascii && width + FRAME_WIDTH >= MIN_TALL_WIDTH && height > BOX_SIZE * nodes.length;
+  // The logs of a scene are short.
+  const isWide = width >= (state.tour === null ? MIN_TALL_WIDTH - FRAME_WIDTH : MIN_EXPLAINED_WIDTH);
+  const isBoxed = !theme.ascii && isWide && height > BOX_SIZE * nodes.length;
   // While the user steps through a write, mark only that write's entries. Otherwise mark those of all typed writes.
   const followed = followedCopies(state).map(({ entry }) => entry);
   const marked = followed.length > 0 ? followed : ownEntries(state.events);
@@ -75,6 +77,8 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const at = nodes.findIndex(({ node }) => node === state.node);
   const start = windowStart(at, nodes.length, height - 1);
   const isCut = nodes.length >= height;
+  // Captions name the commit index, and the title may have no room for it.
+  const hasCommitLine = state.tour !== null && height > nodes.length * (isBoxed ? BOX_SIZE : 1) + 1;
   const legend = legendOf(width >= MIN_EXPLAINED_WIDTH, marked.length > 0 ? theme.glyphs.entry : null);
   return (
     <Panel
@@ -83,7 +87,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
       note={
         isCut
           ? span(`${height - 1} of ${nodes.length} nodes`, 'dim')
-          : status.commit > 0 && span(`committed ${compact(status.commit)}`, 'dim')
+          : status.commit > 0 && !hasCommitLine && span(`committed ${compact(status.commit)}`, 'dim')
       }
     >
       <Box height={1} flexShrink={0} paddingLeft={LABEL_WIDTH}>
@@ -118,6 +122,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
           </Box>
         );
       })}
+      {hasCommitLine && <Line as="dim">{` committed up to ${status.commit}`}</Line>}
     </Panel>
   );
 }

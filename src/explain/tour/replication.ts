@@ -84,7 +84,7 @@ export const REPLICATION: Scene = {
         caption: () =>
           `Next, the links heal. For each follower, n${next} finds the last entry that both logs share (§5.3). The follower deletes its entries ` +
           `after it and receives those of the leader. The marked cells of n${old} change their term.`,
-        result: () => `n${old} has deleted its uncommitted entries, and has received those of n${next}.`,
+        result: () => `n${old} has replaced its uncommitted entries with those of n${next}.`,
         act: async () => {
           await stage.run('heal');
           await stage.until('converged');

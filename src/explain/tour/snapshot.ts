@@ -6,14 +6,15 @@
 import { followersOf, leaderOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
 /** Each round writes twice as much as the one before, because a cluster keeps up to 5,000 entries after a snapshot. */
-const FIRST_ROUND_WRITES = 50;
+const FIRST_ROUND_WRITES = 45;
 /** Maximum number of rounds. Together they write more entries than any setting keeps after a snapshot. */
 const MAX_ROUNDS = 8;
 
 /** Sends one write at a time, because concurrent writes would share a log entry. */
 async function writeMany(stage: Stage, round: number): Promise<void> {
   const writes = FIRST_ROUND_WRITES * 2 ** (round - 1);
-  for (let at = 0; at < writes; at++) await stage.run(`put tour:key${at % 20} ${round}`);
+  const before = writes - FIRST_ROUND_WRITES;
+  for (let write = 1; write <= writes; write++) await stage.run(`put tour:count ${before + write}`);
 }
 
 export const SNAPSHOT: Scene = {
@@ -22,6 +23,7 @@ export const SNAPSHOT: Scene = {
   minNodes: 3,
   panel: 'log',
   visible: ['logs', 'snapshots'],
+  key: 'tour:count',
   end: 'the node that was down has received the state of the others as a snapshot',
   play: stage => {
     let away = 0;
@@ -83,7 +85,8 @@ export const SNAPSHOT: Scene = {
         claims: () => [{ node: away, is: 'follower', snapshotIndex: snapshot }],
         caption: () =>
           `n${away} now has the same data as the others, although it never received the deleted entries.`,
-        result: () => 'The states of all nodes have the same hash.',
+        visible: ['logs', 'values'],
+        result: () => 'All nodes have the value of the last write.',
         act: () => stage.run(`expect snapshot of ${away} > ${last}`, 'expect state hashes equal'),
       },
     ];

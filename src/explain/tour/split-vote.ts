@@ -92,7 +92,7 @@ export const SPLIT_VOTE: Scene = {
         caption: () =>
           `Next, the messages are delivered, with a delay of ${delayMs} ms. All nodes become candidates (◐) at the same moment and vote for ` +
           'themselves. No node has a vote left for another one.',
-        result: () => `The votes of term ${split} were split, and no candidate won it.`,
+        result: () => `The votes of term ${split} were split, and all its candidates have given up.`,
         act: async () => {
           let attempts = 0;
           // One candidate may still win by chance.

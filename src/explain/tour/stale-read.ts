@@ -68,7 +68,7 @@ export const STALE_READ: Scene = {
           const status = await stage.status();
           behind = followersOf(status).at(-1) ?? 0;
           await stage.run(`as client2 via ${behind} readonly`);
-          history.push(await call(stage, `put ${KEY} 1`, { client: 0, op: 'put', value: '1' }));
+          history.push(await call(stage, `via leader put ${KEY} 1`, { client: 0, op: 'put', value: '1' }));
           await stage.until(`value of ${KEY} at ${behind} is 1`);
           written = status.commit + 1;
           await stage.until(`commit >= ${written}`);
@@ -81,7 +81,7 @@ export const STALE_READ: Scene = {
         result: () => `The price is 2, but n${behind} has replied 1.`,
         act: async () => {
           await stage.run(`isolate ${behind}`);
-          history.push(await call(stage, `put ${KEY} 2`, { client: 1, op: 'put', value: '2' }));
+          history.push(await call(stage, `via leader put ${KEY} 2`, { client: 1, op: 'put', value: '2' }));
           const read = await call(stage, `via ${behind} get ${KEY}`, { client: 2, op: 'get' });
           if (read.output !== '1') throw new SceneFailure(`n${behind} replied ${read.output} instead of 1`);
           history.push(read);
