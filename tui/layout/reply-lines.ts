@@ -32,7 +32,7 @@ const MIN_TOUR_ROWS = 20;
 /** Share of the screen's rows that one reply may fill. */
 const MAX_REPLY_SHARE = 0.25;
 
-function callLines({ status, tour, rows }: State): readonly ReplyLine[] {
+function callLines({ status, tour, toast, rows }: State): readonly ReplyLine[] {
   if (status?.calls === undefined || (tour !== null && rows < MIN_TOUR_ROWS)) return [];
   const max = Math.min(MAX_CALLS, Math.floor(rows / (tour === null ? ROWS_PER_CALL : TOUR_ROWS_PER_CALL)));
   const calls = status.calls.filter(({ id }) => id > (tour?.afterCall ?? -1));
@@ -42,8 +42,8 @@ function callLines({ status, tour, rows }: State): readonly ReplyLine[] {
     call,
     kind: KINDS[call.state],
     line: printable(call.command),
-    // The caption tells the cause.
-    text: tour !== null && call.state === 'unknown' ? 'outcome unknown' : printable(call.text),
+    // The cause needs a second row, which a caption or a newer reply uses better.
+    text: (tour ?? toast) !== null && call.state === 'unknown' ? 'outcome unknown' : printable(call.text),
   }));
 }
 
