@@ -89,7 +89,7 @@ export const ENTRY_POINTS = [
   'src/cli/registry.ts',
   'src/cli/commands/',
   'src/cli/serve/served-nodes.ts',
-  'tui/open-cluster.ts',
+  'tui/start/open-cluster.ts',
 ];
 
 /** Stricter rules inside the layers. They keep the core pure. */

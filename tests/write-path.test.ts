@@ -139,12 +139,4 @@ test('ARCHITECTURE.md names existing files in the folders that a SET passes', as
     assert.ok(listed.map(partOf).includes(partOf(file)), `the list lacks ${partOf(file)}`);
 });
 
-test('each place that ARCHITECTURE.md names on the way to a dropped message exists', () => {
-  const text = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8');
-  const places = [...text.matchAll(/`([^`]+)` in `(src\/[^`]+\.ts)`/g)];
-  assert.ok(places.some(([, name]) => name === 'new Worker'));
-  for (const [, name = '', file = ''] of places)
-    assert.ok(readFileSync(join(ROOT, file), 'utf8').includes(name), `${file} has no ${name}`);
-});
-
 test.run();

@@ -15,11 +15,11 @@ import { textFor } from '../src/base/text/printable.js';
 import type { ClusterHandle } from '../src/cluster/control/handle.js';
 import { versionText } from '../src/store/version-text.js';
 import { ReplayPlayer } from './activities/replay/recorded-cluster.js';
-import { type Arguments, isProven, parseArguments } from './arguments.js';
 import type { HeadlessTour } from './headless/headless-tour.js';
-import { type ClusterPlan, planCluster, type SessionSource } from './open-cluster.js';
 import { type ScriptWithTests, scriptOf, tourOf } from './prompt/command-lines.js';
 import { HistoryFile, historyPath } from './prompt/history-file.js';
+import { type Arguments, isProven, parseArguments } from './start/arguments.js';
+import { type ClusterPlan, planCluster, type SessionSource } from './start/open-cluster.js';
 import { guessBackground } from './state/look.js';
 import type { SessionFacts } from './state/state.js';
 import { CastFile } from './terminal/cast-file.js';
@@ -95,7 +95,7 @@ async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Pro
 }
 
 async function runInTerminal({ args, plan, facts, script }: Run): Promise<number> {
-  const { UiSession } = await import('./session.js');
+  const { UiSession } = await import('./session/session.js');
   const { CHAOS_LANGUAGE } = await import('./prompt/chaos-language.js');
   const { loadSettings, settingsPath } = await import('./prompt/settings-file.js');
   const settingsFile = settingsPath(process.env);

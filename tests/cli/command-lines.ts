@@ -6,7 +6,7 @@
 import { Command, CommanderError } from 'commander';
 import { isCommand, loadCommands } from '../../src/cli/registry.js';
 import { isMaelstromLine, maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.js';
-import { parseArguments } from '../../tui/arguments.js';
+import { parseArguments } from '../../tui/start/arguments.js';
 
 interface CommandLine {
   readonly text: string;

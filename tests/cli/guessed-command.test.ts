@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { guessedCommand } from '../../src/cli/guessed-command.js';
-import { parseArguments } from '../../tui/arguments.js';
+import { parseArguments } from '../../tui/start/arguments.js';
 import { raftkv } from '../helpers/serve.js';
 
 test('a word of another tool, a Redis command and a fault lead to their command', () => {

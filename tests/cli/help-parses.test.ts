@@ -7,7 +7,7 @@ import { loadCommands } from '../../src/cli/registry.js';
 import { parse } from '../../src/cluster/chaos/language/parse.js';
 import { EXPERIMENTS } from '../../src/harness/experiments.js';
 import { maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.js';
-import { parseArguments } from '../../tui/arguments.js';
+import { parseArguments } from '../../tui/start/arguments.js';
 import { errorsIn } from './command-lines.js';
 
 const UNWRAPPED = 10_000;

@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import { INTRODUCTIONS } from '../../src/cli/help.js';
 import { loadCommands } from '../../src/cli/registry.js';
 import { maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.js';
-import { USAGE } from '../../tui/arguments.js';
+import { USAGE } from '../../tui/start/arguments.js';
 import { readProjectText } from '../helpers/project-text.js';
 import { commandLinesIn, errorsIn } from './command-lines.js';
 

@@ -15,9 +15,9 @@ import type {
 } from '../../src/contract/status/status.js';
 import type { SeenMessage } from '../../src/explain/view/messages.js';
 import type { MessageKind } from '../../src/store/node/wire/frame.js';
+import { update } from '../../tui/session/update.js';
 import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
 import { initialState, type State } from '../../tui/state/state.js';
-import { update } from '../../tui/update.js';
 
 /** 2026-03-04 12:04:31.120 UTC. */
 export const NOW_MS = Date.UTC(2026, 2, 4, 12, 4, 31, 120);

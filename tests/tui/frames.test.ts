@@ -12,10 +12,10 @@ import {
 import type { MessageKind } from '../../src/store/node/wire/frame.js';
 import { plays } from '../../tui/activities/plays.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
+import { update } from '../../tui/session/update.js';
 import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
 import type { Activities, State } from '../../tui/state/state.js';
 import { createTheme, type Theme } from '../../tui/theme/theme.js';
-import { update } from '../../tui/update.js';
 import { casesOf } from '../helpers/long-form.js';
 import { eventsOf, messageOf, NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.js';
 import { assertGolden } from './golden.js';

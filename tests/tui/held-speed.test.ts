@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { CommandResult } from '../../src/cluster/control/handle.js';
-import { attach } from '../../tui/attach.js';
-import { HeldSpeed } from '../../tui/held-speed.js';
+import { attach } from '../../tui/start/attach.js';
+import { HeldSpeed } from '../../tui/start/held-speed.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 
 for (const line of ['speed 0', 'speed 0.1', 'step', 'try speed 0 all-clocks']) {

@@ -6,14 +6,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '../../src/index.js';
 import { LivePast } from '../../tui/activities/timeline/live-past.js';
-import { LiveCluster } from '../../tui/live-cluster.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { RunningCommands } from '../../tui/running-commands.js';
+import { LiveCluster } from '../../tui/session/live-cluster.js';
+import { RunningCommands } from '../../tui/session/running-commands.js';
+import { update } from '../../tui/session/update.js';
 import type { EventLine } from '../../tui/state/event-lines.js';
 import type { SessionEvent } from '../../tui/state/session-event.js';
 import type { State } from '../../tui/state/state.js';
 import { StateStore } from '../../tui/state/store.js';
-import { update } from '../../tui/update.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
 import { stateWith } from './fixtures.js';
 import { screenLines } from './screen-lines.js';

@@ -12,13 +12,13 @@ import type { ClusterEvent, ClusterStatus } from '../../src/contract/status/stat
 import type { TourView } from '../../src/explain/view/activity-views.js';
 import { layoutFor } from '../../tui/layout/screen-layout.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
+import { update } from '../../tui/session/update.js';
 import { shownMessages } from '../../tui/state/lists/message-list.js';
 import { isOverview } from '../../tui/state/overview.js';
 import { pictureOf } from '../../tui/state/picture.js';
 import { send } from '../../tui/state/send.js';
 import { digitOf, PANELS, type PanelId, type State } from '../../tui/state/state.js';
 import { createTheme } from '../../tui/theme/theme.js';
-import { update } from '../../tui/update.js';
 import { eventsOf, keysOf, NOW_MS, stateWith, statusOf } from './fixtures.js';
 import { assertGolden, repositoryFile } from './golden.js';
 import { assertFits, runApp, screenLines } from './screen-lines.js';

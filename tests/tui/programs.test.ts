@@ -5,8 +5,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { messageText } from '../../src/explain/view/messages.js';
-import { parseArguments } from '../../tui/arguments.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
+import { parseArguments } from '../../tui/start/arguments.js';
 import { messageFilters, shownMessages } from '../../tui/state/lists/message-list.js';
 import { stateWith } from './fixtures.js';
 import { ask, messages, programStatus } from './program-fixtures.js';

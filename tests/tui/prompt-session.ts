@@ -11,10 +11,10 @@ import { LiveLoad } from '../../tui/activities/live/live-load.js';
 import { isChangedSince } from '../../tui/activities/live/logged-changes.js';
 import { justEnded, userCommand } from '../../tui/activities/live/user-command.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { RunningCommands } from '../../tui/running-commands.js';
+import { RunningCommands } from '../../tui/session/running-commands.js';
+import { update } from '../../tui/session/update.js';
 import type { SessionEvent } from '../../tui/state/session-event.js';
 import type { State } from '../../tui/state/state.js';
-import { update } from '../../tui/update.js';
 import { stateWith } from './fixtures.js';
 
 export type Answer = Extract<SessionEvent, { kind: 'answer' }>;

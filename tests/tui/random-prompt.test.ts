@@ -14,7 +14,7 @@ import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
 import { parseScript } from '../../src/cluster/chaos/script/script.js';
 import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import type { Cluster } from '../../src/index.js';
-import { HeldClients } from '../../tui/held-clients.js';
+import { HeldClients } from '../../tui/start/held-clients.js';
 import { actionOf, isKeyCommand } from '../../tui/state/jobs.js';
 import { isLong } from '../helpers/long-form.js';
 import { GIVEN_SEED, withVirtualCluster } from '../helpers/virtual/cluster.js';

@@ -6,11 +6,11 @@
 import type { CommandResult } from '../../src/cluster/control/handle.js';
 import { plays } from '../../tui/activities/plays.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
+import { update } from '../../tui/session/update.js';
 import type { SessionEvent } from '../../tui/state/session-event.js';
 import type { Activities, State } from '../../tui/state/state.js';
 import type { Effect } from '../../tui/state/step.js';
 import type { MouseEvent } from '../../tui/terminal/input.js';
-import { update } from '../../tui/update.js';
 import { NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.js';
 import { pointedAt, screenLines } from './screen-lines.js';
 

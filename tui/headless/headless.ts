@@ -17,20 +17,20 @@ import type { ClusterHandle, CommandResult } from '../../src/cluster/control/han
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { isServing, standsStill } from '../../src/explain/view/status-facts.js';
 import { loadApp } from '../app/load-app.js';
-import type { Arguments } from '../arguments.js';
 import type { ScriptWithTests } from '../prompt/command-lines.js';
 import { parseLocal } from '../prompt/local-commands.js';
 import { executeWithFiles } from '../prompt/local-files.js';
 import { parseTest } from '../prompt/test-command.js';
-import { RunningCommands } from '../running-commands.js';
-import { Silence } from '../silence.js';
+import { RunningCommands } from '../session/running-commands.js';
+import { Silence } from '../session/silence.js';
+import { update } from '../session/update.js';
+import type { Arguments } from '../start/arguments.js';
 import { addClusterEvents, NO_EVENTS, shownLine } from '../state/event-lines.js';
 import { actionOf } from '../state/jobs.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
 import { withoutColon } from '../state/prompt/redis-lines.js';
 import { initialState, type SessionFacts } from '../state/state.js';
 import type { Theme } from '../theme/theme.js';
-import { update } from '../update.js';
 import { playTour } from './headless-tour.js';
 
 /** Runs a test of the harness. */

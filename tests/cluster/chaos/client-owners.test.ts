@@ -7,8 +7,8 @@ import { withOwner } from '../../../src/cluster/chaos/owner-requests.js';
 import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.js';
 import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 import type { Cluster } from '../../../src/index.js';
-import { attach } from '../../../tui/attach.js';
-import { HeldClients } from '../../../tui/held-clients.js';
+import { attach } from '../../../tui/start/attach.js';
+import { HeldClients } from '../../../tui/start/held-clients.js';
 import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
 
 const run = (cluster: Cluster, lines: string) =>

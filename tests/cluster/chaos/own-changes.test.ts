@@ -18,7 +18,7 @@ import { activeFaultsOf, lineOf } from '../../../src/contract/faults/active-faul
 import { restoreLinks } from '../../../src/contract/faults/restore-faults.js';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
-import { attach } from '../../../tui/attach.js';
+import { attach } from '../../../tui/start/attach.js';
 import { withThreeHosts } from '../hosts/simulated-hosts.js';
 
 const fileOf = (lines: string) => ({ path: '', script: parseScript(lines.replaceAll('; ', '\n')) });

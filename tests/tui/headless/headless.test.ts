@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseArguments } from '../../../tui/arguments.js';
+import { parseArguments } from '../../../tui/start/arguments.js';
 import { until } from '../../cluster/echo-process.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';

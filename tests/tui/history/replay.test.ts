@@ -7,9 +7,9 @@ import { parseTrace, readTrace } from '../../../src/explain/replay/trace-events.
 import { startCluster } from '../../../src/index.js';
 import { ReplayPlayer } from '../../../tui/activities/replay/recorded-cluster.js';
 import { Replay } from '../../../tui/activities/replay/replay.js';
+import { update } from '../../../tui/session/update.js';
 import type { SessionEvent } from '../../../tui/state/session-event.js';
 import { initialState, type State } from '../../../tui/state/state.js';
-import { update } from '../../../tui/update.js';
 import { PATIENTLY } from '../../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 import { SMALL_LANGUAGE } from '../fixtures.js';

@@ -5,12 +5,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SessionInput } from '../../../tui/session-input.js';
+import { SessionInput } from '../../../tui/session/session-input.js';
+import { update } from '../../../tui/session/update.js';
 import { MAX_LINE } from '../../../tui/state/prompt/line-editor.js';
 import { MAX_RUNNING } from '../../../tui/state/send.js';
 import type { SessionEvent } from '../../../tui/state/session-event.js';
 import { InputSplitter } from '../../../tui/terminal/input.js';
-import { update } from '../../../tui/update.js';
 import { SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
 import { runApp } from '../screen-lines.js';
 

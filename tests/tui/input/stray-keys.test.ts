@@ -1,9 +1,9 @@
 /** Tests that keys do what their hints say, and that typing cannot harm an attached cluster. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseArguments } from '../../../tui/arguments.js';
-import { summaryOf } from '../../../tui/headless/summary.js';
 import { layoutFor } from '../../../tui/layout/screen-layout.js';
+import { summaryOf } from '../../../tui/session/summary.js';
+import { parseArguments } from '../../../tui/start/arguments.js';
 import { PANELS, type State, VIEW_NAMES } from '../../../tui/state/state.js';
 import { User, type UserOptions } from '../user.js';
 

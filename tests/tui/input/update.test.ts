@@ -1,11 +1,11 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { update } from '../../../tui/session/update.js';
 import { MAX_EVENT_LINES, selectLines } from '../../../tui/state/event-lines.js';
 import { selectedEvent } from '../../../tui/state/lists/selection.js';
 import { ACTIVITIES, MAX_SAMPLES } from '../../../tui/state/samples.js';
 import type { State } from '../../../tui/state/state.js';
 import { andThen, type Effect } from '../../../tui/state/step.js';
-import { update } from '../../../tui/update.js';
 import {
   eventsOf,
   messageOf,

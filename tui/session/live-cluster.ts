@@ -5,23 +5,23 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../src/contract/status/status.js';
-import { isForeign, isServing } from '../src/explain/view/status-facts.js';
-import { Activities } from './activities/activities.js';
-import { CaptionTrace } from './activities/replay/caption-trace.js';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
+import type { ClusterStatus } from '../../src/contract/status/status.js';
+import { isForeign, isServing } from '../../src/explain/view/status-facts.js';
+import { Activities } from '../activities/activities.js';
+import { CaptionTrace } from '../activities/replay/caption-trace.js';
+import { isShown } from '../layout/screen-layout.js';
+import { expectedTime, willStandStill } from '../state/expected-speed.js';
+import { hasSingleFlights } from '../state/flights.js';
+import { type GuestFacts, type Home, homeOf, withGuest } from '../state/guest.js';
+import { openMessages, watchedLink } from '../state/lists/message-list.js';
+import type { SessionEvent } from '../state/session-event.js';
+import type { Activities as ActivityViews } from '../state/state.js';
+import type { Cause, StateStore } from '../state/store.js';
 import { followInterestOf, wantedFatesOf, watchedKeysOf } from './interests.js';
-import { isShown } from './layout/screen-layout.js';
 import { Rest } from './rest.js';
 import type { SessionOptions } from './session-options.js';
 import { Silence } from './silence.js';
-import { expectedTime, willStandStill } from './state/expected-speed.js';
-import { hasSingleFlights } from './state/flights.js';
-import { type GuestFacts, type Home, homeOf, withGuest } from './state/guest.js';
-import { openMessages, watchedLink } from './state/lists/message-list.js';
-import type { SessionEvent } from './state/session-event.js';
-import type { Activities as ActivityViews } from './state/state.js';
-import type { Cause, StateStore } from './state/store.js';
 
 /** Interval of the status snapshots while the user waits for the first leader, and while a guest cluster is shown. */
 const STARTING_INTERVAL_MS = 50;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { MountedApp } from './app/mount.js';
-import type { KeyStream } from './ink-workarounds/key-stream.js';
+import type { MountedApp } from '../app/mount.js';
+import type { KeyStream } from '../ink-workarounds/key-stream.js';
+import type { SessionEvent } from '../state/session-event.js';
+import type { State } from '../state/state.js';
+import type { InputEvent, KeyPress } from '../terminal/input.js';
 import { QuietInput } from './quiet-input.js';
-import type { SessionEvent } from './state/session-event.js';
-import type { State } from './state/state.js';
-import type { InputEvent, KeyPress } from './terminal/input.js';
 
 interface InputContext {
   readonly happen: (sessionEvent: SessionEvent) => void;

@@ -5,23 +5,23 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { textWidth } from '../src/base/display/clusters.js';
-import { count, latency } from '../src/base/display/format.js';
-import { printable } from '../src/base/display/text.js';
-import { replyHeading } from '../src/cluster/chaos/open-calls.js';
-import type { CommandResult } from '../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../src/contract/status/status.js';
-import { replyOnScreen } from '../src/explain/texts/reply-on-screen.js';
-import type { TourView } from '../src/explain/view/activity-views.js';
-import { leaderKills } from '../src/explain/view/status-facts.js';
-import { ACTIONS } from './actions/actions.js';
-import { askIfAttached } from './actions/attached-keys.js';
-import { callsKey, takeCalls } from './actions/calls-input.js';
-import { filterKey } from './actions/filter-input.js';
-import { helpKey } from './actions/help-input.js';
-import { menuKey } from './actions/menu-input.js';
-import { mouseInput } from './actions/mouse-input.js';
-import { takeDetails, withFreshExplanation } from './actions/open-explanation.js';
+import { textWidth } from '../../src/base/display/clusters.js';
+import { count, latency } from '../../src/base/display/format.js';
+import { printable } from '../../src/base/display/text.js';
+import { replyHeading } from '../../src/cluster/chaos/open-calls.js';
+import type { CommandResult } from '../../src/cluster/control/handle.js';
+import type { ClusterStatus } from '../../src/contract/status/status.js';
+import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.js';
+import type { TourView } from '../../src/explain/view/activity-views.js';
+import { leaderKills } from '../../src/explain/view/status-facts.js';
+import { ACTIONS } from '../actions/actions.js';
+import { askIfAttached } from '../actions/attached-keys.js';
+import { callsKey, takeCalls } from '../actions/calls-input.js';
+import { filterKey } from '../actions/filter-input.js';
+import { helpKey } from '../actions/help-input.js';
+import { menuKey } from '../actions/menu-input.js';
+import { mouseInput } from '../actions/mouse-input.js';
+import { takeDetails, withFreshExplanation } from '../actions/open-explanation.js';
 import {
   isTypedAhead,
   pasteText,
@@ -29,13 +29,13 @@ import {
   reverseSearchKey,
   runLine,
   withRefusalTold,
-} from './actions/prompt-input.js';
-import { ignoreKey } from './actions/questions.js';
-import { sendWaitingStep } from './actions/time-actions.js';
-import { beginText, endWord, typeKey } from './actions/typed-word.js';
-import { bindingOf } from './keys/keys.js';
-import { windowRoom } from './layout/screen-layout.js';
-import { parseTest } from './prompt/test-command.js';
+} from '../actions/prompt-input.js';
+import { ignoreKey } from '../actions/questions.js';
+import { sendWaitingStep } from '../actions/time-actions.js';
+import { beginText, endWord, typeKey } from '../actions/typed-word.js';
+import { bindingOf } from '../keys/keys.js';
+import { windowRoom } from '../layout/screen-layout.js';
+import { parseTest } from '../prompt/test-command.js';
 import {
   addClusterEvents,
   addCommand,
@@ -45,7 +45,7 @@ import {
   selectLines,
   shownLine,
   withFate,
-} from './state/event-lines.js';
+} from '../state/event-lines.js';
 import {
   isOlder,
   isStopped,
@@ -53,22 +53,22 @@ import {
   recordIn,
   withoutFinishedRecord,
   withStepLines,
-} from './state/following.js';
-import { placeOfSelected } from './state/lists/clients.js';
-import { withSelectedKey } from './state/lists/key-list.js';
-import { isOverview } from './state/overview.js';
-import { actNow, showPast, showPresent, takeMeanwhile } from './state/past.js';
-import { isRestarted, nextPicture } from './state/picture.js';
-import type { CommandLanguage } from './state/prompt/command-language.js';
-import { setLine } from './state/prompt/line-editor.js';
-import type { SessionEvent } from './state/session-event.js';
-import type { Activities, Phase, State, Toast } from './state/state.js';
-import { andThen, only, type Surroundings, type Transition } from './state/step.js';
-import { forgetFailed } from './state/undo.js';
-import { withFates } from './state/write-fates.js';
-import { withReplayAt } from './state/write-replay.js';
-import type { TerminalAnswer } from './terminal/answers.js';
-import type { KeyPress } from './terminal/input.js';
+} from '../state/following.js';
+import { placeOfSelected } from '../state/lists/clients.js';
+import { withSelectedKey } from '../state/lists/key-list.js';
+import { isOverview } from '../state/overview.js';
+import { actNow, showPast, showPresent, takeMeanwhile } from '../state/past.js';
+import { isRestarted, nextPicture } from '../state/picture.js';
+import type { CommandLanguage } from '../state/prompt/command-language.js';
+import { setLine } from '../state/prompt/line-editor.js';
+import type { SessionEvent } from '../state/session-event.js';
+import type { Activities, Phase, State, Toast } from '../state/state.js';
+import { andThen, only, type Surroundings, type Transition } from '../state/step.js';
+import { forgetFailed } from '../state/undo.js';
+import { withFates } from '../state/write-fates.js';
+import { withReplayAt } from '../state/write-replay.js';
+import type { TerminalAnswer } from '../terminal/answers.js';
+import type { KeyPress } from '../terminal/input.js';
 
 /**
  * Keys that scroll a reply opened above the prompt. Any other key closes the reply and goes to the prompt, so that text

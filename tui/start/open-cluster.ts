@@ -4,23 +4,23 @@
  * @module
  */
 import { basename } from 'node:path';
-import { parseHostPort } from '../src/base/addresses/host-port.js';
-import { listenHost } from '../src/base/addresses/listen-addresses.js';
-import { choosePorts, startAtPorts } from '../src/base/client/index.js';
-import { clientAccess } from '../src/base/config/client-access.js';
-import { type ClusterConfig, nodeCountOf } from '../src/base/config/cluster-config.js';
-import { loadConfig, loadMatrix } from '../src/base/config/load-config.js';
-import { unusedMatrixNotice } from '../src/base/config/matrix-beside.js';
-import { loadUsers } from '../src/base/config/users.js';
-import { withSettings } from '../src/base/config/with-settings.js';
-import type { Script } from '../src/cluster/chaos/script/script.js';
-import type { ClusterHandle } from '../src/cluster/control/handle.js';
-import type { ClusterOptions } from '../src/cluster/library/cluster-options.js';
-import { readTrace } from '../src/explain/replay/trace-events.js';
-import { Replay } from './activities/replay/replay.js';
+import { parseHostPort } from '../../src/base/addresses/host-port.js';
+import { listenHost } from '../../src/base/addresses/listen-addresses.js';
+import { choosePorts, startAtPorts } from '../../src/base/client/index.js';
+import { clientAccess } from '../../src/base/config/client-access.js';
+import { type ClusterConfig, nodeCountOf } from '../../src/base/config/cluster-config.js';
+import { loadConfig, loadMatrix } from '../../src/base/config/load-config.js';
+import { unusedMatrixNotice } from '../../src/base/config/matrix-beside.js';
+import { loadUsers } from '../../src/base/config/users.js';
+import { withSettings } from '../../src/base/config/with-settings.js';
+import type { Script } from '../../src/cluster/chaos/script/script.js';
+import type { ClusterHandle } from '../../src/cluster/control/handle.js';
+import type { ClusterOptions } from '../../src/cluster/library/cluster-options.js';
+import { readTrace } from '../../src/explain/replay/trace-events.js';
+import { Replay } from '../activities/replay/replay.js';
+import { changeOf } from '../state/command-changes.js';
+import { READ_ONLY } from '../state/send.js';
 import type { Arguments } from './arguments.js';
-import { changeOf } from './state/command-changes.js';
-import { READ_ONLY } from './state/send.js';
 
 /** Opens a cluster. `signal` cancels the start. `onLaunch` is called when the rest of the start needs nothing from this thread. */
 type Open = (signal: AbortSignal, onLaunch?: () => void) => Promise<ClusterHandle>;
@@ -88,12 +88,12 @@ async function loadStart({
   etcdPort,
 }: Arguments): Promise<(options: ClusterOptions) => Promise<ClusterHandle>> {
   if (node !== null) {
-    const { startOwnNodes } = await import('../tools/challenge/start-own-nodes.js');
+    const { startOwnNodes } = await import('../../tools/challenge/start-own-nodes.js');
     const timeout = startTimeout === null ? {} : { startTimeoutMs: 1_000 * startTimeout };
     return async options => (await startOwnNodes({ ...options, ...timeout, program: node })).cluster;
   }
-  if (spawn === null) return (await import('../src/index.js')).startCluster;
-  const { startEtcdCluster } = await import('../src/cluster/external/etcd/start-etcd-cluster.js');
+  if (spawn === null) return (await import('../../src/index.js')).startCluster;
+  const { startEtcdCluster } = await import('../../src/cluster/external/etcd/start-etcd-cluster.js');
   return options => startEtcdCluster(etcdPort === null ? options : { ...options, etcdPort });
 }
 

@@ -10,14 +10,14 @@ import {
   controlPortsOf,
   type NodeAddress,
   plain,
-} from '../src/base/client/index.js';
-import type { ClientAccess } from '../src/base/config/client-access.js';
-import { AttachedControls } from '../src/cluster/chaos/remote/attached-controls.js';
-import { executeRemotely } from '../src/cluster/chaos/remote/remote-command.js';
-import { withRemoteRecordings } from '../src/cluster/chaos/remote-recordings.js';
-import { LONGEST_TIMER_MS } from '../src/cluster/common/time/real-time.js';
-import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../src/contract/status/status.js';
+} from '../../src/base/client/index.js';
+import type { ClientAccess } from '../../src/base/config/client-access.js';
+import { AttachedControls } from '../../src/cluster/chaos/remote/attached-controls.js';
+import { executeRemotely } from '../../src/cluster/chaos/remote/remote-command.js';
+import { withRemoteRecordings } from '../../src/cluster/chaos/remote-recordings.js';
+import { LONGEST_TIMER_MS } from '../../src/cluster/common/time/real-time.js';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
+import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { HeldClients } from './held-clients.js';
 import { HeldSpeed } from './held-speed.js';
 

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { isForeign } from '../src/explain/view/status-facts.js';
-import type { WantedFates } from './activities/fate-watch.js';
-import type { FollowInterest } from './activities/follow-watch.js';
-import type { WatchedKeys } from './activities/store-watch.js';
-import { isShown } from './layout/screen-layout.js';
-import { isStopped } from './state/following.js';
-import { selectedKey } from './state/lists/key-list.js';
-import { isOverview } from './state/overview.js';
-import type { State } from './state/state.js';
-import { openFateIds } from './state/write-fates.js';
+import { isForeign } from '../../src/explain/view/status-facts.js';
+import type { WantedFates } from '../activities/fate-watch.js';
+import type { FollowInterest } from '../activities/follow-watch.js';
+import type { WatchedKeys } from '../activities/store-watch.js';
+import { isShown } from '../layout/screen-layout.js';
+import { isStopped } from '../state/following.js';
+import { selectedKey } from '../state/lists/key-list.js';
+import { isOverview } from '../state/overview.js';
+import type { State } from '../state/state.js';
+import { openFateIds } from '../state/write-fates.js';
 
 export function watchedKeysOf(state: State): WatchedKeys | null {
   const { replicas, jobs, events, mode, phase, following } = state;
