@@ -9,6 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { raftkv, workspace } from '../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
 import { runLines } from './run-scripts.js';
@@ -194,35 +195,38 @@ test('--json prints one object a script, --seed replaces the seed, folders are r
   );
 });
 
-test('a simulated failure is the same with a report and a trace, and so is its shrunk script', () => {
-  const path = scriptOf(
-    'stale.chaos',
-    'nodes 3',
-    'workload register rate 100 reads 0.8 stale',
-    'random isolate every 1s for 2s',
-    'expect linearizable',
-  );
-  const inFolder = (name: string): string => join(space.folder, name);
-  const run = (...words: readonly string[]) =>
-    JSON.parse(raftkv('run', ...words, '--simulated', '--json').stdout);
-  const { shrunk, ...plain } = run(path, '--shrink', inFolder('small.chaos'));
-  assert.equal(run(path, '--report', inFolder('stale'), '--trace', inFolder('trace.jsonl')), plain);
-  assert.match(plain.command, /stale\.chaos'? --seed 1 --simulated$/);
-  const summary = JSON.parse(readFileSync(inFolder('stale/summary.json'), 'utf8'));
-  assert.equal(
-    [
-      summary.verdict,
-      summary.faults.filter(({ line }: { line: string }) => /^isolate \d$/.test(line)).length,
-    ],
-    ['FAIL', 2],
-  );
-  const trace = readFileSync(inFolder('trace.jsonl'), 'utf8');
-  for (const event of ['links', 'message', 'deliver', 'commit', 'verdict'])
-    assert.ok(trace.includes(`"ev":"${event}"`), event);
-  const again = run(shrunk.path);
-  assert.equal([again.verdict, again.failure.command], ['FAIL', 'expect linearizable']);
-  assert.match(raftkv('run', path, '--shrink').stderr, '--shrink needs --simulated');
-});
+inLongForm(test)(
+  'a simulated failure is the same with a report and a trace, and so is its shrunk script',
+  () => {
+    const path = scriptOf(
+      'stale.chaos',
+      'nodes 3',
+      'workload register rate 100 reads 0.8 stale',
+      'random isolate every 1s for 2s',
+      'expect linearizable',
+    );
+    const inFolder = (name: string): string => join(space.folder, name);
+    const run = (...words: readonly string[]) =>
+      JSON.parse(raftkv('run', ...words, '--simulated', '--json').stdout);
+    const { shrunk, ...plain } = run(path, '--shrink', inFolder('small.chaos'));
+    assert.equal(run(path, '--report', inFolder('stale'), '--trace', inFolder('trace.jsonl')), plain);
+    assert.match(plain.command, /stale\.chaos'? --seed 1 --simulated$/);
+    const summary = JSON.parse(readFileSync(inFolder('stale/summary.json'), 'utf8'));
+    assert.equal(
+      [
+        summary.verdict,
+        summary.faults.filter(({ line }: { line: string }) => /^isolate \d$/.test(line)).length,
+      ],
+      ['FAIL', 2],
+    );
+    const trace = readFileSync(inFolder('trace.jsonl'), 'utf8');
+    for (const event of ['links', 'message', 'deliver', 'commit', 'verdict'])
+      assert.ok(trace.includes(`"ev":"${event}"`), event);
+    const again = run(shrunk.path);
+    assert.equal([again.verdict, again.failure.command], ['FAIL', 'expect linearizable']);
+    assert.match(raftkv('run', path, '--shrink').stderr, '--shrink needs --simulated');
+  },
+);
 
 test('--seeds shows the lowest seed that fails', () => {
   const path = scriptOf('seeds.chaos', 'nodes 3', 'kill random', 'expect node 2 is up');

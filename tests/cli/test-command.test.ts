@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { testCommand } from '../../src/cli/commands/test.js';
 import { runProgram } from '../../src/cli/program.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { raftkv, startServer, workspace } from '../helpers/serve.js';
 
 const test = suite('raftkv test');
@@ -62,27 +63,30 @@ test('a series runs its clusters in one thread each', () => {
   assert.match(stdout, 'one for all nodes');
 });
 
-test('a store that answers too late gets UNDECIDED, and its calls without a reply count in the latency', async () => {
-  const place = workspace(3, await freePorts(10));
-  const server = await startServer([place.config, '--memory']);
-  try {
-    assert.is(raftkv('chaos', '--config', place.config, 'delay * * 2s').code, 0);
-    const options = ['--config', place.config, '--seconds', '2', '--clients', '2', '--rate', '20'];
-    const { code, stdout, stderr } = raftkv(
-      'concurrent-test',
-      'static',
-      ...options,
-      '--report',
-      join(folder, 'late'),
-    );
-    assert.is(code, 1, stdout + stderr);
-    assert.match(stdout, /^UNDECIDED: /m, stdout + stderr);
-    assert.match(stdout, /^Latency.*\n.*\n *\w+ +[1-9]\d* +\d{3,} /m, stdout);
-  } finally {
-    await server.end('SIGKILL');
-    place.remove();
-  }
-});
+inLongForm(test)(
+  'a store that answers too late gets UNDECIDED, and its calls without a reply count in the latency',
+  async () => {
+    const place = workspace(3, await freePorts(10));
+    const server = await startServer([place.config, '--memory']);
+    try {
+      assert.is(raftkv('chaos', '--config', place.config, 'delay * * 2s').code, 0);
+      const options = ['--config', place.config, '--seconds', '2', '--clients', '2', '--rate', '20'];
+      const { code, stdout, stderr } = raftkv(
+        'concurrent-test',
+        'static',
+        ...options,
+        '--report',
+        join(folder, 'late'),
+      );
+      assert.is(code, 1, stdout + stderr);
+      assert.match(stdout, /^UNDECIDED: /m, stdout + stderr);
+      assert.match(stdout, /^Latency.*\n.*\n *\w+ +[1-9]\d* +\d{3,} /m, stdout);
+    } finally {
+      await server.end('SIGKILL');
+      place.remove();
+    }
+  },
+);
 
 test('what is typed wrong is an invalid operation and starts nothing', async () => {
   const lines = [

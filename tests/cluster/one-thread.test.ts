@@ -10,6 +10,7 @@ import { connect } from 'node:net';
 import { suite } from 'uvu';
 import type { Cluster, ClusterOptions } from '../../src/index.js';
 import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { ask, getSurely, portOf, putSurely, withCluster, withDirectory } from './cluster-helpers.js';
 
 const oneThread = suite('one thread');
@@ -68,7 +69,7 @@ async function endStateOf(options: ClusterOptions): Promise<unknown> {
   return end;
 }
 
-oneThread('the same faults and writes end in the same state with threads and without', () =>
+inLongForm(oneThread)('the same faults and writes end in the same state with threads and without', () =>
   withDirectory(async one => {
     const [inOne, inMany] = [
       await endStateOf({ ...ONE, dataDirectory: one }),

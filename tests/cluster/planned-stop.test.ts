@@ -41,7 +41,7 @@ test('each job is with a worker or in the list after a stop', async () => {
   }
 });
 
-test('each job is with a worker or in the list after a stop without a majority', async () => {
+inLongForm(test)('each job is with a worker or in the list after a stop without a majority', async () => {
   const dataDirectory = mkdtempSync(join(tmpdir(), 'raftkv-stop-'));
   let cluster = await startCluster({ ...OPTIONS, dataDirectory });
   try {

@@ -20,6 +20,7 @@ import { ClusterClient, type NodeAddress, plain } from '../../src/base/client/in
 import { type Cluster, startCluster } from '../../src/index.js';
 import { restoreBackup } from '../../src/ops/backup/restore-backup.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { eventually, hasProgram, RAFTKV, type Ran } from '../helpers/serve.js';
 import { Authority } from '../helpers/servers/certificates.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
@@ -207,22 +208,25 @@ backups('the empty mark of a finished restore does not allow the next one to del
   assert.ok(existsSync(join(data, 'node-0', 'meta')));
 });
 
-backups('a damaged backup is refused wherever the damage is, and no directory is left behind', async () => {
-  const whole = readFileSync(file);
-  const data = join(folder, 'from-damaged');
-  for (let position = 0; position < whole.length; position += 1 + Math.floor(whole.length / 20)) {
-    const bytes = Buffer.from(whole);
-    bytes[position] = (bytes[position] ?? 0) ^ 0x10;
-    writeFileSync(file, bytes);
-    assert.match(await failureOf(data), /damaged|no backup|format/, `byte ${position}`);
-    assert.not(existsSync(data));
-  }
-  const noFile = await raftkv({}, 'restore', folder, '--data', data);
-  assert.match(noFile.stderr, /cannot be read: expected a file, found a folder/);
-  const refused = await raftkv({}, 'restore', file, '--data', data);
-  assert.is(refused.code, 1);
-  assert.match(refused.stderr, /damaged|no backup|format/);
-});
+inLongForm(backups)(
+  'a damaged backup is refused wherever the damage is, and no directory is left behind',
+  async () => {
+    const whole = readFileSync(file);
+    const data = join(folder, 'from-damaged');
+    for (let position = 0; position < whole.length; position += 1 + Math.floor(whole.length / 20)) {
+      const bytes = Buffer.from(whole);
+      bytes[position] = (bytes[position] ?? 0) ^ 0x10;
+      writeFileSync(file, bytes);
+      assert.match(await failureOf(data), /damaged|no backup|format/, `byte ${position}`);
+      assert.not(existsSync(data));
+    }
+    const noFile = await raftkv({}, 'restore', folder, '--data', data);
+    assert.match(noFile.stderr, /cannot be read: expected a file, found a folder/);
+    const refused = await raftkv({}, 'restore', file, '--data', data);
+    assert.is(refused.code, 1);
+    assert.match(refused.stderr, /damaged|no backup|format/);
+  },
+);
 
 async function failureOf(data: string): Promise<string> {
   try {

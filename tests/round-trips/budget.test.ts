@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClientConnection } from '../../src/base/client/connection.js';
-import { casesOf } from '../helpers/long-form.js';
+import { casesOf, inLongForm } from '../helpers/long-form.js';
 import { atRate, type LongLinks, timeOf, withLongLinks } from './long-links.js';
 
 const CALLS = 200;
@@ -56,7 +56,7 @@ const LAYOUTS = [
   { nodes: 5, delayMs: 80, clients: 64, gapMs: 4 },
 ];
 
-for (const { nodes, delayMs, clients, gapMs } of casesOf(LAYOUTS, 2)) {
+for (const { nodes, delayMs, clients, gapMs } of casesOf(LAYOUTS, 1)) {
   test(`${nodes} nodes ${delayMs} ms apart, ${clients} connections: no call waits for another's round trip`, () =>
     withLongLinks({ nodes, delayMs }, async links => {
       for (const [place, node, trips] of placesOf(links)) {
@@ -73,28 +73,31 @@ for (const { nodes, delayMs, clients, gapMs } of casesOf(LAYOUTS, 2)) {
     }));
 }
 
-test('five regions: with every leader, a write takes the way to the leader and the round trip of its quorum', () =>
-  withLongLinks({ nodes: 5, delayMs: 1 }, async links => {
-    const delaysMs = [
-      [0, 16, 61, 71, 72],
-      [16, 0, 47, 84, 59],
-      [61, 47, 0, 132, 98],
-      [71, 84, 132, 0, 143],
-      [72, 59, 98, 143, 0],
-    ];
-    for (const [from, row] of delaysMs.entries())
-      for (const [to, ms] of row.entries()) if (ms > 0) await links.chaos(`delay ${from} ${to} ${ms}ms`);
-    for (const [leader, row] of delaysMs.entries()) {
-      if ((await links.cluster.waitForLeader()) !== leader) await links.chaos(`transfer ${leader}`);
-      const quorumMs = row.toSorted((one, other) => one - other)[2] ?? 0;
-      const measure = async (ms: number, node: number) => {
-        const connection = await links.connectTo(node);
-        const { medianMs } = await atRate(40, 100, () => connection.command(LOADS.writes()));
-        atMost(`leader ${leader}, client at ${node}`, medianMs / (2 * (ms + quorumMs)), 1.05);
-      };
-      await Promise.all(row.map(measure));
-    }
-  }));
+inLongForm(test)(
+  'five regions: with every leader, a write takes the way to the leader and the round trip of its quorum',
+  () =>
+    withLongLinks({ nodes: 5, delayMs: 1 }, async links => {
+      const delaysMs = [
+        [0, 16, 61, 71, 72],
+        [16, 0, 47, 84, 59],
+        [61, 47, 0, 132, 98],
+        [71, 84, 132, 0, 143],
+        [72, 59, 98, 143, 0],
+      ];
+      for (const [from, row] of delaysMs.entries())
+        for (const [to, ms] of row.entries()) if (ms > 0) await links.chaos(`delay ${from} ${to} ${ms}ms`);
+      for (const [leader, row] of delaysMs.entries()) {
+        if ((await links.cluster.waitForLeader()) !== leader) await links.chaos(`transfer ${leader}`);
+        const quorumMs = row.toSorted((one, other) => one - other)[2] ?? 0;
+        const measure = async (ms: number, node: number) => {
+          const connection = await links.connectTo(node);
+          const { medianMs } = await atRate(40, 100, () => connection.command(LOADS.writes()));
+          atMost(`leader ${leader}, client at ${node}`, medianMs / (2 * (ms + quorumMs)), 1.05);
+        };
+        await Promise.all(row.map(measure));
+      }
+    }),
+);
 
 test('values of 300 KB and small writes share a connection without further round trips', () =>
   withLongLinks({ delayMs: 80 }, async links => {

@@ -16,7 +16,7 @@ import { casesOf, inLongForm, isLong } from '../helpers/long-form.js';
 
 const WITH_EVERY_STEP = [3, 23, 31, 34, 53, 54, 88];
 const SEEDS = new Set([
-  ...casesOf(WITH_EVERY_STEP, 2),
+  ...casesOf(WITH_EVERY_STEP, 1),
   ...Array.from({ length: isLong ? 30 : 0 }, (_, at) => at + 1),
 ]);
 

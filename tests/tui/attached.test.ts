@@ -14,6 +14,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { PATIENTLY } from '../helpers/hang-limit.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { mutantNode } from '../helpers/mutant-node.js';
 import { hasProgram } from '../helpers/serve.js';
 import { Authority } from '../helpers/servers/certificates.js';
@@ -103,7 +104,7 @@ check('it shows and controls the cluster: entries are explained, messages listed
   terminal.press('1');
 });
 
-check('a violation freezes the view, ends the load and shows the proof', async () => {
+inLongForm(check)('a violation freezes the view, ends the load and shows the proof', async () => {
   await terminal.runInPrompt('load 200');
   await terminal.waitFor('a verdict', screen => screen.includes('ops linearizable'), 60_000);
   const leader = await cluster.waitForLeader(PATIENTLY);

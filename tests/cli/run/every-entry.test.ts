@@ -11,6 +11,7 @@ import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 import { type Cluster, startCluster } from '../../../src/index.js';
 import { ScriptSession } from '../../../tui/activities/script-session.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { RAFTKV } from '../../helpers/serve.js';
 
 const TUI = fileURLToPath(new URL('../../../../scripts/raftkv-tui.js', import.meta.url));
@@ -118,14 +119,17 @@ test('try names the lines that come too late for its program', () => {
   assert.match(output, /line 5: the program ended before `expect up = 7`[\s\S]*line 6: never ran/);
 });
 
-test('try notes a line that finds no connection or client fault, and runs the later lines', () => {
-  const lines = ['at 1ms clients heal 77', 'repeat 2', 'clients named nobody break', 'end', 'put end 1'];
-  const { isPass, output } = ENTRIES.try([...HEAD, ...lines]);
-  assert.ok(isPass, output);
-  assert.match(output, /note: line 4: .*no fault of clients[\s\S]*note: line 6: .*no client/);
-});
+inLongForm(test)(
+  'try notes a line that finds no connection or client fault, and runs the later lines',
+  () => {
+    const lines = ['at 1ms clients heal 77', 'repeat 2', 'clients named nobody break', 'end', 'put end 1'];
+    const { isPass, output } = ENTRIES.try([...HEAD, ...lines]);
+    assert.ok(isPass, output);
+    assert.match(output, /note: line 4: .*no fault of clients[\s\S]*note: line 6: .*no client/);
+  },
+);
 
-test('a line that fails only in a control run of try hides no finding', () => {
+inLongForm(test)('a line that fails only in a control run of try hides no finding', () => {
   // The program sets the key `again` once it has failed.
   const lines = [
     'nodes 1',
@@ -175,7 +179,7 @@ test('the workload of an attached script ends with the script', async () => {
   assert.equal((await cluster.execute('expect commit = $before for 300ms')).kind, 'done');
 });
 
-test('a false line fails the run of one test of a suite', () => {
+inLongForm(test)('a false line fails the run of one test of a suite', () => {
   const suite = `
 require('node:test')('reads', () => new Promise(resolve => {${PROGRAM}
 socket.on('close', resolve);

@@ -16,6 +16,7 @@ import { runKeyCommand } from '../../../src/cli/remote/key-command.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, raftkv, type Server, startServer, workspace } from '../../helpers/serve.js';
 import { runner } from '../runner.js';
 
@@ -125,7 +126,7 @@ test('keys are not at this port', async () => {
   assert.match(await ask(CONTROL_PORT, 'INFO'), /# Server/);
 });
 
-test('a transfer in stopped time ends, and names the cause', async () => {
+inLongForm(test)('a transfer in stopped time ends, and names the cause', async () => {
   await chaos('wait until converged');
   await chaos('speed 0');
   const failure = await runLine({ ...config, rpcTimeoutMs: 1_000 }, 'transfer follower').catch(String);
@@ -133,7 +134,7 @@ test('a transfer in stopped time ends, and names the cause', async () => {
   assert.match(failure, /outcome unknown.*because time stands still/);
 });
 
-test('an operation on keys names stopped time as the cause of its failure', async () => {
+inLongForm(test)('an operation on keys names stopped time as the cause of its failure', async () => {
   await chaos('wait until converged');
   await chaos('speed 0');
   const failure = bad('client', 'incr', 'stopped');

@@ -66,29 +66,32 @@ inLongForm(test)('a host that was down learns the changes, although every host t
   }),
 );
 
-test('a removed host does not come back: not with its data, not without, and not when its address is used again', () =>
-  withHosts({ nodesPerServer: 2 }, async hosts => {
-    await hosts.stop(C);
-    const refusal = await failureOf(hosts.at(A).removeHost(B));
-    assert.match(refusal, `refused: without host ${B}, only 2 of 4 voters would work`);
-    assert.match(refusal, `repair or remove host ${C} (nodes 4, 5)`);
-    await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`, `${C} 4,5 voter`);
-    await hosts.at(A).removeHost(C);
+inLongForm(test)(
+  'a removed host does not come back: not with its data, not without, and not when its address is used again',
+  () =>
+    withHosts({ nodesPerServer: 2 }, async hosts => {
+      await hosts.stop(C);
+      const refusal = await failureOf(hosts.at(A).removeHost(B));
+      assert.match(refusal, `refused: without host ${B}, only 2 of 4 voters would work`);
+      assert.match(refusal, `repair or remove host ${C} (nodes 4, 5)`);
+      await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`, `${C} 4,5 voter`);
+      await hosts.at(A).removeHost(C);
 
-    const empty = { dataDirectory: join(hosts.root, 'empty') };
-    const joining = hosts.start(C, empty);
-    const advice = `run raftkv hosts add ${C}`;
-    await eventually('the advice', async () => hosts.notices.find(text => text.includes(advice)));
-    await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`);
-    await hosts.at(B).addHost(C);
-    await joining;
-    await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`, `${C} 4,5 voter`);
+      const empty = { dataDirectory: join(hosts.root, 'empty') };
+      const joining = hosts.start(C, empty);
+      const advice = `run raftkv hosts add ${C}`;
+      await eventually('the advice', async () => hosts.notices.find(text => text.includes(advice)));
+      await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`);
+      await hosts.at(B).addHost(C);
+      await joining;
+      await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`, `${C} 4,5 voter`);
 
-    await hosts.stop(C);
-    assert.match(await failureOf(hosts.start(C)), `host-removed: host ${C} was removed from its cluster`);
-    await hosts.stop(A, B);
-    assert.match(await failureOf(hosts.start(C)), 'host-removed');
-  }));
+      await hosts.stop(C);
+      assert.match(await failureOf(hosts.start(C)), `host-removed: host ${C} was removed from its cluster`);
+      await hosts.stop(A, B);
+      assert.match(await failureOf(hosts.start(C)), 'host-removed');
+    }),
+);
 
 inLongForm(test)('a host that is killed while it joins can finish, or be removed', () =>
   withHosts({}, async hosts => {

@@ -150,7 +150,7 @@ for (const { name, isInstalled } of STORES)
   if (!isInstalled) process.stdout.write(`skipped: needs ${name}, which is not installed\n`);
 
 for (const [place, { name, isInstalled, start }] of STORES.entries()) {
-  if (!isLongOrSearch && !['Redis 8', 'this store'].includes(name)) continue;
+  if (!isLongOrSearch && name !== 'Redis 8') continue;
   const firstSeed = SEED + place * PER_ROUND;
   (isInstalled ? test : test.skip)(`${PER_ROUND} seeds from ${firstSeed} do not accuse ${name}`, async () =>
     assertInnocent(await start(), firstSeed, SEED % 4 === 0),

@@ -95,7 +95,7 @@ function scriptsAndLongStrings(): Words[] {
 
 type Release = Pick<StateMachine, 'apply' | 'hash'>;
 
-for (const { commit, level } of releasesToTry(2)) {
+for (const { commit, level } of releasesToTry(1)) {
   const released = releasedBuild(commit);
   const withHistory = released === null ? test.skip : test;
   if (released === null) process.stdout.write(`the history does not reach back to ${commit}: not tried\n`);

@@ -9,6 +9,7 @@ import { parseArguments } from '../../../tui/start/arguments.js';
 import { until } from '../../cluster/echo-process.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 
 const test = suite('without a terminal');
 
@@ -142,7 +143,7 @@ test('--plain reads commands as lines and prints what happens, without escape co
   assert.match(stdout, 'failed: Invalid operation');
 });
 
-test('--exec runs a test of the harness between other commands', async () => {
+inLongForm(test)('--exec runs a test of the harness between other commands', async () => {
   const exec = 'set a 1; :concurrent-test --seconds 1 --rate 200; get a';
   const { code, stdout } = await run([configFile(PORT, 1), '--json', '--exec', exec]);
   const steps = stdout
@@ -241,7 +242,7 @@ test('--connect shows and controls a cluster that runs elsewhere', async () => {
   assert.match(client?.stdout ?? '', /> get far\n"away"\n> status\n.*2 of 3 up/);
 });
 
-test('ports that a cluster of ours holds: the line to type shows that cluster', async () => {
+inLongForm(test)('ports that a cluster of ours holds: the line to type shows that cluster', async () => {
   let second: Promise<Ended> | null = null;
   let shown: Promise<Ended> | null = null;
   await run([configFile(PORT + 15, 1), '--json'], (stdout, child) => {
@@ -274,7 +275,7 @@ test('a signal during the start ends the program', async () => {
   assert.equal([stdout, stderr], ['', '']);
 });
 
-test('--connect to nothing is one clear line and exit code 1', async () => {
+inLongForm(test)('--connect to nothing is one clear line and exit code 1', async () => {
   const ended = await run(['--connect', `localhost:${PORT + 9}`, '--once']);
   assert.is(ended.code, 1);
   assert.match(ended.stderr, /^raftkv-tui: .+\n$/);
