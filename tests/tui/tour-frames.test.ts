@@ -52,6 +52,9 @@ function assertFrame(state: State): void {
   assert.not.match(picture, /^┃[^┃\n]*…|^ client.*…$|\d of 5 nodes/m, `something is cut\n${frame}`);
   if (tour.visible?.includes('values'))
     assert.is(picture.match(/(?:"\w+"|\(none\))(?=.*┃)/g)?.length, status.nodes.length, frame);
+  assert.not.match(picture, /n\d loading/, frame);
+  if (tour.visible?.includes('logs')) shows('digit = term');
+  if (tour.visible?.includes('snapshots')) shows('· = in the snapshot');
   // An explanation also speaks of what has not happened yet.
   const facts = tour.state === 'asking' ? tour.caption : (tour.result ?? '');
   for (const [words, evidence] of EVIDENCE) {

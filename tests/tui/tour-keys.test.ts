@@ -13,7 +13,7 @@ test('a text and an open call stay until a key, and going back shows each page a
   withScene(['scene own-memory'], async screen => {
     await pressInTurn(screen, 'left');
     await delay(20_000);
-    assert.match(screen.text(), 'Press Enter to see it happen');
+    assert.match(screen.text(), 'Press Enter to continue');
     await pressInTurn(screen, 'enter');
     const first = pageOf(screen);
     assert.match(first, /will be cut off[\s\S]*Result: n\d is cut off/);

@@ -41,7 +41,7 @@ function upPart(status: ClusterStatus, block: WriteBlock | null): Row {
     case 'no-quorum':
       return [inverse(` NO QUORUM: ${block.reachable} reachable, ${status.quorum} needed `, 'bad')];
     case 'entries-blocked':
-      return because('new entries blocked');
+      return because('commits blocked');
     case 'filtered':
       return because('messages filtered');
     case 'disks':

@@ -38,7 +38,7 @@ function endingOf(
     case 'reading':
       if (guess === 'wrong') return [styled(`Wrong answer: “${belief}” is a myth.`, 'warning')];
       return [
-        guess === 'right' ? styled('Right answer.', 'good') : styled('Press Enter to see it happen.', 'dim'),
+        guess === 'right' ? styled('Right answer.', 'good') : styled('Press Enter to continue.', 'dim'),
       ];
     case 'acting':
       return [styled('Happening now …', 'dim')];

@@ -73,12 +73,27 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const followed = followedCopies(state).map(({ entry }) => entry);
   const marked = followed.length > 0 ? followed : ownEntries(state.events);
   const hasLoad = state.check !== null;
-  const picture = new LogPicture({ status, theme, cursor, marked, hasLoad, width: room, isBoxed });
+  const isSceneCursor = entryCursor(state) === null;
+  const picture = new LogPicture({
+    status,
+    theme,
+    cursor,
+    isSceneCursor,
+    marked,
+    hasLoad,
+    width: room,
+    isBoxed,
+  });
   const at = nodes.findIndex(({ node }) => node === state.node);
   const start = windowStart(at, nodes.length, height - 1);
   const isCut = nodes.length >= height;
   // Captions name the commit index, and the title may have no room for it.
-  const hasCommitLine = state.tour !== null && height > nodes.length * (isBoxed ? BOX_SIZE : 1) + 1;
+  const freeRows = height - 1 - nodes.length * (isBoxed ? BOX_SIZE : 1);
+  const hasCommitLine = state.tour !== null && freeRows > 0;
+  const meanings = state.tour?.visible?.includes('snapshots')
+    ? [`${theme.glyphs.none} = in the snapshot`, `${theme.glyphs.ellipsis} = not drawn`]
+    : ['digit = term', ...(theme.level > 0 ? ['filled = uncommitted'] : [])];
+  const footer = [`committed up to ${status.commit}`, ...(isWide ? [meanings.join(', ')] : meanings)];
   const legend = legendOf(width >= MIN_EXPLAINED_WIDTH, marked.length > 0 ? theme.glyphs.entry : null);
   return (
     <Panel
@@ -122,7 +137,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
           </Box>
         );
       })}
-      {hasCommitLine && <Line as="dim">{` committed up to ${status.commit}`}</Line>}
+      {hasCommitLine && <Picture rows={footer.slice(0, freeRows).map(text => [span(` ${text}`, 'dim')])} />}
     </Panel>
   );
 }

@@ -117,6 +117,7 @@ function ringOf(
   return {
     canvas,
     nodes: [...places.keys()],
+    centre: node => boxAt(node).centre,
     path,
     lostPath,
     sharesIsland: (one, other) => frameOf(one) === frameOf(other),

@@ -56,6 +56,8 @@ interface LogOptions {
   readonly status: ClusterStatus;
   readonly theme: Theme;
   readonly cursor: EntryAt | null;
+  /** Whether a scene has set the cursor. It then fills no committed entry, because the legend gives filling a meaning. */
+  readonly isSceneCursor?: boolean;
   /** The entries of the user's writes. The first ones stay in view. */
   readonly marked: readonly EntryPosition[];
   /** Whether a load appends entries all the time. Its older entries are then folded. */
@@ -171,7 +173,7 @@ export class LogPicture {
   }
 
   #entry(node: NodeStatus, index: number): Span {
-    const { status, theme, cursor, marked } = this.#options;
+    const { status, theme, cursor, marked, isSceneCursor } = this.#options;
     const term = termAt(node, index);
     const { raft } = node;
     const isSelected = cursor?.node === node.node && cursor.index === index;
@@ -182,7 +184,8 @@ export class LogPicture {
     }
     const isMarked = marked.some(one => one.index === index && one.term === term);
     const digit = isMarked ? theme.glyphs.entry : String(term % 10);
-    if (isSelected) return inverse(digit, 'focus');
+    if (isSelected)
+      return isSceneCursor && index <= raft.commit ? span(digit, 'focus') : inverse(digit, 'focus');
     const leader = leaderOf(status);
     if (leader !== undefined && leader !== node && contradicts(leader, index, term))
       return inverse(digit, 'bad');

@@ -12,9 +12,10 @@ import type { Size } from '../layout/frame-size.js';
 import { followedCopies, steppedRecord } from '../state/following.js';
 import { isRecorded } from '../state/overview.js';
 import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.js';
+import { activityOf } from '../state/samples.js';
 import type { State } from '../state/state.js';
 import { entriesBehind } from './log.js';
-import { nodeLook, timerLeft } from './node-look.js';
+import { lookOf, nodeLook, timerLeft } from './node-look.js';
 import { valueText } from './replica-table.js';
 import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.js';
 import { bar } from './sparkline.js';
@@ -172,7 +173,8 @@ export function sceneLabelRows(
   size: Size,
 ): readonly Row[] {
   const { state, theme } = view;
-  const { glyph, word, style } = nodeLook(node);
+  // A restarted node is "loading" until it learns of a commit, but the captions speak of its role.
+  const { glyph, word, style } = node.phase === 'loading' ? lookOf(activityOf(node)) : nodeLook(node);
   const isWide = size.width >= MIN_ROLE_WIDTH;
   const title = [
     span(state.node === node.node ? theme.glyphs.selected : '', 'focus'),
@@ -182,10 +184,11 @@ export function sceneLabelRows(
     part => partSpan(view, node, part, size.width) ?? [],
   );
   const rows: Row[] = [title, ...parts.map(part => [part])];
+  const width = size.width + 1 + Number(state.node === node.node);
   // Join rows from the bottom until the label is low enough.
   for (let at = rows.length - 2; at >= 0 && rows.length > size.height; at--) {
     const joined = [...(rows[at] ?? []), span(', ', 'dim'), ...(rows[at + 1] ?? [])];
-    if (rowWidth(joined) <= size.width + 1) rows.splice(at, 2, joined);
+    if (rowWidth(joined) <= width) rows.splice(at, 2, joined);
   }
-  return rows.slice(0, size.height).map(row => fitRow(row, size.width + 1));
+  return rows.slice(0, size.height).map(row => fitRow(row, width));
 }

@@ -21,6 +21,7 @@ const HEAD = 0.72;
 
 export interface Ring {
   readonly canvas: Braille;
+  readonly centre: (node: number) => Dot;
   readonly nodes: readonly number[];
   /** Returns the ends of the line between two labels. */
   readonly path: (from: number, to: number) => readonly [Dot, Dot];
@@ -77,13 +78,15 @@ export function drawTraffic(
 }
 
 /** Connects each follower with its leader. This replaces the traffic in a trace, which has no rates, and while the tour waits. */
-export function drawFollowers({ canvas, nodes, path, sharesIsland, status }: Ring, { theme }: View): void {
+export function drawFollowers(ring: Ring, { theme }: View): void {
+  const { canvas, nodes, centre, path, sharesIsland, status } = ring;
   const raftOf = (node: number) => (status.nodes[node]?.state === 'up' ? status.nodes[node].raft : null);
   for (const node of nodes) {
     const leader = raftOf(node)?.leader ?? node;
     if (leader === node || raftOf(leader)?.role !== 'leader' || !sharesIsland(leader, node)) continue;
     const [start, end] = path(leader, node);
-    canvas.line(start, end, 'border', 0, 1, 2);
+    // The labels cover both ends. A line between the edges of close labels would be too short to see.
+    canvas.line(centre(leader), centre(node), 'border', 0, 1, 2);
     if (status.links[leader * status.nodes.length + node]?.faults.drop === 1)
       drawMark(canvas, start, end, 0.5, theme.glyphs.cut, 'bad');
   }

@@ -39,11 +39,14 @@ export const ELECTION: Scene = {
         caption: () =>
           `n${old} has won term ${term}, and a leader sends a heartbeat every ${heartbeatMs} ms. Each election begins a new term, and a term has at most ` +
           `one leader. Next, n${old} will be killed. The follower whose timer runs out first becomes a candidate and asks the others for votes.`,
-        result: () => `n${old} is down. n${next} asked for votes, and won the election of term ${term}.`,
+        result: () =>
+          `n${old} is down. n${next} asked for votes, and won the election of term ${term} as soon as it had a majority.`,
         act: async () => {
           await stage.run(`kill ${old}`);
           await stage.until(`term > ${term}`);
           await stage.until(`leader is not ${old}`);
+          // The next heartbeat tells the followers that the leader's empty entry is committed.
+          await stage.settle();
           const status = await stage.status();
           next = leaderOf(status);
           term = status.term;
@@ -56,7 +59,7 @@ export const ELECTION: Scene = {
         ],
         caption: () =>
           `n${next} received votes from a majority and leads in term ${term}. Each node votes only once per term, so there cannot be ` +
-          'two winners (Election Safety, §5.2 of the Raft paper). Writes continue.',
+          'two winners (Election Safety, §5.2 of the Raft paper). A new leader first appends an empty entry. Next, a client writes.',
         result: () => `n${next} has copied a write to its followers, and a majority has stored it.`,
         act: () => stage.run('put tour:election hello', 'wait 400ms'),
       },
@@ -72,7 +75,7 @@ export const ELECTION: Scene = {
           belief: 'a leader that restarts leads again',
         },
         caption: () =>
-          `n${old} restarts with the data on its disk. It receives a heartbeat of the newer term, and becomes a follower.`,
+          `n${old} restarts with the log that it had stored. It receives a heartbeat of the newer term, and becomes a follower.`,
         result: () => `n${old} runs again, as a follower. It has received the entries that it missed.`,
         act: async () => {
           await stage.run(`revive ${old}`);

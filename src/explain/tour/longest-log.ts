@@ -50,8 +50,8 @@ export const LONGEST_LOG: Scene = {
       {
         claims: () => [{ node: long, is: 'down', lastIndex: length }],
         caption: () =>
-          `n${long} has ${length} entries. The others elect a new leader, which commits one write in the new term. Then this leader is ` +
-          'killed too.',
+          `n${long} has ${length} entries. The others elect a new leader, which commits its empty entry and one write. Then this leader is ` +
+          'killed too, and the network drops all pre-votes to delay the next election.',
         result: () => `n${next} committed a write in term ${term}, and is down too. No node leads.`,
         act: async () => {
           await stage.until(`leader is not ${long}`);
@@ -71,7 +71,8 @@ export const LONGEST_LOG: Scene = {
       },
       {
         caption: () =>
-          `n${long} restarts, and is the only node that may ask for votes. Its log has ${length} entries, the logs of the others have ${others}.`,
+          `n${long} restarts and asks for pre-votes. The requests of the others (◌) are still dropped. ` +
+          `n${long} has ${length} entries, and the others have ${others}.`,
         claims: () => [
           { node: long, is: 'down', lastIndex: length },
           { node: next, is: 'down' },
@@ -84,7 +85,7 @@ export const LONGEST_LOG: Scene = {
           belief: 'the longest log wins',
         },
         entry: () => ({ node: long, index: length }),
-        result: () => `${refusal} From the refusals n${long} learned of term ${term}.`,
+        result: () => `${refusal} n${long} learned of term ${term} from the refusal, and was not elected.`,
         act: async () => {
           await stage.run(`revive ${long}`, `filter ${long} * PreVote off`);
           // There is no leader, and no other node can ask for votes. Only a refusal can tell it the newer term.
@@ -103,7 +104,7 @@ export const LONGEST_LOG: Scene = {
         ],
         caption: () =>
           'The others refused, because their last entry has a newer term. The length of the logs counts only if both end in the same ' +
-          'term (§5.4.1). Next, the others may become candidates, too.',
+          'term (§5.4.1). Next, the network heals, and all nodes run again.',
         result: () => `Another node leads, and n${long} has replaced its last entries.`,
         act: async () => {
           await stage.run('heal');

@@ -43,7 +43,7 @@ export const MINORITY_LEADER: Scene = {
           `${minority.length === 1 ? `n${old} is alone` : `${nodeNames(minority)} are no majority`}. n${old} appends a write to its log, but cannot commit it. ` +
           'The client has to wait.',
         result: () =>
-          `n${old} has appended the write, but has not committed it. Meanwhile, the majority has elected n${next}.`,
+          `n${old} has appended the write, but has not committed it. The majority has elected n${next}, which begins its term with an empty entry.`,
         act: async () => {
           written = raftOf(await stage.status(), old).lastIndex + 1;
           stage.start(`try via ${old} put tour:side minority`);
@@ -60,7 +60,7 @@ export const MINORITY_LEADER: Scene = {
           `The majority has elected n${next} in a newer term. Of the two leaders, only n${next} can ` +
           `commit. When its clock runs again, n${old} notices that no majority replies, and steps down.`,
         result: () =>
-          `n${next} has committed a write. n${old} has stepped down, and refuses clients. The outcome of its write is unknown.`,
+          `n${next} has committed a write. n${old} refuses clients, because its side has no leader now. The outcome of its write is unknown.`,
         act: async () => {
           await stage.run(`via ${next} put tour:side majority`, `clock ${old} 0`);
           await stage.until(`node ${old} is not leader`);
@@ -74,7 +74,7 @@ export const MINORITY_LEADER: Scene = {
         claims: () => [{ node: old, isCutOff: true, uncommitted: written }],
         visible: ['logs', 'values'],
         caption: () =>
-          'Next, the partition ends. The minority learns of the newer term and receives the writes of the majority.',
+          'Next, the partition ends. The minority follows the new leader and receives the writes of the majority.',
         result: () => `n${old} has replaced its uncommitted entry with the entries of the majority.`,
         act: async () => {
           await stage.restore();

@@ -63,8 +63,8 @@ export const NOT_EVERYWHERE: Scene = {
       {
         claims: lacking,
         caption: () =>
-          'The write was acknowledged. Any two majorities share a node, so every later leader needs the vote of a node that has the entry (§5.4.1). ' +
-          RULES.upToDate,
+          'Any two majorities share a node, so every later leader needs the vote of a node that has the entry (§5.4.1). ' +
+          `${RULES.upToDate} Next, a client reads.`,
         result: () => 'A read returns “enough”, although not all nodes have it.',
         act: () => stage.read('tour:majority', 'enough'),
       },

@@ -83,14 +83,14 @@ export const OLD_TERM: Scene = {
     return [
       {
         caption: () =>
-          'A leader appends five large writes to its log, and is killed before another node has them. Watch the first write. The other four only fill ' +
-          'a message, so that the old entry will travel without newer ones.',
+          'A client deletes a key, and then sends five large writes. The leader appends them, and is killed before another node has them. ' +
+          'Only four fit into one message, so the first will later travel without newer entries.',
         entry: () => (index === 0 ? null : { node: first, index }),
-        result: () => `n${first} is down. No other node has its entry ${index}.`,
+        result: () => `n${first} is down. No other node has its entry ${index}, the first large write.`,
         act: async () => {
           const writes = Array.from(
             { length: IN_ONE_MESSAGE + 1 },
-            () => `put tour:old ${'x'.repeat(VALUE_BYTES)}`,
+            (_, at) => `put tour:old ${`write${at + 1}-`.padEnd(VALUE_BYTES, 'x')}`,
           );
           ({ node: first, index, term } = await writeAlone(stage, writes, { prepare: ['del tour:old'] }));
           await stage.run('wait 300ms', 'filter * * AppendEntries', `kill ${first}`);
@@ -101,8 +101,8 @@ export const OLD_TERM: Scene = {
         claims: () => [{ node: first, is: 'down', uncommitted: index }],
         entry: () => ({ node: first, index }),
         caption: () =>
-          `n${first} is down. Its log has entry ${index} of term ${term}. Another node is elected, writes an entry of its own term at the same ` +
-          'index, and is killed before another node has this entry.',
+          `n${first} is down. Its log has entry ${index} of term ${term}. Another node is elected, appends the empty entry of its own term at the same ` +
+          'index, and is killed before another node has this entry. Any node that the scene does not need is killed too.',
         result: () => `n${players().rival} was elected, wrote its own entry ${index}, and is down too.`,
         act: async () => {
           await stage.until(`leader is not ${first}`);
@@ -120,8 +120,8 @@ export const OLD_TERM: Scene = {
         ],
         entry: () => ({ node: first, index }),
         caption: () =>
-          `That node was n${players().rival}.${players().bystanders.length === 0 ? '' : ` The scene does not need ${nodeNames(players().bystanders)}.`} Next, n${first} restarts and is elected again, because no running node has a log that is more up to ` +
-          `date. It sends its old entries from ${index} on (term ${term}), but no entry of its new term yet.`,
+          `Next, n${first} restarts and is elected again, because no running node has a log that is more up to ` +
+          `date. Only one message gets through to each follower, with old entries of term ${term}. The empty entry of the new term stays on n${first}.`,
         result: () =>
           `n${first} leads again, and has copied its old entry ${index} to ${nodeNames(players().copies)}.`,
         act: async () => {
@@ -174,8 +174,8 @@ export const OLD_TERM: Scene = {
       {
         claims: () => [{ committed: index }, { node: first, is: 'down', uncommitted: index }],
         caption: () =>
-          'The entry is gone, although a majority had it. If the leader had committed it, a write would be lost. An entry of the leader’s own ' +
-          'term on a majority is safe: that majority refuses every candidate that lacks it.',
+          'Committing the old entry would have lost a write. An entry of the leader’s own ' +
+          'term on a majority is safe: that majority refuses every candidate that lacks it. Next, the killed nodes restart.',
         result: () => 'All nodes run again. None has the old entry.',
         act: async () => {
           await stage.restore();

@@ -54,9 +54,10 @@ export const OWN_MEMORY: Scene = {
       {
         claims: () => [{ node: old, is: 'leader', isCutOff: true }],
         caption: () =>
-          'Before a leader answers a read, a majority must confirm that it still leads (§8). A lease reuses a recent confirmation, but ' +
-          `relies on the clocks. Next, the clock of n${old} runs again.`,
-        result: () => `n${old} has stepped down. The reply to the read was not 100, but “${answer}”.`,
+          'Before a leader answers a read, a majority must confirm that it still leads (§8). ' +
+          `n${old} gets no such confirmation, so the read waits. Next, the clock of n${old} runs again.`,
+        result: () =>
+          `n${old} has stepped down, and does not know of n${next}. So its reply to the read was not 100, but “${answer}”.`,
         act: async () => {
           await stage.run(`clock ${old} 0`);
           const result = await read;
@@ -68,8 +69,8 @@ export const OWN_MEMORY: Scene = {
       },
       {
         claims: () => [{ node: old, isCutOff: true }],
-        caption: () => `Next, the partition ends. n${old} becomes a follower and receives the new balance.`,
-        result: () => `n${old} is a follower, and has the balance of 90.`,
+        caption: () => `Next, the partition ends. n${old} hears from n${next} and receives the new balance.`,
+        result: () => `n${old} follows the new leader, and has the balance of 90.`,
         act: async () => {
           await stage.restore();
           await stage.run(`expect value of tour:balance at ${old} is 90`);

@@ -26,8 +26,8 @@ export const REPLICATION: Scene = {
     return [
       {
         caption: () =>
-          'The leader appends each write to its log and sends the entry to all nodes. When a majority has an entry of the current term, ' +
-          'the entry is committed and the client gets its reply. The Log panel shows one cell per entry, with the last digit of its term.',
+          'A new leader appends an empty entry to its log, and then one entry per write. It sends each entry to all nodes. When a majority has an entry of the current term, ' +
+          'the entry is committed and the client gets its reply. Next, a client writes a few times.',
         result: () => `All nodes have the same ${end} entries, and all of them are committed.`,
         act: async () => {
           await stage.restore(...NUMBERS.map(number => `put tour:log ${number}`));
@@ -40,8 +40,9 @@ export const REPLICATION: Scene = {
         claims: () => [{ committed: end, isWhole: true }],
         entry: () => ({ node: old, index: hasOrphans ? end + 1 : end }),
         caption: () =>
-          `Next, the entries of n${old} will be dropped. Only its heartbeats arrive. ${ORPHANS} more writes stay uncommitted at the end ` +
-          'of its log. No client gets a reply for them.',
+          `Next, a filter drops the messages that carry the entries of n${old} (AppendEntries). Another prevents elections (PreVote). ` +
+          `${ORPHANS} more writes stay uncommitted at the end ` +
+          'of the leader’s log, and their clients wait.',
         result: () => `Only n${old} has the entries from ${end + 1} on. They are not committed.`,
         act: async () => {
           const writes = NUMBERS.map(number => `put tour:log "lost ${number}"`);
@@ -76,14 +77,14 @@ export const REPLICATION: Scene = {
         ],
         question: {
           text: () =>
-            `n${old} is still cut off. It has entries from ${end + 1} on that the new leader, n${next}, does not have. Will n${old} delete them from its disk when the links heal?`,
+            `n${old} is still cut off. It has entries from ${end + 1} on that the new leader, n${next}, does not have. Will n${old} delete them from its log when the links heal?`,
           answer: true,
           belief: 'an entry in a log stays there',
         },
         entry: () => ({ node: old, index: end + 1 }),
         caption: () =>
           `Next, the links heal. For each follower, n${next} finds the last entry that both logs share (§5.3). The follower deletes its entries ` +
-          `after it and receives those of the leader. The marked cells of n${old} change their term.`,
+          `after it and receives those of the leader. Watch the log of n${old}.`,
         result: () => `n${old} has replaced its uncommitted entries with those of n${next}.`,
         act: async () => {
           await stage.run('heal');

@@ -1,5 +1,5 @@
 /**
- * Scene: a node is so far behind that the leader's log no longer contains the missing entries.
+ * Scene: a node is so far behind that the leader's log no longer contains all missing entries.
  *
  * @module
  */
@@ -47,9 +47,9 @@ export const SNAPSHOT: Scene = {
         claims: () => [{ node: away, is: 'down', lastIndex: last }],
         caption: () =>
           `n${away} is down, and its log ends at index ${last}. Many writes later, the leader stores its state as a snapshot and deletes ` +
-          'log entries that the snapshot covers (§7).',
+          'its oldest log entries (§7). It keeps the recent ones for followers that are only a little behind.',
         result: () =>
-          `The leader has a snapshot up to index ${snapshot}, and has deleted the entries that n${away} needs.`,
+          `The leader has a snapshot up to index ${snapshot}, and has deleted the first entries that n${away} needs.`,
         act: async () => {
           for (let round = 1; ; round++) {
             await writeMany(stage, round);
@@ -74,7 +74,8 @@ export const SNAPSHOT: Scene = {
         caption: () =>
           `n${away} restarts. The leader’s log no longer contains the missing entries. The leader therefore sends its snapshot up to ` +
           `index ${snapshot}, and then the entries after it.`,
-        result: () => `n${away} has installed the snapshot, and has caught up.`,
+        result: () =>
+          `n${away} has installed the snapshot, and has caught up: its log ends at the same index as the others.`,
         act: async () => {
           await stage.run(`revive ${away}`);
           await stage.until(`snapshot of ${away} > ${last}`);

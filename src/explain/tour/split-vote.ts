@@ -69,7 +69,7 @@ export const SPLIT_VOTE: Scene = {
         visible: ['terms', 'timers'],
         caption: () =>
           'Election timers are random, so usually one node asks for votes first. Here the leader is killed, and all messages are held ' +
-          'back. Each node asks whether the others would vote for it (◌, the pre-vote).',
+          'back (“clog”). Each node asks whether the others would vote for it (◌, the pre-vote).',
         result: () =>
           'The leader is down. All other nodes have asked for a pre-vote, and their messages are held back.',
         act: async () => {
@@ -92,7 +92,8 @@ export const SPLIT_VOTE: Scene = {
         caption: () =>
           `Next, the messages are delivered, with a delay of ${delayMs} ms. All nodes become candidates (◐) at the same moment and vote for ` +
           'themselves. No node has a vote left for another one.',
-        result: () => `The votes of term ${split} were split, and all its candidates have given up.`,
+        result: () =>
+          `The votes of term ${split} were split. The candidates refused each other, and have given up that role.`,
         act: async () => {
           let attempts = 0;
           // One candidate may still win by chance.
@@ -111,6 +112,7 @@ export const SPLIT_VOTE: Scene = {
         act: async () => {
           await stage.run('heal');
           await stage.until('leader');
+          await stage.settle();
           await stage.run(`expect term > ${split}`);
         },
       },
@@ -118,7 +120,7 @@ export const SPLIT_VOTE: Scene = {
         claims: () => [{ hasLeader: true, termAtLeast: split + 1 }],
         panel: 'roles',
         caption: () =>
-          'There is a leader again. For a moment, the cluster could not accept writes. No data was lost.',
+          'There is a leader again. For a moment, the cluster could not accept writes. No data was lost. Next, the killed node restarts.',
         result: () => `All nodes run, and follow the same leader. Term ${split} never had one.`,
         act: async () => {
           await stage.restore();

@@ -50,7 +50,7 @@ export const STALE_READ: Scene = {
   panel: 'nodes',
   visible: ['values'],
   key: KEY,
-  end: 'the checker proved that an outdated value was a wrong reply',
+  end: 'a read succeeded, but its outdated value was a wrong reply',
   play: stage => {
     let behind = 0;
     let proof = '';
@@ -78,7 +78,8 @@ export const STALE_READ: Scene = {
         claims: () => [{ committed: written }],
         caption: () =>
           `Next, n${behind} will be cut off, and the price changes from 1 to 2. Then client 2 reads the price from n${behind}, which does not ask the leader.`,
-        result: () => `The price is 2, but n${behind} has replied 1.`,
+        result: () =>
+          `The price is 2, but n${behind} has replied 1. The client saw no error (✓), so it cannot tell that the value is old.`,
         act: async () => {
           await stage.run(`isolate ${behind}`);
           history.push(await call(stage, `via leader put ${KEY} 2`, { client: 1, op: 'put', value: '2' }));
@@ -94,11 +95,11 @@ export const STALE_READ: Scene = {
         claims: () => [{ node: behind, isCutOff: true }],
         question: {
           text: () =>
-            `n${behind} replied 1, the last price that it had committed. Are the three calls linearizable?`,
+            `n${behind} replied 1, the last price that it had committed. Are the two writes and this read linearizable?`,
           answer: false,
           belief: 'any value once written is a correct read',
         },
-        caption: () => `The checker finds that the calls are not linearizable. ${proof}`,
+        caption: () => `The calls are not linearizable. ${proof} Next, a client asks the leader.`,
         result: () => 'A read through the leader returns 2, the only correct reply.',
         act: () => stage.read(KEY, '2'),
       },
@@ -106,7 +107,7 @@ export const STALE_READ: Scene = {
         claims: () => [{ node: behind, isCutOff: true }],
         caption: () =>
           'A node returns its own copy only to clients that have sent READONLY. For other clients, it asks the leader for the commit index, ' +
-          'applies the log up to that index, and then replies.',
+          'applies the log up to that index, and then replies. Next, the partition ends.',
         result: () => `n${behind} is connected again, and has the price 2.`,
         act: async () => {
           await stage.restore();

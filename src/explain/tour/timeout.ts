@@ -22,7 +22,8 @@ export const TIMEOUT: Scene = {
     return [
       {
         caption: () =>
-          'A client writes to the leader. The other nodes store the entry on disk, but their replies to the leader are lost.',
+          'A client writes “open”, and then “placed”. All nodes store “placed”, but a filter drops the followers’ replies (AppendEntriesReply). ' +
+          'Another filter prevents elections (PreVote).',
         entry: () => (index === 0 ? null : { node: old, index }),
         result: () => `All nodes have entry ${index}, but n${old} has not committed it.`,
         act: async () => {
@@ -67,8 +68,8 @@ export const TIMEOUT: Scene = {
       {
         claims: () => [{ committed: index }, { node: old, is: 'down', uncommitted: index }],
         caption: () =>
-          `The write did not fail: n${next} committed it together with the first entry of its own term. After a timeout the outcome is unknown, ` +
-          'and a retry can execute the write twice.',
+          `The write did not fail: n${next} committed it together with the empty entry of its own term. After a timeout the outcome is unknown, ` +
+          `and a retry can execute the write twice. Next, n${old} restarts.`,
         result: () => `n${old} runs again, and has applied the write too.`,
         act: async () => {
           await stage.restore();

@@ -102,7 +102,7 @@ inLongForm(test)(
     }
     await until(page, `${isWaiting} && /Will they vote for n\\d/.test(${text})`);
     await page.keyboard.press('1');
-    await until(page, `${isWaiting} && /only node that may ask for votes/.test(${text})`);
+    await until(page, `${isWaiting} && /restarts and asks for pre-votes/.test(${text})`);
     await page.keyboard.press(' ');
     await until(page, `/The answer is no.*the longest log wins.*The others refused/.test(${text})`);
     const askedAt = await secondsOf(page);

@@ -209,7 +209,7 @@ step('the mouse is reported only while it is on, and a click selects', async ter
 
 step('a scene of the tour is stepped with its keys, and ended with the cluster in order', async terminal => {
   await terminal.runInPrompt('scene election');
-  await terminal.waitFor('the first step', screen => screen.includes('Press Enter to see'));
+  await terminal.waitFor('the first step', screen => screen.includes('Press Enter to continue'));
   terminal.press('Enter');
   await terminal.waitFor('its result', screen => screen.includes('Result:'));
   terminal.press('Right');
