@@ -61,4 +61,34 @@ test('a typed call has one line from its start to its whole reply, above the pro
     }
   }));
 
+test('a call has one line, however the user has quoted it, and however long it is', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    const screen = new LiveScreen(cluster, 80, 24);
+    try {
+      for (const line of ['set a "b"', `set b '{"c": 1}'`, 'set  c  1', `set d ${'x'.repeat(300)}`]) {
+        await screen.reply(line);
+        await screen.shows(/client → n\d {2}set .* → ✓ OK, index/);
+      }
+      await screen.reply('as ann start blpop jobs 1');
+      const text = await screen.shows(/you reply of ann[\s\S]*ann → n\d {2}blpop jobs 1 → ✓/);
+      assert.not.match(text, 'reply of ann →');
+    } finally {
+      await screen.close();
+    }
+  }));
+
+test('a reply does not replace the line of another call with the same words', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    const screen = new LiveScreen(cluster, 80, 24);
+    try {
+      await screen.reply('rpush jobs a');
+      await screen.reply('typo rpush jobs a');
+      await screen.shows(/client → n\d {2}rpush jobs a → ✓/);
+      screen.run('blpop jobs 0\nblpop jobs 0');
+      await screen.shows(/blpop jobs 0 → ✓.*\n.*blpop jobs 0 {2}waiting/);
+    } finally {
+      await screen.close();
+    }
+  }));
+
 test.run();

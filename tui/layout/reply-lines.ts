@@ -5,6 +5,7 @@
  */
 import { textWidth } from '../../src/base/display/clusters.js';
 import { fit, printable, wrap } from '../../src/base/display/text.js';
+import { replyHeading } from '../../src/cluster/chaos/open-calls.js';
 import { type ClientLine, clientLines } from '../../src/explain/texts/client-lines.js';
 import type { State, Toast } from '../state/state.js';
 
@@ -67,16 +68,28 @@ function fitted(reply: ReplyLine, columns: number, maxRows: number): ReplyLine {
   return { ...reply, line, text, more };
 }
 
+const plainWords = (line: string): string =>
+  ` ${line.toLowerCase().replace(/^redis |["'\\]/g, '')} `.replace(/\s+/g, ' ').replace(/\*+/g, '*');
+
+/** The status has its own quotes and spaces, masks passwords, and cuts a long command. */
+const hasCommand = (typedLine: string, command: string): boolean =>
+  command.endsWith('…')
+    ? plainWords(typedLine).includes(plainWords(command.slice(0, -1)).trimEnd())
+    : plainWords(typedLine).endsWith(plainWords(command));
+
 export function replyLines(state: State): readonly ReplyLine[] {
   const { columns, rows, toast } = state;
   const lines = [...callLines(state)];
   if (toast !== null) {
-    // The reply to a typed call knows more than the status: the whole value, its log index and its latency.
-    const typed = lines.findLast(({ line }) =>
-      ` ${toast.line}`.toLowerCase().endsWith(` ${line.toLowerCase()}`),
-    );
     // These lines succeed whatever becomes of their call.
     const hidesOutcome = /^(?:try|(?:as \S+ )?(?:via \S+ )?start) /.test(toast.line);
+    // The reply to a typed call knows more than the status: the whole value, its log index and its latency.
+    const alike = lines.filter(line => hasCommand(toast.line, line.line));
+    const typed =
+      alike.findLast(({ kind }) => hidesOutcome || kind === toast.kind) ??
+      // The reply may arrive before the status that has it.
+      alike.find(({ kind }) => kind === 'waiting' && toast.kind !== 'bad') ??
+      lines.findLast(({ call, kind }) => call && kind === toast.kind && replyHeading(call) === toast.line);
     if (typed === undefined || state.replay !== null) lines.push(toast);
     else if (!hidesOutcome) lines[lines.indexOf(typed)] = { ...typed, ...toast, line: typed.line };
   }
