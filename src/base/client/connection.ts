@@ -8,6 +8,7 @@ import { createConnection, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { ClientError } from './client-error.js';
 import type { TextEncoding } from './decode-reply.js';
+import { receiveFrom } from './receive-from.js';
 import type { ClientReply } from './reply.js';
 import { ReplyParser } from './reply-parser.js';
 import { type ClientArgument, encodeRequest } from './request.js';
@@ -69,7 +70,12 @@ export class ClientConnection {
     this.#timeoutMs = timeoutMs;
     this.#encoding = encoding;
     this.#parser = new ReplyParser(encoding, keepsTypes);
-    socket.on('data', chunk => (this.#onBytes === null ? this.#receive(chunk) : this.#onBytes(chunk)));
+    receiveFrom(socket, (bytes, isShared) => {
+      // Both receivers keep the beginning of an unfinished reply.
+      const chunk = isShared ? Buffer.from(bytes) : bytes;
+      if (this.#onBytes === null) this.#receive(chunk);
+      else this.#onBytes(chunk);
+    });
     socket.on('error', error => this.#closeBecause(error.message));
     socket.on('close', () => this.#closeBecause('the connection was closed'));
   }

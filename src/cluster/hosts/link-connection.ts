@@ -9,7 +9,7 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { promisify } from 'node:util';
 import { constants, deflateRaw, inflateRaw } from 'node:zlib';
-import { receiveFrom } from '../common/receive-from.js';
+import { receiveFrom } from '../../base/client/receive-from.js';
 import type { LinkTimes } from '../runtime/hosts-spec.js';
 import { FrameReader, type LinkFrame } from './frame-reader.js';
 import { encodeIdentity, type HostIdentity } from './identity.js';

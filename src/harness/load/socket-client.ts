@@ -56,8 +56,7 @@ export function socketClient(options: SocketClientOptions): LoadClient {
     connect: place => connectTo(nodes[nodeAt(place)], options),
     sleep: pause,
     nowNs,
-    record: ({ client: number, ...operation }, place) =>
-      record({ client: number, ...operation, node: nodeAt(place), phase }),
+    record: (operation, place) => record(Object.assign(operation, { node: nodeAt(place), phase })),
   });
 }
 

@@ -5,9 +5,9 @@
  */
 
 import type { Socket } from 'node:net';
+import { receiveFrom } from '../../../base/client/receive-from.js';
 import type { CommandArguments, ReadConsistency } from '../../../store/engine/engine.js';
 import type { Reply, TaggedReply } from '../../../store/kv/replies/reply.js';
-import { receiveFrom } from '../../common/receive-from.js';
 import type { Batches } from '../batching/batches.js';
 import type { Span } from '../channels/subscriptions.js';
 import type { ClientState } from '../client-state.js';
