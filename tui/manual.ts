@@ -261,7 +261,7 @@ The Keys and Clients panels always show the present, and your commands always af
 
 ## Share a recording
 
-- \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, it plays the trace. The page works offline.
+- \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, it plays the trace. The page works offline, and shows the replies to your commands.
 - \`raftkv replay TRACE --html FILE\` makes the same page from a trace, with every message and vote.
 - \`raftkv run SCRIPT --html FILE\` makes the page of a [script](chaos-scripts.md). The first comment becomes the introduction. Each \`say "…"\` becomes a caption. Without \`say\`, the comments do.
 - \`--cast FILE\` records the terminal for asciinema.
