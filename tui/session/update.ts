@@ -149,7 +149,7 @@ function boundKey(state: State, key: KeyPress, around: Surroundings): Transition
 }
 
 /** Keys that move within the tour and in time. */
-const TOUR_KEYS: ReadonlySet<string> = new Set([...'ynpb[]{}<>', 'space', 'escape']);
+const TOUR_KEYS: ReadonlySet<string> = new Set([...'ynpb[]{}<>', 'space', 'escape', 'left', 'page-up']);
 
 /** Any other key ends the time after the tour, in which its keys still work. */
 function leaveTour(state: State, key: KeyPress): State {

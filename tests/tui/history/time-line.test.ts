@@ -262,4 +262,17 @@ test('packed values and lists are restored exactly, whatever was packed after th
   );
 });
 
+for (const key of ['left', 'page-up']) {
+  test(`${key} returns to a tour that has just ended`, () => {
+    const program = new Program();
+    program.status({ events: [] });
+    program.tour({ ...SCENE, caption: 'the last caption', state: 'seen' });
+    program.status({ events: EVENTS.slice(0, 1) });
+    program.tour(null);
+    program.status({ events: EVENTS });
+    program.press(key);
+    assert.is(program.state.tour?.caption, 'the last caption');
+  });
+}
+
 test.run();
