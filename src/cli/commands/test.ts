@@ -158,10 +158,12 @@ const withOptions = (command: Command, kind: TestKind): Command =>
       `number of nodes in the new cluster (default: ${DEFAULT_NODES})${kind === SEQUENTIAL ? '; in kill-nodes: number of nodes to kill' : ''}`,
       wholeNumber(1, 255),
     )
-    .addOption(
-      new Option('--cluster-size <count>', 'in kill-nodes: number of nodes in the new cluster')
-        .argParser(wholeNumber(1, 255))
-        .hideHelp(kind !== SEQUENTIAL),
+    .option(
+      '--cluster-size <count>',
+      kind === SEQUENTIAL
+        ? 'in kill-nodes: number of nodes in the new cluster'
+        : 'has no effect; use --nodes',
+      wholeNumber(1, 255),
     )
     .option(
       '--rate <count>',

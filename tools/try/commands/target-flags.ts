@@ -74,7 +74,7 @@ export const withTargetFlags = (command: Command, condition = ''): Command =>
   command
     .option(
       '--target <url>',
-      `${condition}address of a running Redis server that receives all commands, such as redis://HOST:PORT; password in RAFTKV_TARGET_PASSWORD`,
+      `${condition}address of a running Redis server that receives all commands, such as redis://HOST:PORT; password in RAFTKV_TARGET_PASSWORD. To test a program on a copy of its data, run \`raftkv try --from URL -- COMMAND\``,
     )
     .option(
       '--database <number>',
