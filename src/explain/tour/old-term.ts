@@ -84,7 +84,7 @@ export const OLD_TERM: Scene = {
       {
         caption: () =>
           'A client deletes a key, and then sends five large writes. The leader appends them, and is killed before another node has them. ' +
-          'Only four fit into one message, so the first will later travel without newer entries.',
+          'Only four fit into one message, so four will later travel without a newer term’s entry.',
         entry: () => (index === 0 ? null : { node: first, index }),
         result: () => `n${first} is down. No other node has its entry ${index}, the first large write.`,
         act: async () => {

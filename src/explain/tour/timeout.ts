@@ -22,7 +22,7 @@ export const TIMEOUT: Scene = {
     return [
       {
         caption: () =>
-          'A client writes “open”, and then “placed”. All nodes store “placed”, but a filter drops the followers’ replies (AppendEntriesReply). ' +
+          'A client writes “open”, and then “placed”. All logs receive “placed”, but a filter drops the followers’ replies (AppendEntriesReply). ' +
           'Another filter prevents elections (PreVote).',
         entry: () => (index === 0 ? null : { node: old, index }),
         result: () => `All nodes have entry ${index}, but n${old} has not committed it.`,
