@@ -35,6 +35,23 @@ test('every file belongs to a tier, and every line of the list has a file', () =
   assert.equal(unusedPaths(list, files), []);
 });
 
+const SLOW_TIER_BUDGET_SECONDS = 1_800;
+
+test('the slow tier fits the budget of CI', () => {
+  const list = readTiers(shippedFile('.'));
+  const seconds = testFilesIn(import.meta.dirname)
+    .map(file => placementOf(list, file))
+    .reduce((sum, placement) => sum + (placement?.tier === 'slow' ? placement.seconds : 0), 0);
+  assert.ok(
+    seconds <= SLOW_TIER_BUDGET_SECONDS,
+    `the slow tier lists ${seconds} s: move its longest cases to the long form or the nightly tier`,
+  );
+});
+
+test('each line of the slow tier has a duration', () => {
+  assert.equal(readProjectText(shippedFile('tests/tiers.txt')).match(/^\S+ +slow *(#.*)?$/gm), null);
+});
+
 /** Returns the lines of the tests in real time that match. */
 function realTimeLines(pattern: RegExp): readonly string[] {
   return testFilesIn(import.meta.dirname).flatMap(file => {
