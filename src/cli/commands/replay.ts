@@ -22,7 +22,7 @@ interface ReplayFlags {
 
 export const replayCommand = (): Command =>
   new Command('replay')
-    .description('Replay a recorded trace, in the terminal or as a web page.')
+    .description('Replay a trace, as from `raftkv run --trace`, in the terminal or as a web page.')
     .argument(
       '<trace>',
       'file from a command like `raftkv run --trace`, also compressed with gzip, or a log with lines such as raft {"node": 0, "role": "leader", "term": 3}; - reads standard input',
