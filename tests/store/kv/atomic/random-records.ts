@@ -36,16 +36,20 @@ const BODY = `
   return at`;
 const SCRIPT = `local keys, args = KEYS, ARGV ${BODY}`;
 
+/** As in Redis 8.8, an EVAL that gets -OOM still caches its script. The oracle skips refused records, and would lack that script. */
+const loadAndRun = (script: string): readonly Words[] => [
+  ['script', 'load', script],
+  ['evalsha', sha1(script), '0'],
+];
+
 /** Each entry begins with these commands, because random commands remove what they create. */
 export const PREPARATION: readonly Words[] = [
   ['script', 'load', SCRIPT],
   ['function', 'load', `#!lua name=l\nredis.register_function('run', function(keys, args) ${BODY} end)`],
-  ['eval', "if redis.call('exists', 'page') == 0 then redis.call('set', 'page', ('x'):rep(2 ^ 20)) end", '0'],
-  [
-    'eval',
+  ...loadAndRun("if redis.call('exists', 'page') == 0 then redis.call('set', 'page', ('x'):rep(2 ^ 20)) end"),
+  ...loadAndRun(
     "if redis.call('exists', 'pages') == 0 then redis.call('hset', 'pages', 'f', ('x'):rep(2 ^ 20)) end",
-    '0',
-  ],
+  ),
   ['xgroup', 'create', 'X', 'g', '0', 'mkstream'],
 ];
 
