@@ -86,6 +86,16 @@ function hasRunOnWatchedKey({ earlier }: Situation, lines: RegExp): boolean {
   return false;
 }
 
+/** Whether a command before the present one has named this key and this TTL. */
+const hasSetTtl = ({ earlier }: Situation, key: string, seconds: string): boolean =>
+  earlier
+    .slice(0, -1)
+    .map(line => line.split(' '))
+    .some(
+      words =>
+        words.includes(key.toLowerCase()) && (words.includes(seconds) || words.includes(`${seconds}000`)),
+    );
+
 const withoutCache = (reply: DecodedReply): string => textOf(reply).slice(0, 8) + textOf(reply).slice(16);
 
 const hasRunReadOnly = (script: string, { earlier }: Situation): boolean =>
@@ -116,6 +126,13 @@ const DIFFERENCES: readonly Difference[] = [
       typeof here === 'number' &&
       Math.min(redis, here) > 0 &&
       Math.abs(redis - here) <= elapsedMs + 1_000,
+  },
+  {
+    whyHarmless:
+      'The same TTL gives a later deadline only if a millisecond has passed between the two commands.',
+    commands: /^expire \S+ \d+ gt $/,
+    diverges: (redis, here, situation, [, key = '', seconds = '']) =>
+      typeof redis === 'number' && typeof here === 'number' && hasSetTtl(situation, key, seconds),
   },
   {
     whyHarmless: 'Each store counts a subscriber until it notices the closed connection.',
