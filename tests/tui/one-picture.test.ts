@@ -91,4 +91,33 @@ test('a reply does not replace the line of another call with the same words', ()
     }
   }));
 
+test('the late reply to a change of the cluster does not replace the reply to a call', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    const screen = new LiveScreen(cluster, 80, 24);
+    try {
+      await screen.reply('set a 1');
+      await screen.reply('as ann get a');
+      await screen.reply('as ann start transfer follower');
+      await screen.shows(/ann → n\d {2}get a → ✓ "1"\n reply of ann → ✓ node \d leads/);
+    } finally {
+      await screen.close();
+    }
+  }));
+
+test('an invalid line shows its error, although it ends like an earlier call', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    const screen = new LiveScreen(cluster, 120, 24);
+    try {
+      for (const [call, reply] of Object.entries({ 'rpush jobs a': '✓', 'incr jobs': '✗ .*WRONGTYPE' })) {
+        await screen.reply(call);
+        for (const line of [`start ${call}`, `try typo ${call}`, `typo ${call}`]) {
+          await screen.reply(line);
+          await screen.shows(new RegExp(`client → n\\d {2}${call} → ${reply}.*\n.*✗ .*column \\d`));
+        }
+      }
+    } finally {
+      await screen.close();
+    }
+  }));
+
 test.run();

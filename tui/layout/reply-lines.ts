@@ -77,19 +77,25 @@ const hasCommand = (typedLine: string, command: string): boolean =>
     ? plainWords(typedLine).includes(plainWords(command.slice(0, -1)).trimEnd())
     : plainWords(typedLine).endsWith(plainWords(command));
 
+/** Returns the calls that the typed line of a toast may have sent. A late reply has a heading that names its client. */
+function callsOf({ line, ranLine }: Toast, lines: readonly ReplyLine[]): readonly ReplyLine[] {
+  if (ranLine === undefined) return [];
+  const alike = lines.filter(one => hasCommand(ranLine, one.line));
+  return line === ranLine ? alike : alike.filter(({ call }) => call && replyHeading(call) === line);
+}
+
 export function replyLines(state: State): readonly ReplyLine[] {
   const { columns, rows, toast } = state;
   const lines = [...callLines(state)];
   if (toast !== null) {
     // These lines succeed whatever becomes of their call.
-    const hidesOutcome = /^(?:try|(?:as \S+ )?(?:via \S+ )?start) /.test(toast.line);
+    const hidesOutcome = toast.kind === 'good' && /^(?:try|(?:as \S+ )?(?:via \S+ )?start) /.test(toast.line);
     // The reply to a typed call knows more than the status: the whole value, its log index and its latency.
-    const alike = lines.filter(line => hasCommand(toast.line, line.line));
+    const alike = callsOf(toast, lines);
     const typed =
       alike.findLast(({ kind }) => hidesOutcome || kind === toast.kind) ??
       // The reply may arrive before the status that has it.
-      alike.find(({ kind }) => kind === 'waiting' && toast.kind !== 'bad') ??
-      lines.findLast(({ call, kind }) => call && kind === toast.kind && replyHeading(call) === toast.line);
+      alike.find(({ kind }) => kind === 'waiting' && toast.kind !== 'bad');
     if (typed === undefined || state.replay !== null) lines.push(toast);
     else if (!hidesOutcome) lines[lines.indexOf(typed)] = { ...typed, ...toast, line: typed.line };
   }

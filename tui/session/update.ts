@@ -248,7 +248,8 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const reason = result.kind === 'invalid' ? result.reason : undefined;
   const short = reason === undefined ? {} : { shortText: printable(reason) };
   const outcome = outcomeOf(result);
-  const toast: Toast = { kind: TOAST_KINDS[outcome], line: shownLine(line), text: answer, ...short };
+  const ran = result.kind === 'invalid' ? {} : { ranLine: shownLine(line) };
+  const toast: Toast = { kind: TOAST_KINDS[outcome], line: shownLine(line), text: answer, ...short, ...ran };
   const index = entryIndex(result);
   const stepped = recordIn(result);
   const replied = answerCommand(state.events, id, outcome, answer, { lines, elapsedMs, index });
@@ -299,7 +300,9 @@ function takeLateReply(
   // If the call has failed or has no reply, the line with its `start` shows that outcome too.
   const started = isDone ? added : answerCommand(added, id, outcome, text);
   const events = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
-  return { ...state, events, toast: { kind: TOAST_KINDS[outcome], line, text } };
+  const startLine = events.lines.find(one => one.id === id);
+  const ran = startLine === undefined ? {} : { ranLine: startLine.text };
+  return { ...state, events, toast: { kind: TOAST_KINDS[outcome], line, text, ...ran } };
 }
 
 /** Takes a reply with its status, and sends the next waiting step. Waiting steps do not go past a failure or past the last event. */

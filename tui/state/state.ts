@@ -176,6 +176,8 @@ export interface Toast {
   readonly text: string;
   /** The text without its heading, for a line that is too narrow. */
   readonly shortText?: string;
+  /** The typed line whose result this is. Absent if no line has run, so the text cannot be the reply to a call. */
+  readonly ranLine?: string;
 }
 
 /** The letters that the user has typed in quick succession outside the command line. */
