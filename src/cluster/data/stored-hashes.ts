@@ -4,9 +4,11 @@
  *
  * @module
  */
-import { existsSync, readFileSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
+import { existsSync, readFileSync, writeFile } from 'node:fs';
+import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { withDescriptor } from '../../base/system/with-descriptor.js';
 import { hashText } from '../../store/kv/values/content-hash.js';
 import { type HashCheckpoint, usualHash } from '../../store/node/apply/checkpoints.js';
 import { COPY_MARK_FILE } from '../../store/storage/copy-mark.js';
@@ -40,7 +42,9 @@ export async function writeStoredHashes(nodeDirectory: string, stored: StoredHas
   const file = join(nodeDirectory, FILE);
   const content = JSON.stringify(stored);
   try {
-    await writeFile(`${file}.new`, `${content}\n${hashText(content)}\n`, { mode: OWNER_ONLY });
+    await withDescriptor({ path: `${file}.new`, flags: 'w', mode: OWNER_ONLY }, descriptor =>
+      promisify(writeFile)(descriptor, `${content}\n${hashText(content)}\n`),
+    );
     await rename(`${file}.new`, file);
   } catch {
     // The old file stays valid.

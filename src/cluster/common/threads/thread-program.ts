@@ -9,14 +9,16 @@
  * @module
  */
 import { isAscii } from 'node:buffer';
-import { promises, readFileSync, statSync, utimesSync } from 'node:fs';
+import { fsync, promises, readFileSync, statSync, utimesSync, writeFile } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { cachedDataVersionTag } from 'node:v8';
 import { constants, Script } from 'node:vm';
 import { threadId } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
+import { withDescriptor } from '../../../base/system/with-descriptor.js';
 
 /**
  * Times after which the compiled code is saved. At the first one, the thread has started, and the code for its start is
@@ -161,13 +163,10 @@ function unsealed(file: Buffer): { readonly data: Buffer; readonly stage: number
 async function keep(serialize: () => Buffer, path: string, stage: number): Promise<void> {
   const unfinished = `${path}.${process.pid}-${threadId}${COMPILED}`;
   try {
-    const file = await promises.open(unfinished, 'wx', FILE_MODE);
-    try {
-      await file.writeFile(sealed(serialize(), stage));
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await withDescriptor({ path: unfinished, flags: 'wx', mode: FILE_MODE }, async descriptor => {
+      await promisify(writeFile)(descriptor, sealed(serialize(), stage));
+      await promisify(fsync)(descriptor);
+    });
     await promises.rename(unfinished, path);
   } catch {
     // The folder may be read-only or the disk full. Later threads then start as slowly as this one.

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { close, closeSync, fstatSync, ftruncate, openSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncate, openSync, statSync } from 'node:fs';
 
 const PIECE_BYTES = 8 * 1024 * 1024;
 /** Pause between two pieces, in which waiting syncs finish and others begin. */
@@ -59,7 +59,8 @@ export class OpenFile {
     if (inode.descriptors === 0) inodes.delete(inode.id);
     const last = inode.descriptors === 0 && inode.isRemoved ? fstatSync(this.descriptor) : null;
     // A hard link elsewhere (`cp -al`) shares the content, so such a file must not be truncated.
-    if (last?.nlink === 0) giveBack({ descriptor: this.descriptor, size: last.size });
+    if (last?.nlink === 0 && last.size > REMOVED_AT_ONCE_BYTES)
+      giveBack({ descriptor: this.descriptor, size: last.size });
     else closeSync(this.descriptor);
   }
 }
@@ -90,25 +91,24 @@ function giveBack(file: RemovedFile): void {
 }
 
 function shrink({ descriptor, size }: RemovedFile): void {
-  const left = size - PIECE_BYTES;
-  if (left <= 0) {
-    end(descriptor);
-    return;
-  }
+  const left = Math.max(0, size - PIECE_BYTES);
   ftruncate(descriptor, left, error => {
     // If the file cannot be truncated, all its space is freed at once.
-    if (error !== null) end(descriptor);
+    if (error !== null || left === 0) end(descriptor);
     else afterPause(() => shrink({ descriptor, size: left }));
   });
 }
 
-/** Closes a removed file. Errors no longer matter. */
+/** Closes a removed file in this thread. A kill would cancel an asynchronous `close`, and the file would then stay open until the process ends. */
 function end(descriptor: number): void {
-  close(descriptor, () => {
-    waiting.shift();
-    const [next] = waiting;
-    if (next !== undefined) afterPause(() => shrink(next));
-  });
+  try {
+    closeSync(descriptor);
+  } catch {
+    // Errors of a removed file no longer matter.
+  }
+  waiting.shift();
+  const [next] = waiting;
+  if (next !== undefined) afterPause(() => shrink(next));
 }
 
 /** The timer does not keep a finished program alive: the operating system frees the rest when the process ends. */

@@ -37,10 +37,6 @@ class System {
       return options?.bigint === true ? { ...inode } : { ...inode, ino: 0 };
     },
     closeSync: (descriptor: number): void => this.calls.add('closeSync', descriptor),
-    close: (descriptor: number, done: Callback): void => {
-      this.calls.add('close', descriptor);
-      this.#running.push(done);
-    },
     ftruncate: (descriptor: number, size: number, done: Callback): void => {
       this.calls.add('truncate', descriptor, size / MIB);
       this.#running.push(done);
@@ -111,12 +107,12 @@ scenario('a file is created for its owner only, and closed at once', system => {
   assert.equal([file.descriptor, system.calls.take()], [1, 'open a wx+ 600; closeSync 1']);
 });
 
-scenario('a file of up to 1 MiB is only unlinked, and a larger one is closed outside the thread', system => {
+scenario('a file of up to 1 MiB is only unlinked, and a larger one is emptied outside the thread', system => {
   system.put('small', MIB);
   system.put('larger', MIB + 1);
   assert.is(system.remove('small'), 'unlink small');
-  assert.is(system.remove('larger'), 'open larger r+ 600; unlink larger; close 1');
-  assert.is(system.endCall(), '');
+  assert.is(system.remove('larger'), 'open larger r+ 600; unlink larger; truncate 1 0');
+  assert.is(system.endCall(), 'closeSync 1');
 });
 
 scenario(
@@ -134,8 +130,8 @@ scenario(
     system.put('a', 24 * MIB);
     assert.is(system.remove('a'), 'open a r+ 600; unlink a; truncate 1 16');
     assert.equal([after(100), system.endCall(), after(4), after(1)], ['', '', '', 'truncate 1 8']);
-    assert.equal([system.endCall(), after(5)], ['', 'close 1']);
-    assert.equal([system.endCall(), after(100)], ['', '']);
+    assert.equal([system.endCall(), after(5)], ['', 'truncate 1 0']);
+    assert.equal([system.endCall(), after(100)], ['closeSync 1', '']);
     assert.equal(
       timers.map(timer => timer.hasRef()),
       [false, false],
@@ -146,7 +142,7 @@ scenario(
 scenario('a file that cannot be truncated is closed', system => {
   system.put('a', 24 * MIB);
   system.remove('a');
-  assert.equal([system.endCall(systemError('EIO')), system.endCall()], ['close 1', '']);
+  assert.equal([system.endCall(systemError('EIO')), system.endCall()], ['closeSync 1', '']);
 });
 
 scenario('removed files shrink one after the other', (system, after) => {
@@ -154,8 +150,9 @@ scenario('removed files shrink one after the other', (system, after) => {
   system.put('b', 9 * MIB);
   system.remove('a');
   assert.equal([system.remove('b'), after(100)], ['open b r+ 600; unlink b', '']);
-  assert.equal([system.endCall(), after(4), after(1)], ['', '', 'truncate 2 1']);
-  assert.equal([system.endCall(), after(5), system.endCall(), after(100)], ['', 'close 2', '', '']);
+  assert.equal([system.endCall(), after(4), after(1)], ['closeSync 1', '', 'truncate 2 1']);
+  assert.equal([system.endCall(), after(5)], ['', 'truncate 2 0']);
+  assert.equal([system.endCall(), after(100)], ['closeSync 2', '']);
 });
 
 scenario('a removed file stays whole until its last reader has closed it', system => {
@@ -167,7 +164,15 @@ scenario('a removed file stays whole until its last reader has closed it', syste
   assert.is(system.remove('a'), 'open a r+ 600; unlink a; closeSync 4');
   first.close();
   last.close();
-  assert.equal([system.calls.take(), system.endCall()], ['closeSync 1; close 3', '']);
+  assert.equal([system.calls.take(), system.endCall()], ['closeSync 1; truncate 3 0', 'closeSync 3']);
+});
+
+scenario('a small removed file is closed whole by its last reader', system => {
+  system.put('a', MIB);
+  const reader = new OpenFile('a', 'r+');
+  system.remove('a');
+  reader.close();
+  assert.is(system.calls.take(), 'closeSync 1');
 });
 
 scenario(
@@ -177,7 +182,7 @@ scenario(
     system.put('neighbour', 2 * MIB, { ino: 8 });
     system.put('elsewhere', 2 * MIB, { ino: 7, dev: -2 });
     const readers = ['neighbour', 'elsewhere'].map(path => new OpenFile(path, 'r+'));
-    assert.match(system.remove('a'), /unlink a; close 3$/);
+    assert.match(system.remove('a'), /unlink a; truncate 3 0$/);
     system.endCall();
     for (const reader of readers) reader.close();
   },
