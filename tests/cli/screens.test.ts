@@ -8,7 +8,7 @@ import { INTRODUCTIONS } from '../../src/cli/help.js';
 import { startCluster } from '../../src/index.js';
 import { openProxy } from '../harness/guarantees/breaking-proxy.js';
 import { freePorts } from '../helpers/free-ports.js';
-import { isLong } from '../helpers/long-form.js';
+import { inLongForm, isLong } from '../helpers/long-form.js';
 import { readProjectText } from '../helpers/project-text.js';
 import { RAFTKV } from '../helpers/serve.js';
 import { skipFile } from '../helpers/skip-file.js';
@@ -85,15 +85,18 @@ test('test static shows what ran, how fast, and what held', async () => {
   ]);
 });
 
-test('concurrent-test dynamic marks its faults, and has the lines that the README shows', async () => {
-  const screen = await wholeScreenOf(`concurrent-test dynamic --seconds 3 --nodes 3 ${PATIENT}`);
-  assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...ANSWERS, /^PASS\nprompt>$/m]);
-  const [shown = ''] = /^\$ npx raftkv test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
-  assert.not.match(shown, '…');
-  const labelsOf = (text: string) =>
-    text.match(/^(?!Faults before)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
-  assert.equal(labelsOf(shown), labelsOf(screen));
-});
+inLongForm(test)(
+  'concurrent-test dynamic marks its faults, and has the lines that the README shows',
+  async () => {
+    const screen = await wholeScreenOf(`concurrent-test dynamic --seconds 3 --nodes 3 ${PATIENT}`);
+    assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...ANSWERS, /^PASS\nprompt>$/m]);
+    const [shown = ''] = /^\$ npx raftkv test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
+    assert.not.match(shown, '…');
+    const labelsOf = (text: string) =>
+      text.match(/^(?!Faults before)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
+    assert.equal(labelsOf(shown), labelsOf(screen));
+  },
+);
 
 test('--details shows the tables', async () => {
   const screen = await screenOf(`test static --seconds 1 --nodes 1 --threads one --details ${PATIENT}`);

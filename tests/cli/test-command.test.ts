@@ -47,7 +47,7 @@ test('the help of `check` shows a line of a history that `check` accepts', () =>
   assert.match(raftkv('check', history).stdout, 'linearizable (1 operation');
 });
 
-test('a sequential test prints its counters', () => {
+inLongForm(test)('a sequential test prints its counters', () => {
   const { code, stdout, stderr } = raftkv(...'test static --seconds 1 --nodes 1 --timeout 20000'.split(' '));
   assert.is(code, 0, stdout + stderr);
   assert.match(stdout, /^Counters\n.*phase +writes +acknowledged +reads +answered/m);

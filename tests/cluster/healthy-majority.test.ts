@@ -120,6 +120,7 @@ async function longestWaitsMs(
 
 for (const fault of [...FAULTS, ...casesOf(FILTERS, 4)]) {
   for (const role of ['leader', 'follower'] as const) {
+    if (role === 'follower' && !casesOf([...FAULTS, ...FILTERS], 6).includes(fault)) continue;
     const serving = role === 'leader' ? (EXCEPTIONS_AT_LEADER[fault] ?? 2) : 2;
     test(`${serving} other nodes serve while the ${role} has "${fault}"`, async () => {
       for (const seed of FILTERS.includes(fault) ? SEEDS.slice(0, 1) : SEEDS) {
@@ -156,7 +157,7 @@ async function followAdvice(scene: Scene, fault: string, sick: number, stopped: 
 /** The cluster has a spare voter despite these faults, and `status` must say so. */
 const HARMLESS = ['loss SICK * 0.1', 'delay SICK * 20ms', 'disk SICK slow 20', 'duplicate SICK * 1'];
 
-for (const fault of new Set([...casesOf([...FAULTS, ...FILTERS], 6), ...HARMLESS])) {
+for (const fault of new Set([...casesOf([...FAULTS, ...FILTERS], 3), ...casesOf(HARMLESS, 2)])) {
   for (const role of ['leader', 'follower'] as const) {
     test(`any voter may stop if status says so while the ${role} has "${fault}"`, async () => {
       for (const seed of isLong ? SEEDS : SEEDS.slice(0, 1)) {

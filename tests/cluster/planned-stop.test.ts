@@ -72,7 +72,7 @@ inLongForm(test)('each job is with a worker or in the list after a stop without 
   }
 });
 
-test('each job is with a worker or in the list after the removal of their node', async () => {
+inLongForm(test)('each job is with a worker or in the list after the removal of their node', async () => {
   const cluster = await startCluster(OPTIONS);
   try {
     const nodes = await servingNodes(cluster);

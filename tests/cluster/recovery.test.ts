@@ -149,7 +149,7 @@ function testRecovery(lines: string, load: Load): void {
   });
 }
 
-for (const lines of casesOf(Object.values(TRIALS).flat(), 15)) testRecovery(lines, USUAL);
+for (const lines of casesOf(Object.values(TRIALS).flat(), 8)) testRecovery(lines, USUAL);
 for (const load of OTHER_LOADS) for (const lines of LOSSES) testRecovery(lines, load);
 
 test.run();

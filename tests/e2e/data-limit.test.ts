@@ -8,6 +8,7 @@ import { connect, plain } from '../../src/base/client/index.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { haveEqualStates } from '../equal-states.js';
 import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { eventually } from '../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
 
@@ -164,22 +165,25 @@ limits(
   },
 );
 
-limits('scripts that begin with a change end at the reserve, before the heap is full', async () => {
-  const small = await startCluster({ nodes: 1, maxHeapMb: 96, config: PATIENT });
-  const script =
-    "redis.call('expire', 'session', 9999) for i = 1, 300 do redis.call('hsetex', ARGV[1] .. i, 'ex', 9999, 'fields', 1, 'f', i) end";
-  try {
-    await small.put('session', '1');
-    let calls = 0;
-    const add = () => small.command(['EVAL', script, '0', `user:${calls++}:`]);
-    let result = await add();
-    while (result.ok) result = await add();
-    assert.match(result.text, /OOM .*data_limit_mb/);
-    assert.is((await small.delete('user:0:1')).ok, true);
-    assert.is((await small.status()).nodes[0]?.restarts, 0);
-  } finally {
-    await small.stop();
-  }
-});
+inLongForm(limits)(
+  'scripts that begin with a change end at the reserve, before the heap is full',
+  async () => {
+    const small = await startCluster({ nodes: 1, maxHeapMb: 96, config: PATIENT });
+    const script =
+      "redis.call('expire', 'session', 9999) for i = 1, 300 do redis.call('hsetex', ARGV[1] .. i, 'ex', 9999, 'fields', 1, 'f', i) end";
+    try {
+      await small.put('session', '1');
+      let calls = 0;
+      const add = () => small.command(['EVAL', script, '0', `user:${calls++}:`]);
+      let result = await add();
+      while (result.ok) result = await add();
+      assert.match(result.text, /OOM .*data_limit_mb/);
+      assert.is((await small.delete('user:0:1')).ok, true);
+      assert.is((await small.status()).nodes[0]?.restarts, 0);
+    } finally {
+      await small.stop();
+    }
+  },
+);
 
 limits.run();

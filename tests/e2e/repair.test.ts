@@ -10,6 +10,7 @@ import { getSurely, putSurely } from '../cluster/cluster-helpers.js';
 import { haveEqualStates } from '../equal-states.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { raftkv, workspace } from '../helpers/serve.js';
 
 const PORT = await freePorts(10);
@@ -87,28 +88,31 @@ repairs('a cluster with a data directory refuses to corrupt or lose a disk, and 
   }),
 );
 
-repairs('an older copy of a node is explained, and an older cluster.json reuses no incarnation', async () => {
-  const [folder, copy, clusterFile] = [
-    join(data, 'node-2'),
-    join(place.folder, 'copy'),
-    join(data, 'cluster.json'),
-  ];
-  const incarnation = (): number | undefined => inspectData(data).nodes[2]?.report?.meta?.incarnation;
-  const runUntilRebuilt = (): Promise<void> =>
-    withCluster(async cluster =>
-      assert.is((await cluster.execute('expect node 2 is voter within 30s')).kind, 'done'),
-    );
-  const older = readFileSync(clusterFile);
-  cpSync(folder, copy, { recursive: true });
-  await runUntilRebuilt();
-  cpSync(copy, folder, { recursive: true });
-  assert.is(planRepair(data, 2).diagnosis.code, 'disk-outdated');
-  await runUntilRebuilt();
-  assert.is(incarnation(), 1);
-  writeFileSync(clusterFile, older);
-  await runUntilRebuilt();
-  assert.is(incarnation(), 2);
-});
+inLongForm(repairs)(
+  'an older copy of a node is explained, and an older cluster.json reuses no incarnation',
+  async () => {
+    const [folder, copy, clusterFile] = [
+      join(data, 'node-2'),
+      join(place.folder, 'copy'),
+      join(data, 'cluster.json'),
+    ];
+    const incarnation = (): number | undefined => inspectData(data).nodes[2]?.report?.meta?.incarnation;
+    const runUntilRebuilt = (): Promise<void> =>
+      withCluster(async cluster =>
+        assert.is((await cluster.execute('expect node 2 is voter within 30s')).kind, 'done'),
+      );
+    const older = readFileSync(clusterFile);
+    cpSync(folder, copy, { recursive: true });
+    await runUntilRebuilt();
+    cpSync(copy, folder, { recursive: true });
+    assert.is(planRepair(data, 2).diagnosis.code, 'disk-outdated');
+    await runUntilRebuilt();
+    assert.is(incarnation(), 1);
+    writeFileSync(clusterFile, older);
+    await runUntilRebuilt();
+    assert.is(incarnation(), 2);
+  },
+);
 
 (process.getuid?.() === 0 ? repairs : repairs.skip)(
   'a repair and a server under root leave all data to its owner',

@@ -5,7 +5,7 @@ import { pause } from '../../src/harness/pause.js';
 import { runStepsUntil, type Steps } from '../../src/harness/steps.js';
 import { verdictLine } from '../../src/harness/summary.js';
 import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.js';
-import { isLong } from '../helpers/long-form.js';
+import { casesOf, isLong } from '../helpers/long-form.js';
 import type { Tamper, Wire } from './guarantees/breaking-proxy.js';
 import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.js';
 
@@ -57,7 +57,7 @@ for (const [turn, [failure, fail]] of Object.entries(FAILURES).entries()) {
         assert.ok(result.leftKeys);
       }));
 
-  for (const atMs of [300, 10_000])
+  for (const atMs of casesOf([300, 10_000], 1))
     test(`Ctrl-C after ${atMs} ms ends the test of a store that ${failure}, and accuses nobody`, () =>
       withOutage(fail, async (store, state) => {
         const interrupt = new AbortController();

@@ -13,6 +13,7 @@ import { type TestResult, TestRun } from '../../src/harness/test-run.js';
 import type { AnyWorkloadName } from '../../src/harness/workloads/workload-names.js';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { openProxy, type Tamper } from './guarantees/breaking-proxy.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-phases-'));
@@ -94,7 +95,7 @@ test('a store is UNDECIDED if a common command fails or hangs', async () => {
   );
 });
 
-test('conversations reach their ends without the commands that a store lacks', async () => {
+inLongForm(test)('conversations reach their ends without the commands that a store lacks', async () => {
   const result = await runTest(
     'static',
     answering(/^(TTL|COPY) |^SET .* KEEPTTL/, '-ERR unknown command\r\n'),

@@ -32,6 +32,7 @@ import { type TestResult, TestRun } from '../../src/harness/test-run.js';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
 import { runSimulatedCell } from '../../src/sim/cluster/simulated-run.js';
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { casesOf } from '../helpers/long-form.js';
 import { description } from './report/sample-report.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-figures-'));
@@ -273,7 +274,7 @@ for (const experiment of EXPERIMENTS)
 
 const SPEED_PHASES = ['put', 'get', 'put-then-get', 'register'];
 
-for (const experiment of ['static', 'dynamic'] as const)
+for (const experiment of casesOf(['static', 'dynamic'] as const, 1))
   test(`the headline of concurrent-test ${experiment} equals the speed phases of its history`, async () => {
     const { text, screen, page, json } = outputsOf(
       await runAlone(experiment, { workloads: CONCURRENT.workloads }),

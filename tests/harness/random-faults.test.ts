@@ -16,6 +16,7 @@ import { Nemesis } from '../../src/harness/nemesis.js';
 import { UserFaults } from '../../src/harness/user-faults.js';
 import type { Cluster } from '../../src/index.js';
 import { drawPlan } from '../../src/sim/plan/draw-plan.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 
 const USER_FAULTS = ['edit 0 1 0.1', 'clock 2 50ms 1'];
@@ -51,29 +52,32 @@ test('`random` counts the faults that it planned and drew', () =>
     assert.equal([impossible.planned, impossible.drawn], [3, 0]);
   }));
 
-test('`dynamic` injects every kind, and takes no stopped node or faulty disk for the work of the user', () =>
-  withVirtualCluster({}, async cluster => {
-    for (const line of USER_FAULTS) await cluster.execute(line);
-    const nowMs = () => performance.now();
-    const user = new UserFaults(controlsOf(cluster), nowMs);
-    await user.begin();
-    const nemesis = new Nemesis({
-      ...faultMixOf({}, 'all'),
-      controls: user.controls,
-      nodes: 3,
-      seed: 1,
-      intervalMs: 1_500,
-      convergeMs: 10_000,
-      nowMs,
-      lift: of => (of === 'nodes' ? user.restoreNodes() : user.restoreLinks()),
-    });
-    const writes = setInterval(() => void cluster.execute('incr a'), 200);
-    await nemesis.run(50_000, new AbortController().signal);
-    clearInterval(writes);
-    assertAllKindsAndOverlaps(nemesis.periods);
-    assert.equal(user.periods, []);
-    assert.equal(await activeLines(cluster), USER_FAULTS);
-  }));
+inLongForm(test)(
+  '`dynamic` injects every kind, and takes no stopped node or faulty disk for the work of the user',
+  () =>
+    withVirtualCluster({}, async cluster => {
+      for (const line of USER_FAULTS) await cluster.execute(line);
+      const nowMs = () => performance.now();
+      const user = new UserFaults(controlsOf(cluster), nowMs);
+      await user.begin();
+      const nemesis = new Nemesis({
+        ...faultMixOf({}, 'all'),
+        controls: user.controls,
+        nodes: 3,
+        seed: 1,
+        intervalMs: 1_500,
+        convergeMs: 10_000,
+        nowMs,
+        lift: of => (of === 'nodes' ? user.restoreNodes() : user.restoreLinks()),
+      });
+      const writes = setInterval(() => void cluster.execute('incr a'), 200);
+      await nemesis.run(50_000, new AbortController().signal);
+      clearInterval(writes);
+      assertAllKindsAndOverlaps(nemesis.periods);
+      assert.equal(user.periods, []);
+      assert.equal(await activeLines(cluster), USER_FAULTS);
+    }),
+);
 
 for (const kind of ['isolate', 'drop', 'kill', 'pause'])
   for (const isFirst of [true, false])

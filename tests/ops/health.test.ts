@@ -14,6 +14,7 @@ import { type MetricsServer, startMetricsServer } from '../../src/ops/metrics/me
 import { StateMachine } from '../../src/store/kv/state-machine.js';
 import { segmentName } from '../../src/store/storage/segment-header.js';
 import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
+import { casesOf, inLongForm } from '../helpers/long-form.js';
 import { eventually, RAFTKV } from '../helpers/serve.js';
 
 const test = suite('health');
@@ -130,26 +131,29 @@ test('without cluster.json a node rejects writes, and a start changes nothing', 
   await until(0, ['GET', 'k'], /kept/);
 });
 
-test('a node whose directory is gone rejects writes until it is back, and can be backed up', async () => {
-  await start(1);
-  await until(0, ['SET', 'k', 'kept'], /OK/);
-  await until(0, ['SAVE'], /OK/);
-  renameSync(join(folder, 'data'), join(folder, 'moved'));
-  await until(0, ['SET', 'other', 'x'], /READONLY the data files/);
-  await isShownEverywhere(0, 'data-missing', 503);
-  assert.is(await backedUp(0), 'kept');
-  renameSync(join(folder, 'moved'), join(folder, 'data'));
-  await until(0, ['SET', 'other', 'y'], /OK/);
-  rmSync(join(folder, 'data', 'node-0', 'meta'));
-  await until(0, ['SET', 'other', 'z'], /READONLY the data files/);
-  await cluster.kill(0);
-  rmSync(join(folder, 'data', 'node-0'), { recursive: true });
-  await cluster.revive(0).catch(() => undefined);
-  await cluster.waitFor(
-    ({ nodes }) => nodes[0]?.health?.cause.includes('files of this node are gone') === true,
-    { timeoutMs: HANG_MS },
-  );
-});
+inLongForm(test)(
+  'a node whose directory is gone rejects writes until it is back, and can be backed up',
+  async () => {
+    await start(1);
+    await until(0, ['SET', 'k', 'kept'], /OK/);
+    await until(0, ['SAVE'], /OK/);
+    renameSync(join(folder, 'data'), join(folder, 'moved'));
+    await until(0, ['SET', 'other', 'x'], /READONLY the data files/);
+    await isShownEverywhere(0, 'data-missing', 503);
+    assert.is(await backedUp(0), 'kept');
+    renameSync(join(folder, 'moved'), join(folder, 'data'));
+    await until(0, ['SET', 'other', 'y'], /OK/);
+    rmSync(join(folder, 'data', 'node-0', 'meta'));
+    await until(0, ['SET', 'other', 'z'], /READONLY the data files/);
+    await cluster.kill(0);
+    rmSync(join(folder, 'data', 'node-0'), { recursive: true });
+    await cluster.revive(0).catch(() => undefined);
+    await cluster.waitFor(
+      ({ nodes }) => nodes[0]?.health?.cause.includes('files of this node are gone') === true,
+      { timeoutMs: HANG_MS },
+    );
+  },
+);
 
 const HARM: Readonly<Record<string, (file: string) => void>> = {
   truncated: file => truncateSync(file, 100),
@@ -158,7 +162,7 @@ const HARM: Readonly<Record<string, (file: string) => void>> = {
     renameSync(`${file}.copy`, file);
   },
 };
-for (const [what, harm] of Object.entries(HARM)) {
+for (const [what, harm] of casesOf(Object.entries(HARM), 1)) {
   test(`a node whose log is ${what} rejects writes, and can be backed up`, async () => {
     await start(1);
     await until(0, ['SET', 'k', 'kept'], /OK/);

@@ -99,7 +99,7 @@ inLongForm(test)(
     }),
 );
 
-test('values of 300 KB and small writes share a connection without further round trips', () =>
+inLongForm(test)('values of 300 KB and small writes share a connection without further round trips', () =>
   withLongLinks({ delayMs: 80 }, async links => {
     const large = 'x'.repeat(300_000);
     await sleep(5000);
@@ -113,7 +113,8 @@ test('values of 300 KB and small writes share a connection without further round
       atMost(`median at ${place}`, medianMs / 160, trips + 0.1);
       atMost(`99th percentile at ${place}`, p99Ms / 160, 1.25 * trips);
     }
-  }));
+  }),
+);
 
 function pipeline(connection: ClientConnection, commands: readonly string[][]) {
   connection.cork();

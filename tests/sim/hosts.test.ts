@@ -63,7 +63,7 @@ async function recordedRun(seed: number) {
   return { run, hash: hash.digest('hex') };
 }
 
-test('a seed gives the same run again', async () => {
+inLongForm(test)('a seed gives the same run again', async () => {
   assert.equal(await recordedRun(52), await recordedRun(52));
 });
 

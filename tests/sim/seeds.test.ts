@@ -16,7 +16,7 @@ import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.js';
 import { inLongForm, isLong } from '../helpers/long-form.js';
 
 /** Ten seeds in a row have every profile, so only the long form tries all profiles. */
-const SEEDS = isLong ? 100 : 3;
+const SEEDS = isLong ? 100 : 1;
 const OPTIONS = { safetyMs: isLong ? 10_000 : 3_000 };
 /** Maximum share of simulations that prove little. It leaves room for chance, because a change of timing changes every run. */
 const MAX_VACUOUS = 0.06;

@@ -16,7 +16,7 @@ import { update } from '../../tui/session/update.js';
 import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
 import type { Activities, State } from '../../tui/state/state.js';
 import { createTheme, type Theme } from '../../tui/theme/theme.js';
-import { casesOf } from '../helpers/long-form.js';
+import { casesOf, inLongForm } from '../helpers/long-form.js';
 import { eventsOf, messageOf, NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.js';
 import { assertGolden } from './golden.js';
 import { assertFits, drawnOutput, screenLines } from './screen-lines.js';
@@ -377,7 +377,7 @@ test('bytes stored by clients cannot reach the terminal', () => {
   assert.match(text, '\\x1b[2J');
 });
 
-test('two nodes in a line show their terms whole, at any width', () => {
+inLongForm(test)('two nodes in a line show their terms whole, at any width', () => {
   for (let columns = 60; columns < 90; columns++) {
     const lines = shown(story(5, columns, 16)).split('\n');
     assert.match(lines[2] ?? '', /role.*role/);

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { casesOf } from '../../helpers/long-form.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 
@@ -15,7 +16,7 @@ const RUNS = [
   ['random pause every 1s for 50m', '--threads=many'],
 ] as const;
 
-for (const [longLine, option] of RUNS) {
+for (const [longLine, option] of casesOf(RUNS, 1)) {
   test(`Ctrl-C explains the run, and leaves no history behind: ${longLine} ${option}`, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'raftkv-interrupt-test-'));
     const temporary = join(folder, 'tmp');

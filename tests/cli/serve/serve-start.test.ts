@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../helpers/free-ports.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, type Server, startServer, workspace } from '../../helpers/serve.js';
 
 const test = suite('serve: the start');
@@ -54,7 +55,7 @@ test('a new cluster elects its leader without waiting for an election timeout', 
   assert.ok(Number(seconds) < 59, server.output());
 });
 
-test('servers that look for free ports at the same time find different ones', async () => {
+inLongForm(test)('servers that look for free ports at the same time find different ones', async () => {
   const shared = workspace(1, FREE_PORTS);
   const starts = [1, 2, 3].map(() => startServer([shared.config, '--memory', '--port', 'auto']));
   const started = await Promise.allSettled(starts);
@@ -65,7 +66,7 @@ test('servers that look for free ports at the same time find different ones', as
   assert.is(new Set(ports).size, 3, String(started.map(start => Reflect.get(start, 'reason'))));
 });
 
-test('a host that waits for the others is alive, and not healthy', async () => {
+inLongForm(test)('a host that waits for the others is alive, and not healthy', async () => {
   const other = workspace(1, PORT + 2);
   const config = readFileSync(other.config, 'utf8').replace('localhost', '127.0.0.1 127.0.0.2');
   writeFileSync(other.config, config);

@@ -19,6 +19,7 @@ import { restoreLinks } from '../../../src/contract/faults/restore-faults.js';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
 import { attach } from '../../../tui/start/attach.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { withThreeHosts } from '../hosts/simulated-hosts.js';
 
 const fileOf = (lines: string) => ({ path: '', script: parseScript(lines.replaceAll('; ', '\n')) });
@@ -127,7 +128,7 @@ simulated(
   },
 );
 
-simulated('overlapping kills and disk faults all end', async ({ chaos, faults }) => {
+inLongForm(simulated)('overlapping kills and disk faults all end', async ({ chaos, faults }) => {
   await chaos(
     'workload counter rate 5; random kill,pause,disk-error,disk-full every 500ms for 40s overlap; wait 2s',
   );
@@ -272,7 +273,7 @@ simulated(
   },
 );
 
-simulated('`random` in an attached program lasts as long as it says', async ({ handle }) => {
+inLongForm(simulated)('`random` in an attached program lasts as long as it says', async ({ handle }) => {
   const { host, port } = (await handle.status()).nodes[0] ?? assert.fail();
   const attached = await attach({ host, port }, {}, false);
   try {

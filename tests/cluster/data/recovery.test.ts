@@ -34,6 +34,7 @@ import { loadBackup, newestFirst } from '../../../src/ops/backup/load-backup.js'
 import { restoreBackup } from '../../../src/ops/backup/restore-backup.js';
 import { AppliedState } from '../../../src/store/kv/applied-state.js';
 import { StateMachine } from '../../../src/store/kv/state-machine.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 import { putSurely } from '../cluster-helpers.js';
 
@@ -98,22 +99,25 @@ test('a backup goes through a pipe, and inspect notices a cut', () => {
   assert.match(String(cut.stderr), /standard input is damaged/);
 });
 
-test('a restored cluster starts with the max_level of its backup, and a lower one is refused', async () => {
-  await restoreBackup(at('paid'), at('level'), null);
-  const cluster = await startCluster({ nodes: 1, dataDirectory: at('level'), config: { maxLevel: 3 } });
-  try {
-    assert.is((await cluster.get('name')).value, 'paid');
-  } finally {
-    await cluster.stop();
-  }
-  await restoreBackup(at('paid'), at('raised'), null, null, 4);
-  assert.is(DataDirectory.existing(at('raised')).level, 4);
-  assert.match(
-    await failureOf(restoreBackup(at('paid'), at('low'), null, null, 2)),
-    /needs format level 3.*max_level: 2/,
-  );
-  assert.not(existsSync(at('low')));
-});
+inLongForm(test)(
+  'a restored cluster starts with the max_level of its backup, and a lower one is refused',
+  async () => {
+    await restoreBackup(at('paid'), at('level'), null);
+    const cluster = await startCluster({ nodes: 1, dataDirectory: at('level'), config: { maxLevel: 3 } });
+    try {
+      assert.is((await cluster.get('name')).value, 'paid');
+    } finally {
+      await cluster.stop();
+    }
+    await restoreBackup(at('paid'), at('raised'), null, null, 4);
+    assert.is(DataDirectory.existing(at('raised')).level, 4);
+    assert.match(
+      await failureOf(restoreBackup(at('paid'), at('low'), null, null, 2)),
+      /needs format level 3.*max_level: 2/,
+    );
+    assert.not(existsSync(at('low')));
+  },
+);
 
 (process.getuid?.() === 0 ? test : test.skip)(
   'root restores for the owner of the directory (needs root)',

@@ -11,6 +11,7 @@ import { ClusterClient } from '../../../src/base/client/cluster-client.js';
 import { type ClientConnection, type CommandOutcome, connect } from '../../../src/base/client/connection.js';
 import { plain } from '../../../src/base/client/reply.js';
 import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
+import { isLongOrSearch } from '../../helpers/long-form.js';
 import { eventually } from '../../helpers/serve.js';
 import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 import { openSession } from '../../helpers/session-client.js';
@@ -98,7 +99,7 @@ function countsOf({ single }: Ledger): Record<Told, number> {
   return counts;
 }
 
-for (const redirect of [false, true]) {
+for (const redirect of isLongOrSearch ? [false, true] : [false]) {
   test(`${redirect ? 'redirecting' : 'forwarding'}: no error says "not executed" of what was executed`, () =>
     withTorment({ seed: SEED, redirect, loseReply: 0.01, cutAfterRequest: 0.01 }, async torment => {
       const { cluster, proxies } = torment;

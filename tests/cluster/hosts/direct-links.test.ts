@@ -11,6 +11,7 @@ import type { SocketSettings } from '../../../src/cluster/router/node-sockets.js
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
 import { A, B, C, Hosts } from './real-hosts.js';
@@ -145,7 +146,7 @@ test('nodes link directly, obey the matrix, and link again after a restart and a
   }
 });
 
-test('a host says that its direct port is taken, and serves without it', async () => {
+inLongForm(test)('a host says that its direct port is taken, and serves without it', async () => {
   const directPort = await freePorts(3);
   const occupant = createServer().listen(directPort, A);
   await once(occupant, 'listening');

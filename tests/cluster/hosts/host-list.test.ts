@@ -186,7 +186,7 @@ inLongForm(test)('an empty host notes the cluster that rejects it, also at level
   }),
 );
 
-test('a cluster below level 8 says what it needs', () =>
+inLongForm(test)('a cluster below level 8 says what it needs', () =>
   withHosts({ servers: [A, B], maxLevel: 7 }, async hosts => {
     const failure = await failureOf(hosts.at(A).addHost(C));
     assert.match(
@@ -197,6 +197,7 @@ test('a cluster below level 8 says what it needs', () =>
       await failureOf(hosts.at(A).readdressHost(B, C)),
       'changing an address needs format level 9',
     );
-  }));
+  }),
+);
 
 test.run();

@@ -15,6 +15,7 @@ import { connect } from '../../../src/base/client/index.js';
 import { readProc } from '../../../src/base/system/proc-files.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { casesOf } from '../../helpers/long-form.js';
 import { eventually, PATIENT_REQUESTS, RAFTKV, raftkv, workspace } from '../../helpers/serve.js';
 
 const test = suite('container');
@@ -130,7 +131,7 @@ test('only its owner can enter the folder with the secrets', () => {
   assert.is(statSync(join(image, 'config')).mode & 0o777, 0o700);
 });
 
-for (const user of [null, '54321']) {
+for (const user of casesOf([null, '54321'], 1)) {
   check(
     `as ${user ?? 'its own user'}, the image serves, is healthy only with a majority, and stops cleanly`,
     async () => {

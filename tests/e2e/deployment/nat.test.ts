@@ -13,6 +13,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import type { CheckRequest } from '../../../src/ops/deploy/server-protocol.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import {
   eventually,
   hasProgram,
@@ -116,16 +117,19 @@ test('three hosts form a cluster, and clients outside follow a failover by the a
   assert.match(runOn(hostAt(0), ['hosts', config]), /(203\.0\.113\.\d +\d +(leader|voter).*){3}/s);
 });
 
-test('a single host that cannot reach its own public address takes local commands, and adds a host', async () => {
-  const [first, second] = [hostAt(0), hostAt(1)];
-  const config = configWith(`servers: ${first.address}`, LISTEN, PASSWORD, SECRET);
-  await start(first, config);
-  assert.is(await ask(first.address, PORT, 'CONFIG', 'GET', 'bind'), 'bind,0.0.0.0');
-  runOn(first, ['hosts', '--connect', `127.0.0.1:${PORT}`, 'add', second.address], {
-    RAFTKV_PASSWORD: password,
-  });
-  assert.match((await start(second, config, '--join', first.address)).output(), '2 on 2 hosts');
-});
+inLongForm(test)(
+  'a single host that cannot reach its own public address takes local commands, and adds a host',
+  async () => {
+    const [first, second] = [hostAt(0), hostAt(1)];
+    const config = configWith(`servers: ${first.address}`, LISTEN, PASSWORD, SECRET);
+    await start(first, config);
+    assert.is(await ask(first.address, PORT, 'CONFIG', 'GET', 'bind'), 'bind,0.0.0.0');
+    runOn(first, ['hosts', '--connect', `127.0.0.1:${PORT}`, 'add', second.address], {
+      RAFTKV_PASSWORD: password,
+    });
+    assert.match((await start(second, config, '--join', first.address)).output(), '2 on 2 hosts');
+  },
+);
 
 test('announce_host names a single host that has 0.0.0.0 in servers', async () => {
   const host = hostAt(0);

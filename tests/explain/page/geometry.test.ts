@@ -12,6 +12,7 @@ import * as assert from 'uvu/assert';
 import { pageOfTrace } from '../../../src/explain/trace-page/trace-page.js';
 import { hasBrowser, openBrowser } from '../../helpers/browser.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { isLong } from '../../helpers/long-form.js';
 
 const test = suite('geometry of the replay page');
 
@@ -120,7 +121,7 @@ if (!hasBrowser()) {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  for (const [nodes, partitions] of PARTITIONS) {
+  for (const [nodes, partitions] of isLong ? PARTITIONS : PARTITIONS.slice(-1)) {
     test(`${nodes} nodes: each step fits the screen, with its islands and clients, and causes come first`, async () => {
       const file = pageOfScript(scriptOf(nodes, partitions));
       for (const viewport of [PROJECTOR, PHONE]) {
@@ -203,7 +204,13 @@ if (!hasBrowser()) {
   test('a long list says that it ends, and Tab still reaches Play soon', async () => {
     const page = await openTrace(Array<object>(3_100).fill(EVENT));
     assert.match((await page.textContent('#unlisted')) ?? '', 'after 3,000 of 3,102 events');
+    const browserTools = await page.context().newCDPSession(page);
+    await browserTools.send('Performance.enable');
     for (let presses = 0; presses < 6; presses++) await page.keyboard.press('Tab');
+    // One layout for each line that Tab passes would freeze the page.
+    const { metrics } = await browserTools.send('Performance.getMetrics');
+    const layouts = metrics.find(({ name }) => name === 'LayoutCount')?.value ?? Number.NaN;
+    assert.ok(layouts < 100, `${layouts} layouts`);
     assert.is(await page.evaluate('document.activeElement.id'), 'play');
     await page.close();
   });

@@ -23,6 +23,7 @@ import type { TestResult } from '../../../src/harness/test-run.js';
 import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, hasProgram, RAFTKV, raftkv } from '../../helpers/serve.js';
 import { skipFile } from '../../helpers/skip-file.js';
 import { openProxy, type Tamper } from './breaking-proxy.js';
@@ -104,40 +105,43 @@ test('a reply that its command cannot have is a FAIL', async () => {
   assert.match(reasons.join(), /a reply that its command cannot have .*must return an integer/);
 });
 
-test('large races grow until they meet a wrong reply that comes once in hundreds of calls', async () => {
-  let calls = 0;
-  let widest = 0;
-  const proxy = await openProxy(port, ({ toStore }) => ({
-    request: words => {
-      const place = Number(/:race:\d+\}:(\d+):k$/.exec(words[1] ?? '')?.[1] ?? -1);
-      widest = Math.max(widest, place + 1);
-      const lies = words[0] === 'INCR' && place >= 0 && ++calls === 200;
-      toStore(lies ? words.with(0, 'DECR') : words);
-    },
-  }));
-  const history: Operation[] = [];
-  const runner = new ProbeRunner({
-    ...{ seed: 1, prefix: 'large', nodes: 1, workloads: ['locks'], timeoutMs: HANG_MS, pauseMs: HANG_MS },
-    store: { ...TRAITS, kind: 'other' },
-    connect: (_, timeoutMs) => connect({ host: '127.0.0.1', port: proxy.port, timeoutMs }),
-    sleep,
-    nowNs: () => Math.round(performance.now() * 1e6),
-    record: operation => history.push(operation),
-  });
-  runner.race(MAX_CONVERSATIONS, () => calls >= 200);
-  try {
-    await eventually('the wrong reply', async () => (calls >= 200 ? true : undefined));
-  } finally {
-    await runner.stop(HANG_MS);
-    proxy.close();
-  }
-  const proofs = judgeHistory(history).check.violations.map(({ explanation }) => explanation);
-  assert.is(proofs.length, 1);
-  assert.match(proofs[0] ?? '', /at once: INCR k → (-1|0);/);
-  assert.ok(widest > 2);
-});
+inLongForm(test)(
+  'large races grow until they meet a wrong reply that comes once in hundreds of calls',
+  async () => {
+    let calls = 0;
+    let widest = 0;
+    const proxy = await openProxy(port, ({ toStore }) => ({
+      request: words => {
+        const place = Number(/:race:\d+\}:(\d+):k$/.exec(words[1] ?? '')?.[1] ?? -1);
+        widest = Math.max(widest, place + 1);
+        const lies = words[0] === 'INCR' && place >= 0 && ++calls === 200;
+        toStore(lies ? words.with(0, 'DECR') : words);
+      },
+    }));
+    const history: Operation[] = [];
+    const runner = new ProbeRunner({
+      ...{ seed: 1, prefix: 'large', nodes: 1, workloads: ['locks'], timeoutMs: HANG_MS, pauseMs: HANG_MS },
+      store: { ...TRAITS, kind: 'other' },
+      connect: (_, timeoutMs) => connect({ host: '127.0.0.1', port: proxy.port, timeoutMs }),
+      sleep,
+      nowNs: () => Math.round(performance.now() * 1e6),
+      record: operation => history.push(operation),
+    });
+    runner.race(MAX_CONVERSATIONS, () => calls >= 200);
+    try {
+      await eventually('the wrong reply', async () => (calls >= 200 ? true : undefined));
+    } finally {
+      await runner.stop(HANG_MS);
+      proxy.close();
+    }
+    const proofs = judgeHistory(history).check.violations.map(({ explanation }) => explanation);
+    assert.is(proofs.length, 1);
+    assert.match(proofs[0] ?? '', /at once: INCR k → (-1|0);/);
+    assert.ok(widest > 2);
+  },
+);
 
-test('two passes of the large races check hundreds of calls of each family', async () => {
+inLongForm(test)('two passes of the large races check hundreds of calls of each family', async () => {
   const history: Operation[] = [];
   const pool = new ConnectionPool(reach, HANG_MS);
   const site = {

@@ -2,10 +2,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RULE_NAMES } from '../../../src/sim/spec/rules.js';
+import { casesOf } from '../../helpers/long-form.js';
 import { NEEDED_WITHIN, SMALL } from './configurations.js';
 import { search } from './search.js';
 
-for (const [name, bounds] of Object.entries(SMALL)) {
+for (const [name, bounds] of casesOf(Object.entries(SMALL), 2)) {
   test(`${name}: no state has any harm`, () => {
     const { states, counterexample } = search(bounds);
     assert.is(counterexample, null);
@@ -13,7 +14,7 @@ for (const [name, bounds] of Object.entries(SMALL)) {
   });
 }
 
-for (const name of RULE_NAMES) {
+for (const name of casesOf(RULE_NAMES, 4)) {
   test(`without ${name}, numbered steps lead to harm`, () => {
     const { counterexample } = search(NEEDED_WITHIN[name], name);
     assert.match(counterexample ?? '', new RegExp(`^ +\\d+\\. .* <- breaks ${name}$`, 'm'));

@@ -20,6 +20,7 @@ import { MemberWatch } from '../../../src/store/engine/etcd/member-watch.js';
 import type { EtcdOptions } from '../../../src/store/engine/etcd/options.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually, hasProgram, RAFTKV, startServer } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
 import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
@@ -292,7 +293,7 @@ withOpenssl('a certificate must be for the address that is called', async () => 
 
 if (!hasEtcd) test.skip('there is no etcd on this machine', () => undefined);
 
-withPlainEtcd(
+inLongForm(withPlainEtcd)(
   'EXEC streams a long history of missing keys, also for a user who may read only the prefix',
   async () => {
     const members = await EtcdMembers.start(1);

@@ -12,6 +12,7 @@ import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import type { EtcdOptions } from '../../../src/store/engine/etcd/options.js';
 import { isErrorReply, OK, type Reply } from '../../../src/store/kv/replies/reply.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
+import { inLongForm } from '../../helpers/long-form.js';
 import { eventually } from '../../helpers/serve.js';
 import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { HoldingProxy } from '../../helpers/servers/holding-proxy.js';
@@ -352,33 +353,36 @@ withEtcd('KEYS and SCAN leave out expired keys if etcd lists keys without leases
   }
 });
 
-withEtcd('a gateway removes the keys whose leases an election has restarted, without a read', async () => {
-  const engine = openEngine();
-  const store = new EngineClient(engine);
-  const untilGone = (key: string): Promise<true> =>
-    eventually(`the removal of ${key}`, async () => {
-      const keys = await storedKeys().catch(() => [key]);
-      return keys.includes(key) ? undefined : true;
-    });
-  repliesOf(await store.write(`SET before-start v PX ${TTL_MS}`));
-  await engine.start();
-  aheadMs += 2 * TTL_MS;
-  await untilGone('before-start');
+inLongForm(withEtcd)(
+  'a gateway removes the keys whose leases an election has restarted, without a read',
+  async () => {
+    const engine = openEngine();
+    const store = new EngineClient(engine);
+    const untilGone = (key: string): Promise<true> =>
+      eventually(`the removal of ${key}`, async () => {
+        const keys = await storedKeys().catch(() => [key]);
+        return keys.includes(key) ? undefined : true;
+      });
+    repliesOf(await store.write(`SET before-start v PX ${TTL_MS}`));
+    await engine.start();
+    aheadMs += 2 * TTL_MS;
+    await untilGone('before-start');
 
-  repliesOf(await store.write(`SET due v PX ${TTL_MS}`, `SET later v PX ${10 * TTL_MS}`, 'SET plain v'));
-  await members.kill(0);
-  members.revive(0);
-  aheadMs += 2 * TTL_MS;
-  await untilGone('due');
-  assert.equal(await storedKeys(), ['later', 'plain']);
+    repliesOf(await store.write(`SET due v PX ${TTL_MS}`, `SET later v PX ${10 * TTL_MS}`, 'SET plain v'));
+    await members.kill(0);
+    members.revive(0);
+    aheadMs += 2 * TTL_MS;
+    await untilGone('due');
+    assert.equal(await storedKeys(), ['later', 'plain']);
 
-  repliesOf(await store.write('PERSIST later', `SET last v PX ${TTL_MS}`));
-  await members.kill(0);
-  members.revive(0);
-  aheadMs += 20 * TTL_MS;
-  await untilGone('last');
-  assert.equal(await storedKeys(), ['later', 'plain']);
-});
+    repliesOf(await store.write('PERSIST later', `SET last v PX ${TTL_MS}`));
+    await members.kill(0);
+    members.revive(0);
+    aheadMs += 20 * TTL_MS;
+    await untilGone('last');
+    assert.equal(await storedKeys(), ['later', 'plain']);
+  },
+);
 
 if (!hasEtcd) test.skip('there is no etcd on this machine', () => undefined);
 

@@ -11,6 +11,7 @@ import type { LinkFaults } from '../../../src/contract/link-faults.js';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
 import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.js';
 import { faultlessPlan } from '../../../src/sim/scenarios/scenario.js';
+import { casesOf } from '../../helpers/long-form.js';
 
 interface Trouble {
   readonly links?: Partial<LinkFaults>;
@@ -78,7 +79,7 @@ function assertAppliedOnce(replies: readonly unknown[]): void {
   );
 }
 
-for (const call of ['write', 'read'] as const) {
+for (const call of casesOf(['write', 'read'] as const, 1)) {
   test(`${call}s at followers keep a share of their throughput under loss, without errors`, async () => {
     const lossless = (await run(call, 100)).callsPerMs;
     for (const { drop, share } of [

@@ -241,7 +241,7 @@ test('there is a case for every challenge', () => {
 });
 
 /** The short form has no challenge with a limit on latency, which only an idle machine can measure. */
-const SHORT_FORM = ['1', '3c'];
+const SHORT_FORM = ['1'];
 
 for (const [id, { right, wrong }] of Object.entries(CASES)) {
   if (!isLong && !SHORT_FORM.includes(id)) continue;

@@ -188,19 +188,22 @@ test('the config lines of a script apply to the cluster that runs it', async () 
   assert.match(stdout, '> put a 1234\nOK\n> put a 12345\n');
 });
 
-test('--exec runs its lines in order, prints the answers, and fails with the first that fails', async () => {
-  const [good, failing] = await Promise.all([
-    run([configFile(PORT, 3), '--exec', 'put k "a;b"; get k; kill 0; wait until leader; get k']),
-    run([configFile(PORT + 10, 1), '--exec', 'revive 0; put a 1']),
-  ]);
-  assert.is(good.stderr, '');
-  assert.is(good.code, 0);
-  assert.match(good.stdout, /> put k "a;b"\nOK\n> get k\n"a;b"\n> kill 0\n/);
-  assert.ok(good.stdout.endsWith('> get k\n"a;b"\n'));
-  assert.not.match(good.stdout, CONTROL);
-  assert.is(failing.code, 1);
-  assert.not.match(failing.stdout, 'put a 1');
-});
+inLongForm(test)(
+  '--exec runs its lines in order, prints the answers, and fails with the first that fails',
+  async () => {
+    const [good, failing] = await Promise.all([
+      run([configFile(PORT, 3), '--exec', 'put k "a;b"; get k; kill 0; wait until leader; get k']),
+      run([configFile(PORT + 10, 1), '--exec', 'revive 0; put a 1']),
+    ]);
+    assert.is(good.stderr, '');
+    assert.is(good.code, 0);
+    assert.match(good.stdout, /> put k "a;b"\nOK\n> get k\n"a;b"\n> kill 0\n/);
+    assert.ok(good.stdout.endsWith('> get k\n"a;b"\n'));
+    assert.not.match(good.stdout, CONTROL);
+    assert.is(failing.code, 1);
+    assert.not.match(failing.stdout, 'put a 1');
+  },
+);
 
 test('--once prints one screen as plain text, --once --json one status', async () => {
   const [screen, json] = await Promise.all([
@@ -264,7 +267,7 @@ inLongForm(test)('ports that a cluster of ours holds: the line to type shows tha
   assert.match(screen?.stdout ?? '', /★ leader/);
 });
 
-test('a signal during the start ends the program', async () => {
+inLongForm(test)('a signal during the start ends the program', async () => {
   const trace = join(folder, 'start.jsonl');
   const ended = run([configFile(PORT + 20, 9), '--json', '--trace', trace]);
   const [child] = running;

@@ -137,7 +137,7 @@ step('an entry of the log and a message of a link are explained', async terminal
   await terminal.waitFor('the nodes', screen => screen.includes('▶n0'));
 });
 
-step('thirty commands pasted at once all run, bracketed or not', async terminal => {
+inLongForm(step)('thirty commands pasted at once all run, bracketed or not', async terminal => {
   const lines = (prefix: string): readonly string[] =>
     Array.from({ length: 30 }, (_, index) => `put ${prefix}${index} ${index}`);
   terminal.paste(`${lines('a').join('\n')}\n`, true);

@@ -10,6 +10,7 @@ import { gatewayUse } from '../../../../src/cluster/common/certificates/certific
 import type { TlsMaterial } from '../../../../src/cluster/common/certificates/shared-certificates.js';
 import { startCluster } from '../../../../src/index.js';
 import { clusterMetrics } from '../../../../src/ops/metrics/cluster-metrics.js';
+import { inLongForm } from '../../../helpers/long-form.js';
 import { eventually, hasProgram } from '../../../helpers/serve.js';
 import { Authority, pemOf } from '../../../helpers/servers/certificates.js';
 import { until } from '../helpers.js';
@@ -43,7 +44,7 @@ function install({ folder, caFile }: Authority, { cert, key }: TlsMaterial) {
   return { tlsCertFile, tlsKeyFile, tlsCaFile: caFile, tlsClients: 'any' } as const;
 }
 
-check(
+inLongForm(check)(
   'a renewal is refused only on evidence that clients refuse it, whatever the environment says',
   async () => {
     const [root, other] = [authorityOf('root'), authorityOf('other')];

@@ -11,6 +11,7 @@ import * as assert from 'uvu/assert';
 import type { ClusterEvent, ClusterStatus } from '../../../../src/contract/status/status.js';
 import { accountOf } from '../../../helpers/accounts.js';
 import { PATIENTLY } from '../../../helpers/hang-limit.js';
+import { inLongForm } from '../../../helpers/long-form.js';
 import { eventually } from '../../../helpers/serve.js';
 import { withCluster } from '../cluster.js';
 import { bulk, encode, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
@@ -175,7 +176,7 @@ test('a listener that does not read is disconnected; the others go on', async ()
   deaf.close();
 });
 
-test('the names of the subscriptions of a client have a limit in bytes', async () => {
+inLongForm(test)('the names of the subscriptions of a client have a limit in bytes', async () => {
   const ask = async (command: string, letter: string, end: string): Promise<void> => {
     listener.command(command, letter.repeat(8 * 1024 * 1024));
     await until(`${command} ${letter}`, () => listener.received.endsWith(end));

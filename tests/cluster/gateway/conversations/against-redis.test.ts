@@ -22,7 +22,7 @@ import { type Played, TwoStores } from './two-stores.js';
 const test = suite('conversations that Redis judges');
 const PORT = await freePorts(10);
 const FIRST_SEED = testSeed();
-const [TOGETHER, ALONE] = isLong ? [500, 50] : [150, 10];
+const [TOGETHER, ALONE] = isLong ? [500, 50] : isLongOrSearch ? [150, 10] : [50, 4];
 
 /** No two correct stores give the same reply to these commands. */
 const NOT_DRAWN = ['memory', 'randomkey'];

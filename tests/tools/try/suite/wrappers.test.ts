@@ -70,16 +70,19 @@ exports.twice = redis => store(redis, 2);`,
 (async () => { for (const work of Object.values(require('./shop.js'))) await work(redis); redis.disconnect(); })();`,
 };
 
-test('a function that sends any command is a wrapper, whatever its comment says, and a choice between two commands is not', () =>
-  inProject(PROMISES, async project => {
-    const { findings } = await project.try('--nodes 1 --faults reply --runs 4', '"$NODE" main.js');
-    assert.equal(findings.map(({ calls }) => calls[0]?.source).toSorted(), [
-      'shop.js:4',
-      'shop.js:4',
-      'shop.js:5',
-      'shop.js:6',
-    ]);
-  }));
+inLongForm(test)(
+  'a function that sends any command is a wrapper, whatever its comment says, and a choice between two commands is not',
+  () =>
+    inProject(PROMISES, async project => {
+      const { findings } = await project.try('--nodes 1 --faults reply --runs 4', '"$NODE" main.js');
+      assert.equal(findings.map(({ calls }) => calls[0]?.source).toSorted(), [
+        'shop.js:4',
+        'shop.js:4',
+        'shop.js:5',
+        'shop.js:6',
+      ]);
+    }),
+);
 
 const TRANSACTIONS = {
   ...PROMISES,
@@ -89,11 +92,12 @@ exports.mail = redis => commit(redis.multi().rpush('mails', 'hello'));
 exports.read = redis => commit(redis.multi().get('notice'));`,
 };
 
-test('a function that executes the transactions of its callers is a wrapper', () =>
+inLongForm(test)('a function that executes the transactions of its callers is a wrapper', () =>
   inProject(TRANSACTIONS, async project => {
     const { findings } = await project.try('--nodes 1 --faults reply --runs 6', '"$NODE" main.js');
     const open = findings.filter(({ status }) => status === 'fail');
     assert.equal(open.map(({ calls }) => calls[0]?.source).toSorted(), ['shop.js:2', 'shop.js:3']);
-  }));
+  }),
+);
 
 test.run();
