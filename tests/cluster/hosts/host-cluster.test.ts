@@ -8,7 +8,6 @@ import * as assert from 'uvu/assert';
 import { type Cluster, type ClusterStatus, type ControlError, startCluster } from '../../../src/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
 import { assertNoJobLost } from '../../helpers/popping-workers.js';
 import { eventually } from '../../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
@@ -136,38 +135,35 @@ test('leadership moves to a node of another host', async () => {
   await everywhere('the new leader', status => status.leader === (leader + 1) % 3);
 });
 
-inLongForm(test)(
-  'a host that is away is named, and follows when it is back without what it had',
-  async () => {
-    await at(2).stop();
-    const gone = SERVERS[2];
-    await at(0).waitFor(({ nodes }) => nodes[2]?.lastError === `host ${gone} is not reached`, {
-      timeoutMs: HANG_MS,
-    });
-    const missed = (await at(0)
-      .setLink(0, 2, { delayMs: 3 })
-      .catch((error: unknown) => error)) as ControlError;
-    assert.is(missed.code, 'hosts-missed');
-    assert.match(missed.message, /done on 127\.0\.3\.1, 127\.0\.3\.2; not reached: 127\.0\.3\.3 /);
-    const down = (await at(1)
-      .revive(2)
-      .catch((error: unknown) => error)) as ControlError;
-    assert.is(down.code, 'node-down');
-    await putSurely(at(1), 'key', 'newer');
-    // The node has lost its memory, so it must not vote with its old identity. It joins as a new member.
-    hosts[2] = await start(gone);
-    await everywhere('three voters', ({ nodes, leader }) => {
-      const { raft } = nodes.find(({ node }) => node === leader) ?? {};
-      return raft?.voters.length === 3 && !raft.joint && nodes.every(({ state }) => state === 'up');
-    });
-    await at(2).waitFor(
-      ({ links }) => links.some(({ from, to, faults }) => from === 0 && to === 2 && faults.delayMs === 3),
-      PATIENTLY,
-    );
-    assert.is(await getSurely(at(2), 'key', 2), 'newer');
-    await at(2).heal();
-  },
-);
+test('a host that is away is named, and follows when it is back without what it had', async () => {
+  await at(2).stop();
+  const gone = SERVERS[2];
+  await at(0).waitFor(({ nodes }) => nodes[2]?.lastError === `host ${gone} is not reached`, {
+    timeoutMs: HANG_MS,
+  });
+  const missed = (await at(0)
+    .setLink(0, 2, { delayMs: 3 })
+    .catch((error: unknown) => error)) as ControlError;
+  assert.is(missed.code, 'hosts-missed');
+  assert.match(missed.message, /done on 127\.0\.3\.1, 127\.0\.3\.2; not reached: 127\.0\.3\.3 /);
+  const down = (await at(1)
+    .revive(2)
+    .catch((error: unknown) => error)) as ControlError;
+  assert.is(down.code, 'node-down');
+  await putSurely(at(1), 'key', 'newer');
+  // The node has lost its memory, so it must not vote with its old identity. It joins as a new member.
+  hosts[2] = await start(gone);
+  await everywhere('three voters', ({ nodes, leader }) => {
+    const { raft } = nodes.find(({ node }) => node === leader) ?? {};
+    return raft?.voters.length === 3 && !raft.joint && nodes.every(({ state }) => state === 'up');
+  });
+  await at(2).waitFor(
+    ({ links }) => links.some(({ from, to, faults }) => from === 0 && to === 2 && faults.delayMs === 3),
+    PATIENTLY,
+  );
+  assert.is(await getSurely(at(2), 'key', 2), 'newer');
+  await at(2).heal();
+});
 
 test('a node is added on the host that is named, and another moves there', async () => {
   await at(0).addNode(3, SERVERS[1]);
