@@ -178,6 +178,10 @@ test('a matrix of the wrong size, or with a wrong value, leaves the old one', ()
   assert.is(good('chaos', 'get'), before);
 });
 
+test('the help of chaos describes the get that chaos runs', () => {
+  assert.match(good('chaos', 'help', 'get'), /^get \[NODE\] +Prints the matrix/);
+});
+
 test('a node the cluster does not have is an invalid operation', () => {
   const { code, stderr } = raftkv('chaos', config, 'edit', '9', '1', '0.5');
   assert.is(code, 2);

@@ -21,7 +21,9 @@ interface ChaosFlags extends LocationFlags {
   readonly json?: true;
 }
 
-const OWN_HELP = { get: { usage: 'get [NODE]', summary: 'Prints the matrix, or the row of one node.' } };
+const OWN_HELP = {
+  get: { usage: 'get [NODE]', summary: 'Prints the matrix, or one row. NODE must be a number.' },
+};
 
 export const chaosCommand = (): Command =>
   withLocationOptions(new Command('chaos'))
@@ -46,7 +48,11 @@ const run = async (typed: readonly string[], flags: ChaosFlags): Promise<void> =
   if (name === undefined) throw new InvalidOperation(`expected a command after ${path}`);
   const config = await locateCluster(path, flags);
   if (name.toLowerCase() === 'get') return showMatrix(config, args, flags);
-  const text = await runLine(config, lineOfWords(words));
+  // The server would describe the `get` that reads a key.
+  const isOwnHelp = words.join(' ').toLowerCase() === 'help get';
+  const text = isOwnHelp
+    ? `${OWN_HELP.get.usage}  ${OWN_HELP.get.summary}`
+    : await runLine(config, lineOfWords(words));
   if (flags.json) printJson({ ok: true, text });
   else print(text);
 };

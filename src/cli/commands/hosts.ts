@@ -44,7 +44,10 @@ export const hostsCommand = (): Command =>
     .description('List, add, remove, replace or readdress the hosts of a running cluster.')
     .usage('[options] [config] [operation...]')
     .argument('[operation...]', 'an operation, after an optional config file (default: ./config.txt)')
-    .option('--force', 'remove a host even if no working majority remains; this stops all writes')
+    .option(
+      '--force',
+      'remove, replace or readdress a host even if no working majority remains; this stops all writes',
+    )
     .option('--json', 'print JSON')
     .addHelpText('after', OPERATIONS_HELP)
     .action(run);

@@ -54,7 +54,10 @@ async function untilItVotes(added: number, context: ExecutionContext): Promise<v
 export const CLUSTER_COMMANDS = {
   add: command<AddAction>({
     group: 'cluster',
-    forms: { '[NODE [HOST]]': 'Adds a node, by default with the next new number. HOST runs the node.' },
+    forms: {
+      '[NODE [HOST]]':
+        'Adds a node, by default with the next new number. With several hosts, HOST runs the node.',
+    },
     examples: ['add', 'add 5', 'add 5 10.0.0.3'],
     change: MEMBERS,
     parse: reader => ({

@@ -80,8 +80,10 @@ export const HOST_COMMANDS = {
     forms: {
       'add HOST': 'Allows a new host to join.',
       'remove HOST [force]': 'Removes a host and its nodes. Without `force`, a working majority must remain.',
-      'replace HOST HOST [force]': 'Removes the first host, and gives its node numbers to the second.',
-      'readdress HOST HOST [force]': 'Moves a host with its data to the second address.',
+      'replace HOST HOST [force]':
+        'Removes the first host, and gives its node numbers to the second. Without `force`, a working majority must remain.',
+      'readdress HOST HOST [force]':
+        'Moves a host with its data to the second address. Without `force`, a majority must work while the host is stopped.',
     },
     examples: [
       'host add 10.0.0.4',
