@@ -50,4 +50,9 @@ test('a method has its whole signature, and internal options are left out', () =
   assert.not.match(generated, /@internal|testNodeEntry|: undefined$/m);
 });
 
+test('the page shows the fields that a result inherits', () => {
+  assert.match(generated, 'interface WorkloadResult extends WorkloadCheck');
+  assert.match(generated, /interface WorkloadCheck \{[^}]*faults:[^}]*undecided:/);
+});
+
 test.run();

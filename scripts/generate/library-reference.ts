@@ -116,9 +116,10 @@ class ReferencePage {
         ...members.flatMap(member => [`#### ${name}.${member.name}`, ...this.#entry(member)]),
       ];
     }
-    return isType(declaration)
-      ? [...commentParagraphs(node), codeBlock(typeText(node))]
-      : this.#entry(declaration);
+    if (!isType(declaration)) return this.#entry(declaration);
+    const clauses = ts.isInterfaceDeclaration(node) ? [...(node.heritageClauses ?? [])] : [];
+    const bases = this.#list(clauses.map(clause => clause.getText()).join(' '), declaration.file);
+    return [...commentParagraphs(node), codeBlock(typeText(node)), ...bases];
   }
 
   #membersOf({ node, file }: Declaration): readonly Declaration[] {
@@ -132,14 +133,25 @@ class ReferencePage {
     return [...own, ...inherited].sort(byName);
   }
 
-  /** Returns a signature with its comment, and adds the types that it names to the page. */
+  /** Returns a signature with its comment. */
   #entry({ name, node, file }: Declaration): readonly string[] {
     const signature = signatureOf(name, node);
-    const typeNames = new Set(signature.match(/\b[A-Z][a-z]\w*/g));
+    return [codeBlock(signature), ...commentParagraphs(node), ...this.#list(signature, file)];
+  }
+
+  /**
+   * Adds the types that some code names to the page, and returns the paragraph that links to them.
+   * @throws Error if two types have one name, because the page would show only one of them
+   */
+  #list(code: string, file: string): readonly string[] {
+    const typeNames = new Set(code.match(/\b[A-Z][a-z]\w*/g));
     const types = [...typeNames].flatMap(typeName => this.#reader.find(typeName, file) ?? []);
-    for (const type of types) this.#listed.set(type.name, type);
-    const links = types.length === 0 ? [] : [`See ${types.map(linkTo).join(', ')}.`];
-    return [codeBlock(signature), ...commentParagraphs(node), ...links];
+    for (const type of types) {
+      const other = this.#listed.get(type.name)?.file ?? type.file;
+      if (other !== type.file) throw new Error(`${other} and ${type.file} both declare ${type.name}`);
+      this.#listed.set(type.name, type);
+    }
+    return types.length === 0 ? [] : [`See ${types.map(linkTo).join(', ')}.`];
   }
 }
 

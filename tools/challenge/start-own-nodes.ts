@@ -11,6 +11,7 @@ import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { type ClusterOptions, resolveOptions } from '../../src/cluster/library/cluster-options.js';
 import { warnOfUnknownOptions } from '../../src/cluster/library/option-names.js';
 import { openCluster } from '../../src/cluster/library/start-cluster.js';
+import { WORKLOAD_NAMES } from '../../src/harness/workloads/node-workload-names.js';
 import { findLab } from './course/lab.js';
 import type { Latency } from './nodes/latency.js';
 import type { OwnNodesSpec } from './nodes/own-nodes-spec.js';
@@ -84,7 +85,10 @@ const WORKLOAD_OPTIONS: OptionNames<WorkloadOptions> = {
 const START_TIMEOUT_MS = 10_000;
 
 export interface OwnNodes {
-  /** Faults, commands and status, as for any cluster. */
+  /**
+   * Faults, commands and status, as for any cluster. Methods that only the nodes of raftkv support reject with `unsupported`, such as `snapshot`,
+   * `debug`, `transferLeadership`, `addNode`, `setDisk` and `setClock`.
+   */
   readonly cluster: Cluster;
   /** Sends requests to the nodes, like Maelstrom's clients. */
   readonly clients: ClientPort;
@@ -93,9 +97,15 @@ export interface OwnNodes {
    *
    * @example
    * const { ok, faults } = await nodes.judge({ workload: 'lin-kv', durationMs: 5_000, seed: 1 });
+   *
+   * @throws RangeError for an unknown workload; an error with the `code` `node-ended` after the cluster has stopped
    */
   judge(options: WorkloadOptions): Promise<WorkloadResult>;
-  /** Returns the first violations of the protocol. `onNotice` gets their texts when they happen. */
+  /**
+   * Returns the first violations of the protocol. `onNotice` gets their texts when they happen.
+   *
+   * @throws an error with the `code` `node-ended` after the cluster has stopped
+   */
   mistakes(): Promise<readonly ProtocolError[]>;
 }
 
@@ -171,6 +181,10 @@ async function startProgram(
     mistakes: () => calls.call('mistakes', []),
     async judge(workload) {
       warnOfUnknown('judge', workload, WORKLOAD_OPTIONS);
+      if (!WORKLOAD_NAMES.includes(workload.workload))
+        throw new RangeError(
+          `workload: expected one of ${WORKLOAD_NAMES.join(', ')}, found ${workload.workload}`,
+        );
       // Loaded only when needed, because many users check their nodes in other ways.
       const { runWorkload } = await import('./workloads/run-workload.js');
       return runWorkload(clients, { latencyMs: spec.latency?.meanMs ?? 0, ...workload });

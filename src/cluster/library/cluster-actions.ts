@@ -225,6 +225,7 @@ export abstract class ClusterActions {
    * @example
    * await cluster.addNode(3);
    *
+   * @param host runs the node. A cluster of one host ignores it.
    * @throws ControlError `bad-node` if the number skips a node; `node-up` if the node exists; `port-in-use`; `no-leader`;
    *   `timeout` if the node does not catch up
    */
@@ -240,7 +241,7 @@ export abstract class ClusterActions {
    *
    * @param options `force`: also if no majority of the remaining voters works. The cluster then accepts no writes.
    * @throws ControlError `bad-node`, `no-leader`, `refused` for the last node, if no working majority would remain, or if the node has
-   *   unresolved pops; `unresolved-pops` if `force` has removed such a node
+   *   unresolved pops; `node-down` if the node is removed already; `unresolved-pops` if `force` has removed such a node
    */
   removeNode(node: number, options: { readonly force?: boolean } = {}): Promise<void> {
     warnOfUnknown('removeNode', options, { force: true });

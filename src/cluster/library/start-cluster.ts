@@ -4,7 +4,7 @@
  * @module
  */
 
-import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { listenHost, unreachableName } from '../../base/addresses/listen-addresses.js';
@@ -53,8 +53,10 @@ type OpenOptions = Pick<
  * await cluster.waitForLeader();
  * await cluster.stop();
  *
- * @throws RangeError for an invalid option; ControlError `bad-matrix`; DirectoryLocked; DataDirectoryError; the reason of an aborted
- *   `signal`; an error with the `code` `port-in-use`, or with that of a node's disk error. All nodes are stopped by then
+ * @throws RangeError for an invalid number of nodes, seed, port or choice; ControlError `bad-matrix`; DirectoryLocked; DataDirectoryError;
+ *   the reason of an aborted `signal`; RemoteError if `traceFile` cannot be written; an error with the `code` `port-in-use`,
+ *   `directory-unusable` or `file-unreadable`, or with that of a node's disk error. All nodes are stopped by then. Unlike a config file,
+ *   most numbers in the options have no check of their range
  */
 export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   warnOfUnknownOptions('startCluster', options);
@@ -107,12 +109,21 @@ async function withMembers(spec: RuntimeSpec, { existsFile }: ClusterOptions): P
   return hosts === null ? spec : { ...spec, hosts: { ...hosts, statedBy } };
 }
 
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
 /** A directory that this user may not enter looks empty. @throws DirectoryUnusable */
 function demandReadable(directory: string): void {
   try {
     accessSync(directory, constants.R_OK | constants.X_OK);
   } catch (error) {
-    if (codeOf(error) !== 'EACCES') return;
+    // A plain file fails this check too, and the later attempt to use it names that cause.
+    if (codeOf(error) !== 'EACCES' || isFile(directory)) return;
     throw new DirectoryUnusable(
       directory,
       error,

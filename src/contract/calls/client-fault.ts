@@ -32,6 +32,7 @@ export interface CommandPattern {
 /** Error codes for replies. The command is only executed if the code is `TIMEOUT`. */
 export const ERROR_CODES = ['CLUSTERDOWN', 'TIMEOUT', 'LOADING', 'READONLY', 'OOM', 'MOVED'] as const;
 
+/** `CLUSTERDOWN`, `TIMEOUT`, `LOADING`, `READONLY`, `OOM` or `MOVED`. */
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /**

@@ -150,7 +150,8 @@ function checkFields(raw: Json, line: number): void {
 /**
  * Parses one line of a history file.
  *
- * @param clock clock shared by all lines of a file. Without it, times since 1970 are rejected, because they would not be exact.
+ * @param clock clock shared by all lines of a file. Without it, times since 1970 are rejected, because they would not be exact. Read such
+ *   a file with `parseHistory`.
  * @throws HistoryError naming the problem
  */
 export function parseOperation(

@@ -1,4 +1,5 @@
 /** Provokes errors of a real cluster, and looks each of them up in the reference of the library. */
+import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../src/base/config/load-config.js';
@@ -53,5 +54,11 @@ test('the reference names the errors for a wrong value, an unknown node, a dead 
     waitForLeader: () => cluster.waitForLeader(),
   });
 });
+
+test('a file in place of the data directory is named as such', () =>
+  rejects(startCluster({ nodes: 1, gateway: false, dataDirectory: shippedFile('matrix') }), {
+    code: 'directory-unusable',
+    message: /it is no directory/,
+  }));
 
 test.run();

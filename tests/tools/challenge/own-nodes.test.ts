@@ -1,4 +1,5 @@
 /** Tests a cluster of programs that use Maelstrom's node protocol: their links, restarts, and the handling of faulty programs. */
+import { rejects } from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -241,6 +242,15 @@ test('messages between nodes and with services take the latency, those with clie
   } finally {
     await cluster.stop();
   }
+});
+
+test('judge passes no run without calls, and names the workloads for an unknown one', async () => {
+  const { ok, undecided } = await nodes.judge({ workload: 'echo', durationMs: 0, seed: 1 });
+  assert.equal({ ok, undecided }, { ok: false, undecided: 'no requests were sent, so nothing is proven' });
+  await rejects(nodes.judge({ workload: 'ecoh' as 'echo', durationMs: 1, seed: 1 }), {
+    name: 'RangeError',
+    message: /expected one of echo, .* found ecoh/,
+  });
 });
 
 test('the timeout of a workload grows with the latency, in a test and beside commands', async () => {

@@ -43,7 +43,7 @@ export interface Before {
   readonly first: number;
 }
 
-export interface CheckResult {
+export interface WorkloadCheck {
   /** Broken rules, worst first. Empty if every rule was kept. */
   readonly faults: readonly RuleViolation[];
   /** Reason why there is no verdict although no rule was broken. Null if there is a verdict. */
@@ -55,7 +55,7 @@ export const result = (
   faults: readonly (RuleViolation | null)[],
   figures: readonly Figure[] = [],
   undecided: string | null = null,
-): CheckResult => ({ faults: faults.filter(fault => fault !== null), figures, undecided });
+): WorkloadCheck => ({ faults: faults.filter(fault => fault !== null), figures, undecided });
 
 /** Returns a fault that describes the first case, or null if there are no cases. */
 export function faultOf<Case>(

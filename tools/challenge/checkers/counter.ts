@@ -5,13 +5,20 @@
  * @module
  */
 import { isOk, type NodeCall } from './call.js';
-import { type Before, type CheckResult, type Figure, faultOf, result, silentNodes } from './check-result.js';
+import {
+  type Before,
+  type Figure,
+  faultOf,
+  result,
+  silentNodes,
+  type WorkloadCheck,
+} from './check-result.js';
 
 const deltaOf = ({ value }: NodeCall): number => value as number;
 const sum = (calls: readonly NodeCall[]): number => calls.reduce((total, call) => total + deltaOf(call), 0);
 
 /** @param before null if the counter started at 0 */
-export function checkCounter(calls: readonly NodeCall[], before: Before | null = null): CheckResult {
+export function checkCounter(calls: readonly NodeCall[], before: Before | null = null): WorkloadCheck {
   const starts = new Set(before?.reads.filter(isOk).map(({ output }) => output as number) ?? []);
   if (starts.size > 1) {
     const found = [...starts].sort((a, b) => a - b).join(', ');

@@ -4,10 +4,10 @@
  * @module
  */
 import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { type CheckResult, faultOf, result } from './check-result.js';
+import { faultOf, result, type WorkloadCheck } from './check-result.js';
 
 /** @param hadFaults whether there were faults, so that requests may stay without a reply */
-export function checkEcho(calls: readonly NodeCall[], hadFaults: boolean): CheckResult {
+export function checkEcho(calls: readonly NodeCall[], hadFaults: boolean): WorkloadCheck {
   const changed = calls.filter(call => isOk(call) && canonical(call.output) !== canonical(call.value));
   const unanswered = hadFaults ? [] : calls.filter(call => !isOk(call));
   return result([

@@ -7,7 +7,7 @@
  */
 import type { Json } from '../protocol/message.js';
 import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { type CheckResult, faultOf, result } from './check-result.js';
+import { faultOf, result, type WorkloadCheck } from './check-result.js';
 import { commitFaults } from './kafka-commits.js';
 
 interface Sent {
@@ -39,7 +39,7 @@ const polledBy = (call: NodeCall): readonly Place[] =>
 const idOf = ({ key, message }: { readonly key: string; readonly message: string }): string =>
   `${key} ${message}`;
 
-export function checkKafka(calls: readonly NodeCall[]): CheckResult {
+export function checkKafka(calls: readonly NodeCall[]): WorkloadCheck {
   const sends = calls.filter(({ f }) => f === 'send').map(sentBy);
   const polls = calls.filter(call => call.f === 'poll' && isOk(call));
   const polled = polls.flatMap(polledBy);

@@ -7,7 +7,7 @@ import { checkLinearizable } from '../../../src/harness/check.js';
 import type { Operation, OperationOutcome } from '../../../src/harness/history/history.js';
 import type { Json } from '../protocol/message.js';
 import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { type CheckResult, faultOf, type RuleViolation, result, unavailable } from './check-result.js';
+import { faultOf, type RuleViolation, result, unavailable, type WorkloadCheck } from './check-result.js';
 
 const KEY_DOES_NOT_EXIST = 20;
 /** Time limit for keys that are hard to decide. */
@@ -75,13 +75,13 @@ function refusedButThere(calls: readonly NodeCall[]): RuleViolation | null {
   }));
 }
 
-export function checkLinKv(calls: readonly NodeCall[]): CheckResult {
+export function checkLinKv(calls: readonly NodeCall[]): WorkloadCheck {
   const { faults, undecided } = registerFaults(calls);
   return result([...faults, unavailable(calls)], [], undecided);
 }
 
 /** Checks only the replies that the nodes gave, not whether they gave any. A proof names the node of each call and uses the clock of the calls. */
-export function registerFaults(calls: readonly NodeCall[]): CheckResult {
+export function registerFaults(calls: readonly NodeCall[]): WorkloadCheck {
   const named = linearHistory(calls).map((operation, at) => ({
     ...operation,
     clientName: `${operation.client} at ${calls[at]?.node}`,

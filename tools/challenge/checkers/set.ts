@@ -11,12 +11,12 @@ import type { Json } from '../protocol/message.js';
 import { brief, canonical, isOk, type NodeCall } from './call.js';
 import {
   type Before,
-  type CheckResult,
   type Figure,
   faultOf,
   quantile,
   result,
   silentNodes,
+  type WorkloadCheck,
 } from './check-result.js';
 
 interface Element {
@@ -39,7 +39,7 @@ const later = (known: NodeCall | null, read: NodeCall): NodeCall =>
 const elementsOf = (read: NodeCall): readonly Json[] => read.output as readonly Json[];
 
 /** @param before null if the sets were empty */
-export function checkSet(calls: readonly NodeCall[], before: Before | null = null): CheckResult {
+export function checkSet(calls: readonly NodeCall[], before: Before | null = null): WorkloadCheck {
   const isOfOthers = othersIn(before);
   const adds = calls.filter(({ f }) => f !== 'read').sort((a, b) => a.callNs - b.callNs);
   const reads = calls.filter(call => call.f === 'read' && isOk(call)).sort((a, b) => a.returnNs - b.returnNs);

@@ -4,9 +4,9 @@
  * @module
  */
 import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { type CheckResult, faultOf, result } from './check-result.js';
+import { faultOf, result, type WorkloadCheck } from './check-result.js';
 
-export function checkUniqueIds(calls: readonly NodeCall[]): CheckResult {
+export function checkUniqueIds(calls: readonly NodeCall[]): WorkloadCheck {
   const given = new Map<string, NodeCall>();
   const twice: (readonly [NodeCall, NodeCall])[] = [];
   for (const call of calls.filter(isOk)) {

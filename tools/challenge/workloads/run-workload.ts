@@ -9,7 +9,6 @@ import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workl
 import { canonical, isOk, type NodeCall } from '../checkers/call.js';
 import {
   type Before,
-  type CheckResult,
   FIGURES,
   type Figure,
   faultOf,
@@ -20,6 +19,7 @@ import {
   type RuleViolation,
   result,
   thinEvidence,
+  type WorkloadCheck,
 } from '../checkers/check-result.js';
 import { DEFAULT_LEVEL, type LevelName } from '../checkers/transactions/levels.js';
 import type { ClientPort, MessageCounts, Past } from '../protocol/client-port.js';
@@ -64,7 +64,7 @@ export interface WorkloadOptions extends Omit<WorkloadShape, 'first'> {
   readonly onCall?: (call: NodeCall) => void;
 }
 
-export interface WorkloadResult extends CheckResult {
+export interface WorkloadResult extends WorkloadCheck {
   /** Whether every rule was kept and there were enough replies for a verdict. */
   readonly ok: boolean;
   readonly calls: readonly NodeCall[];
@@ -168,7 +168,7 @@ class WorkloadRun {
     return Number(this.#zeroNs);
   }
 
-  async run(): Promise<{ readonly counts: MessageCounts; readonly checked: CheckResult }> {
+  async run(): Promise<{ readonly counts: MessageCounts; readonly checked: WorkloadCheck }> {
     try {
       await this.#greet();
       await this.#look();
@@ -239,9 +239,9 @@ class WorkloadRun {
   }
 
   /** Runs the final reads until all get a reply and the judge finds no fault, or the time is over. */
-  async #finish(): Promise<CheckResult> {
-    const { readsOnce = false, rate, convergeMs = CONVERGE_MS } = this.#options;
-    if (rate === 0) return result([], [], 'no requests were sent, so nothing is proven');
+  async #finish(): Promise<WorkloadCheck> {
+    const { readsOnce = false, convergeMs = CONVERGE_MS } = this.#options;
+    if (this.calls.length === 0) return result([], [], 'no requests were sent, so nothing is proven');
     if (readsOnce) await this.#pause(convergeMs);
     const converges = this.#workload.converges && !readsOnce;
     this.#keysOfOthers = new Set((await this.#port.past()).keysOfOthers);
@@ -262,7 +262,7 @@ class WorkloadRun {
     return this.#check();
   }
 
-  #check(): CheckResult {
+  #check(): WorkloadCheck {
     const { heal, level = DEFAULT_LEVEL } = this.#options;
     const hadFaults = heal !== undefined;
     const own =

@@ -7,7 +7,7 @@
  */
 import type { LoadRandom } from '../../../src/base/load-random.js';
 import { brief, type NodeCall } from '../checkers/call.js';
-import type { Before, CheckResult } from '../checkers/check-result.js';
+import type { Before, WorkloadCheck } from '../checkers/check-result.js';
 import type { LevelName } from '../checkers/transactions/levels.js';
 import type { Answer } from '../protocol/client-port.js';
 import type { Json, RpcBody } from '../protocol/message.js';
@@ -84,7 +84,7 @@ export interface Workload {
   /** Message that every node gets first, and again after a restart. Null if there is none. */
   greeting(nodeIds: readonly string[]): RpcBody | null;
   session(random: LoadRandom): WorkloadClient;
-  check(calls: readonly NodeCall[], options: NodeTestOptions): CheckResult;
+  check(calls: readonly NodeCall[], options: NodeTestOptions): WorkloadCheck;
 }
 
 /** Maximum rate. Most programs cannot follow it, but it leaves processing time for everything else. */

@@ -3,9 +3,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeCall } from '../../../../tools/challenge/checkers/call.js';
 import {
-  type CheckResult,
   neverAcknowledged,
   thinEvidence,
+  type WorkloadCheck,
 } from '../../../../tools/challenge/checkers/check-result.js';
 import { checkKafka } from '../../../../tools/challenge/checkers/kafka.js';
 import { registerFaults } from '../../../../tools/challenge/checkers/lin-kv.js';
@@ -19,7 +19,7 @@ import { call, failed, unknown } from './calls.js';
 
 const times = (count: number, make: () => NodeCall): readonly NodeCall[] =>
   Array.from({ length: count }, make);
-const namesIn = ({ faults }: CheckResult): readonly string[] => faults.map(({ name }) => name);
+const namesIn = ({ faults }: WorkloadCheck): readonly string[] => faults.map(({ name }) => name);
 
 test('a cas that never matches fails, and a few that do not match decide nothing', () => {
   const refused = (): NodeCall => call('cas', { key: 1, from: 1, to: 2 }, null, { ...failed, errorCode: 22 });

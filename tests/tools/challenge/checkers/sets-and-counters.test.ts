@@ -1,13 +1,13 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { CheckResult } from '../../../../tools/challenge/checkers/check-result.js';
+import type { WorkloadCheck } from '../../../../tools/challenge/checkers/check-result.js';
 import { checkCounter } from '../../../../tools/challenge/checkers/counter.js';
 import { checkKafka } from '../../../../tools/challenge/checkers/kafka.js';
 import { checkSet } from '../../../../tools/challenge/checkers/set.js';
 import { call, failed, final, unknown } from './calls.js';
 
 const test = suite('sets, counters and logs');
-const names = ({ faults }: CheckResult): readonly string[] => faults.map(({ name }) => name);
+const names = ({ faults }: WorkloadCheck): readonly string[] => faults.map(({ name }) => name);
 
 test('a set may show an element late, and must keep it then', () => {
   const late = [call('add', 1), call('read', null, []), call('read', null, [1], final('n0'))];

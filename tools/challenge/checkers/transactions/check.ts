@@ -4,7 +4,7 @@
  * @module
  */
 import { isOk, type NodeCall, sentence } from '../call.js';
-import { type CheckResult, faultOf, type RuleViolation, result, unavailable } from '../check-result.js';
+import { faultOf, type RuleViolation, result, unavailable, type WorkloadCheck } from '../check-result.js';
 import { type Cycle, findCycles } from './cycles.js';
 import type { DependencyGraph } from './graph.js';
 import { withInitialState } from './initial-state.js';
@@ -21,7 +21,7 @@ export function checkTransactions(
   calls: readonly NodeCall[],
   kind: TransactionKind,
   levelName: LevelName,
-): CheckResult {
+): WorkloadCheck {
   const level: Level = LEVELS[levelName];
   const asked = transactionsOf(calls);
   const transactions = kind === 'rw-register' ? withInitialState(asked) : asked;

@@ -108,7 +108,7 @@ export class RedisServer {
    * const [leader] = await Promise.all([server.failover(), program(server.url)]);
    *
    * @throws ControlError `refused` with fewer than three nodes, because the remaining nodes are not a majority; `unsupported`
-   *   with `target` or `spawn`
+   *   with `target` or `spawn`; `timeout` if no other node can lead, for example because a follower is down. The old leader then stays down
    */
   failover(): Promise<number> {
     return this.#thread.call('failover');
