@@ -14,7 +14,6 @@ import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
 import {
   hasProgram,
   LASTING_LEADER,
@@ -153,7 +152,7 @@ test('debug shows variables of the leader, or of the node at an address, as JSON
   assert.match(bad('client', 'debug', 'nonsense'), /nonsense/);
 });
 
-inLongForm(test)('upload, edit and get the matrix', () => {
+test('upload, edit and get the matrix', () => {
   const file = join(space.folder, 'matrix');
   const zeros = `${'0 0 0 0 0\n'.repeat(5)}`.trimEnd();
   writeFileSync(file, zeros);

@@ -7,7 +7,6 @@ import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.js';
 import { startCluster } from '../../src/index.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
 import { eventually } from '../helpers/serve.js';
 
 const test = suite('library');
@@ -49,11 +48,11 @@ test('the checker example names the violation', () => {
   assert.match(runExample('check'), /^not-linearizable\nkey "k": not linearizable/);
 });
 
-inLongForm(test)('the example with a program of somebody else judges it', () => {
+test('the example with a program of somebody else judges it', () => {
   assert.is(runExample('own-nodes'), 'hello\nright\n');
 });
 
-inLongForm(test)('the example of findings names the job that exists twice', () => {
+test('the example of findings names the job that exists twice', () => {
   assert.match(
     runExample('findings'),
     /^lpush jobs order 1: done, told null\nLPUSH jobs "order 1" was executed .*: jobs contains "order 1" twice\n$/,

@@ -87,7 +87,7 @@ function randomScript(seed: number, wrongRound: number | null): readonly string[
   });
 }
 
-for (let seed = 1; seed <= (isLong ? 40 : 1); seed++) {
+for (let seed = 1; seed <= (isLong ? 40 : 2); seed++) {
   const wrongRound = seed % 2 === 0 ? 1 + (seed % 3) : null;
   test(`random script ${seed} has one verdict in both times`, async () => {
     const lines = randomScript(seed, wrongRound);

@@ -114,7 +114,7 @@ test('a client that half-closes after its input gets the whole run of each `CHAO
   assert.match((await socket.toArray()).join(''), /\n(\$\d+\r\n\d.*lifted.*\r\n){2}$/);
 });
 
-inLongForm(test)('try names the lines that come too late for its program', () => {
+test('try names the lines that come too late for its program', () => {
   const { output } = ENTRIES.try([...HEAD, 'put end 1', 'at 9m expect up = 7', 'heal']);
   assert.match(output, /line 5: the program ended before `expect up = 7`[\s\S]*line 6: never ran/);
 });

@@ -46,7 +46,6 @@ export const FAULTS: readonly Fault[] = [
       hosts.launch(2).catch(() => undefined);
       await scraped();
     },
-    isLong: true,
   },
   {
     name: 'a slow disk',
@@ -59,7 +58,6 @@ export const FAULTS: readonly Fault[] = [
     alerts: { RaftkvCertificateExpiring: THIRD },
     begin: hosts => hosts.issueCertificate(2, 10),
     end: hosts => hosts.issueCertificate(2, LASTING_DAYS),
-    isLong: true,
   },
   {
     name: 'a dead node',
