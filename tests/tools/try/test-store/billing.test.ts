@@ -1,8 +1,9 @@
 /**
- * Tests the two workers of docs/develop/testing.md. The careless one bills twice after each lost reply to EXEC, and the careful one never does.
+ * Tests the workers of docs/develop/testing.md. The careless one bills twice after each lost reply to EXEC, and the careful one never does.
  *
  * @module
  */
+import { rejects } from 'node:assert/strict';
 import { Redis } from 'ioredis';
 import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
@@ -61,6 +62,16 @@ test('the careless worker bills twice, 10 of 10 times, and the store says why', 
 test('the careful worker bills once, each time', async () => {
   assert.equal(await owedAfter(workerOf('careful.cjs'), triesOf(200)), new Set(['5']));
   assert.equal(await server.findings(), []);
+});
+
+test('explore finds the gap of the careful worker, and passes the worker with a script', async () => {
+  const explore = (file: string) =>
+    server.explore(async () => {
+      await workerOf(file).bill(redis, { id: 'job-1', customer: 'ann', amount: 5 });
+      assert.is(await redis.get('owes:ann'), '5');
+    });
+  await rejects(explore('careful.cjs'), { name: 'ExploreError', message: /owes:ann is 10 instead of 5/ });
+  await explore('idempotent.cjs');
 });
 
 test.run();
