@@ -5,6 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { LimitReached } from '../../../src/store/lua/machine.js';
 import { triesOf } from '../../helpers/long-form.js';
 import { testSeed } from '../../helpers/test-seed.js';
 import { seededDraw } from '../kv/random/random.js';
@@ -13,6 +14,9 @@ import { isLuaInstalled, runReference } from './reference.js';
 import { runLua } from './run-lua.js';
 
 const PROGRAMS = triesOf(200);
+const LIMITS = { steps: 200_000_000, bytes: 32 * 2 ** 20 };
+/** About one of thousands of programs is too large. More would point to a fault of the interpreter. */
+const MAX_TOO_LARGE = 2;
 
 /** Keeps addresses out of the strings of a program, which could measure or cut them. */
 const WITHOUT_ADDRESSES = `local tostring = function(...) return (tostring(...):gsub('^(%a+): [%xx]+$', '%1: @')) end `;
@@ -25,22 +29,35 @@ function comparable(output: string): string {
     .replace(/(?:local|upvalue|global|field) '[^']*' \((a \w+ value)\)/g, '$1');
 }
 
-function compare(firstSeed: number): void {
-  const programs = Array.from(
-    { length: PROGRAMS },
-    (_, i) => WITHOUT_ADDRESSES + new RandomProgram(seededDraw(firstSeed + i)).text(),
-  );
-  for (const [i, expected] of runReference(programs).entries()) {
-    const { output, error } = runLua(programs[i] ?? '');
-    const printed = error === null ? output : `${output}error: ${error}`;
-    assert.is(comparable(printed), comparable(expected), `seed ${firstSeed + i}`);
+/** A rare program doubles a string in nested loops, and prints gigabytes. Returns null for such a program. */
+function printedBy(program: string): string | null {
+  try {
+    const { output, error } = runLua(program, LIMITS);
+    return error === null ? output : `${output}error: ${error}`;
+  } catch (error) {
+    if (error instanceof LimitReached) return null;
+    throw error;
   }
+}
+
+function compare(firstSeed: number): void {
+  const runs = Array.from({ length: PROGRAMS }, (_, i) => firstSeed + i).flatMap(seed => {
+    const program = WITHOUT_ADDRESSES + new RandomProgram(seededDraw(seed)).text();
+    const printed = printedBy(program);
+    return printed === null ? [] : [{ seed, program, printed }];
+  });
+  assert.ok(PROGRAMS - runs.length <= MAX_TOO_LARGE, `only ${runs.length} programs stay within the limits`);
+  const expected = runReference(runs.map(({ program }) => program));
+  for (const [i, { seed, printed }] of runs.entries())
+    assert.is(comparable(printed), comparable(expected[i] ?? 'no output'), `seed ${seed}`);
 }
 
 if (isLuaInstalled()) {
   test('random programs print what lua5.1 prints', () => compare(testSeed()));
 
   test('a program that measures the name of a table agrees too', () => compare(637_050_565));
+
+  test('a program that prints gigabytes does not end the comparison', () => compare(579_724_182));
 
   test('sorts with ties, mixed constructors and long numerals have the results of lua5.1', () => {
     const program = `local seed = 1
