@@ -1,7 +1,7 @@
 /**
  * Runs Sidekiq, BullMQ and Celery through one rolling restart. The seed chooses the first host.
  *
- * A stopping host gives Celery half a second to record a delivered job. So this row can fail if other programs overload the machine.
+ * A stopping host gives Celery half a second to record and acknowledge a job. So this row can fail if other programs overload the machine.
  */
 import { QUEUE_PROGRAMS, type QueueProgram } from '../../../bench/restarts/queue-programs.js';
 import { isInstalled, rollingRestarts } from '../../../bench/restarts/rolling-restarts.js';
