@@ -332,7 +332,19 @@ class Session {
   async #expire({ lease }: Sender): Promise<void> {
     if (lease === null) return;
     await this.#awaitRandoms(({ host, since }) => host === lease.host && since > lease.since);
+    const killed = this.#model.inState(KILLED);
     this.#model.expire(lease);
+    if (this.#model.inState(PAUSED).some(node => killed.includes(node)))
+      await this.#restartLeasesBeside(lease);
+  }
+
+  /** A lease does not learn that a lease at another host has turned a kill back into a pause. The manual names this limit. */
+  async #restartLeasesBeside({ host }: Holder): Promise<void> {
+    await this.#compare();
+    for (const sender of this.#senders.filter(other => other.lease !== null && other.host !== host)) {
+      assert.equal((await this.#ask(sender, `lease ${sender.name} 5s`)).kind, 'done');
+      sender.lease = { host: sender.host, since: this.#model.now };
+    }
   }
 
   async #end(sender: Sender): Promise<void> {
