@@ -50,6 +50,8 @@ withProc('shrinks a removed file step by step and lets go of it', async () => {
     await setTimeout(1);
   }
   assert.ok(sizes.size > 1, `seen ${[...sizes]}`);
+  // The last piece is smaller, and leaves the file empty.
+  sizes.delete(0);
   for (const size of sizes) assert.is((LARGE_BYTES - size) % (8 * MEBIBYTE), 0);
 });
 
