@@ -7,4 +7,7 @@ for (const hosts of [1, 3] as const)
     for (let seed = 1; seed <= 12 / hosts; seed++) await runTwoSenders(seed, hosts);
   });
 
+test('a silent sender loses its random kill, and its lease turns two other kills back into pauses', () =>
+  runTwoSenders(319_008_121, 1));
+
 test.run();

@@ -356,6 +356,7 @@ class Session {
     if (way === 'falls silent') {
       sender.isSilent = true;
       await this.#room.run(SILENCE_MS);
+      await this.#awaitRandoms(random => random.sender === sender);
       await this.#expire(sender);
       sender.isSilent = false;
       if (sender.lease !== null) await this.#ask(sender, `lease ${sender.name} renew`);
