@@ -35,7 +35,7 @@ function printedBy(program: string): string | null {
     const { output, error } = runLua(program, LIMITS);
     return error === null ? output : `${output}error: ${error}`;
   } catch (error) {
-    if (error instanceof LimitReached) return null;
+    if (error instanceof LimitReached && error.limit === 'bytes') return null;
     throw error;
   }
 }

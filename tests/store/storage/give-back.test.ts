@@ -49,9 +49,9 @@ withProc('shrinks a removed file step by step and lets go of it', async () => {
     sizes.add(size);
     await setTimeout(1);
   }
-  assert.ok(sizes.size > 1, `seen ${[...sizes]}`);
   // The last piece is smaller, and leaves the file empty.
   sizes.delete(0);
+  assert.ok(sizes.size > 1, `seen ${[...sizes]}`);
   for (const size of sizes) assert.is((LARGE_BYTES - size) % (8 * MEBIBYTE), 0);
 });
 
