@@ -15,6 +15,7 @@ import { RaftLog } from '../store/raft/log/log.js';
 import { Raft } from '../store/raft/raft.js';
 import { RaftState } from '../store/raft/state.js';
 import { Progress } from '../store/raft/tracker/progress.js';
+import type { Entry } from '../store/raft/types/entry.js';
 import { NodeStorage } from '../store/storage/node-storage.js';
 import { LogTimes } from './checks/log-times.js';
 import { watchCores } from './mutants/core-patches.js';
@@ -147,8 +148,21 @@ function plainTime(patches: Patches): void {
   );
 }
 
+/** The log still takes the empty entries that a leader proposes later, because a membership change waits for them. */
 function withoutNoOp(patches: Patches): void {
   const stateOf = watchCores(patches);
+  const proposed = new Set<string>();
+  const isNoOp = ({ type, data, term, index }: Entry): boolean =>
+    type === 'normal' && data.length === 0 && !proposed.has(`${term} ${index}`);
+  patches.method(
+    Raft,
+    'propose',
+    original =>
+      function (data) {
+        proposed.add(`${this.term} ${this.lastIndex + 1}`);
+        original.call(this, data);
+      },
+  );
   patches.method(
     Raft,
     'campaign',
@@ -167,7 +181,7 @@ function withoutNoOp(patches: Patches): void {
       function (entries) {
         original.call(
           this,
-          entries.filter(({ type, data }) => type !== 'normal' || data.length > 0),
+          entries.filter(entry => !isNoOp(entry)),
         );
       },
   );

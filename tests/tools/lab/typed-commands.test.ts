@@ -1,6 +1,7 @@
 /** Tests that the checker sees what a user types, or says that it does not. It never blames a cluster that keeps all rules. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
 import type { Act, Experiment } from '../../../tools/lab/experiment/experiment.js';
 import { Projector } from '../../../tools/lab/session/lab-view.js';
@@ -9,6 +10,9 @@ import { fc } from '../../helpers/properties.js';
 import { play } from './sessions.js';
 
 const test = suite('typed commands');
+
+/** Ends a run in which a leader sends without a pause. */
+const MAX_EVENTS = 20_000;
 
 const every = (gapMs: number, lines: readonly string[], fromMs = 1_500): readonly Act[] =>
   lines.map((line, at) => ({ atMs: fromMs + at * gapMs, line }));
@@ -62,6 +66,27 @@ test('the check at the end of a plan does not blame the nodes for what the user 
   const session = await play({ plan, acts: every(200, Array(10).fill('FLUSHALL')) }, 120_000);
   assert.equal([session.hasEnded, session.violation], [true, null]);
 });
+
+for (const story of ['opening', 'replication', 'election', 'commit']) {
+  test(`the figure "${story}" has no no-op, and still changes its members`, async () => {
+    const session = await play({ plan: { story }, acts: every(1_000, ['timeout 0'], 0) }, 1_000);
+    try {
+      assert.is(session.control.status().nodes[0]?.raft?.lastIndex, 0);
+      for (const line of ['SET x 1', 'add', 'remove follower']) {
+        let result: CommandResult | undefined;
+        void (await session.act(line)).answer.then(answer => {
+          result = answer;
+        });
+        let events = 0;
+        await session.runUntil(session.nowMs + 2_000, () => ++events > MAX_EVENTS);
+        assert.is(result?.kind, 'done', `${line}: ${result?.text ?? `no reply after ${events} events`}`);
+      }
+      assert.equal([session.blame, session.violation], [null, null]);
+    } finally {
+      session.end();
+    }
+  });
+}
 
 const EXCLUDED: readonly (readonly [lines: readonly string[], unjudged: readonly string[] | 'all'])[] = [
   [['APPEND x 0'], ['x']],
