@@ -4,6 +4,7 @@ import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
 import { helpRows, shortHelpRows } from './help-rows.js';
 import type { OverlayProps } from './overlay-props.js';
 import { ScrollWindow } from './scroll-window.js';
+import { withoutSlivers } from './window.js';
 
 const WIDTH = 110;
 
@@ -11,7 +12,7 @@ const WIDTH = 110;
 export function HelpWindow({ mode: { filter, isFull, scroll }, area }: OverlayProps<'help'>) {
   const view = { state: useAppState(), theme: useTheme() };
   const language = useLanguage();
-  const width = Math.min(area.width, WIDTH);
+  const width = withoutSlivers(WIDTH, area.width);
   if (isFull !== true && filter.text === '') {
     const rows = shortHelpRows(view, width - FRAME_WIDTH);
     const height = Math.min(area.height, rows.length + FRAME_HEIGHT);

@@ -8,6 +8,7 @@ import { type Row, span } from '../pictures/rows.js';
 import type { Play } from '../state/play.js';
 import type { OverlayProps } from './overlay-props.js';
 import { ScrollWindow } from './scroll-window.js';
+import { withoutSlivers } from './window.js';
 
 const WIDTH = 100;
 const NAME_WIDTH = 24;
@@ -42,7 +43,7 @@ export function MenuWindow({ mode, area }: OverlayProps<'menu'>) {
       title="What to watch"
       rows={lines.map(({ row }) => row)}
       scroll={windowStart(selected, lines.length, area.height - FRAME_HEIGHT)}
-      width={Math.min(area.width, WIDTH)}
+      width={withoutSlivers(WIDTH, area.width)}
       height={area.height}
     >
       {(row, line) => {

@@ -72,4 +72,15 @@ test('every frame fits the screen', () => {
   );
 });
 
+test('the menu and the help leave no sliver of the panels beside them', () => {
+  for (const [key, columns] of [
+    ['T', 101],
+    ['?', 111],
+  ] as const) {
+    const user = new User({ nodes: 3, leader: 0, columns, rows: 24 });
+    user.press(key);
+    assert.match(user.rows().find(row => row.includes('┏')) ?? '', /^┏.*┓$/, key);
+  }
+});
+
 test.run();
