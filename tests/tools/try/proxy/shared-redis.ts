@@ -135,9 +135,9 @@ export async function fillCache(redis: RedisProcess): Promise<unknown> {
   return redis.call(['dbsize']);
 }
 
-/** Forwards a free port to this address, as `ssh -L` does. */
+/** Forwards a free port to this address, as `ssh -L` does: a client that has ended its side still gets its replies. */
 export async function openTunnel(address: NetConnectOpts): Promise<{ readonly port: number; close(): void }> {
-  const listener = createServer({ noDelay: true }, client => {
+  const listener = createServer({ noDelay: true, allowHalfOpen: true }, client => {
     const server = connect({ ...address, noDelay: true });
     client.pipe(server).pipe(client);
     for (const end of [client, server])

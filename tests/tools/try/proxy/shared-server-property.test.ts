@@ -17,6 +17,7 @@ import { Footprint } from '../../../../tools/try/proxy/shared/footprint.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { fc } from '../../../helpers/properties.js';
+import { eventually } from '../../../helpers/serve.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 import { keepCopiesApart } from './copies-folder.js';
 import { freePort, openProxy } from './redis-setup.js';
@@ -118,6 +119,11 @@ for (const version of casesOf([7, 8], 1)) {
       async ({ filled, programs, others, resetAt, endAt, end, ...server }) => {
         const target = { ...address, port: ports[server.tunnel] ?? 0, username: 'proxy', password: 'secret' };
         await direct.command(['config', 'set', 'maxmemory', '0', 'save', '']);
+        // Without INFO, the proxy of the last case could not wait for its BGSAVE.
+        await eventually('the end of BGSAVE', async () => {
+          const info = String(plain(await direct.command(['info', 'persistence'])));
+          return info.includes('rdb_bgsave_in_progress:0') || undefined;
+        });
         await direct.command(['flushall']);
         for (const [number, name] of filled) await inDatabase(direct, number, [['rpush', name, 'old', name]]);
         const used = Number(
@@ -166,7 +172,7 @@ for (const version of casesOf([7, 8], 1)) {
           pause = done;
         };
         // A closed proxy may still have a write on its way, for which the other client cannot wait.
-        const writesAfterEnd = others.some(([at]) => at >= endAt);
+        const writesAfterEnd = others.some(([at]) => at >= endAt && at < programs.flat().length);
         let steps = 0;
         const stepDone = (): void => {
           for (const [, number, name] of others.filter(([at]) => at === steps)) {
@@ -220,6 +226,7 @@ for (const version of casesOf([7, 8], 1)) {
           }
           const isLeftByScript =
             !isMonitored &&
+            !filled.some(([each]) => String(each) === number) &&
             expected.get(place) === ABSENT &&
             /^(program,?)+ /.test(value) &&
             unnamedKeysOf(programs.flat(2)).includes(name);
