@@ -155,7 +155,7 @@ for (const version of casesOf([7, 8], 1)) {
         const pending: Promise<unknown>[] = [];
         const byOther = new Set<string>();
         const sent: Promise<unknown>[] = [];
-        let pause: Promise<unknown> | null = null;
+        let pause = null as Promise<unknown> | null;
         /** Without MONITOR, the proxy takes a simultaneous write for that of the program. The programs therefore pause for the work. */
         const run = (work: () => Promise<unknown>, isApart: boolean): void => {
           if (isMonitored || !isApart) {
