@@ -6,10 +6,13 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { Transform } from 'node:stream';
 import * as assert from 'uvu/assert';
 import type { Footprint } from '../../../../tools/try/proxy/shared/footprint.js';
 import { moduleTypeOf } from '../../../../tools/try/proxy/shared/key-state.js';
 import { checkCopy } from '../../../../tools/try/proxy/shared/preflight.js';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
+import { eventually } from '../../../helpers/serve.js';
 import { tryOut } from '../../../helpers/try-out.js';
 import { RedisProcess } from '../../../store/kv/redis-process.js';
 import { freePort } from './redis-setup.js';
@@ -156,6 +159,46 @@ withSharedRedis('the checks of --target', ({ test, costlyTest, version, told, in
         tunnel.close();
       }
     }));
+
+  test('a write that arrives after its client has disconnected is undone', async ({ redis, port }) => {
+    await redis.call(['set', 'cart', 'old']);
+    const held = { hasEnded: false, release: null as (() => void) | null };
+    const tunnel = await openTunnel({ host: '127.0.0.1', port }, client =>
+      client.pipe(
+        new Transform({
+          transform(chunk: Buffer, _encoding, forward) {
+            if (!chunk.includes('in flight')) return forward(null, chunk);
+            held.release = () => forward(null, chunk);
+            client.once('end', () => {
+              held.hasEnded = true;
+            });
+          },
+        }),
+      ),
+    );
+    try {
+      await inFront(tunnel.port, async (proxy, footprint) => {
+        const client = await RawClient.open(proxy.port);
+        client.send(encode(['set', 'cart', 'answered']));
+        await client.expect('+OK\r\n');
+        client.send(encode(['set', 'cart', 'in flight']));
+        await until('the write in the tunnel', () => held.release !== null);
+        client.socket.resetAndDestroy();
+        await until('the half-close of the proxy', () => held.hasEnded);
+        // Each write waits for MONITOR, so the proxy has handled the disconnect when this write returns.
+        await send(proxy.port, ['set', 'next', '1']);
+        held.release?.();
+        await eventually(
+          'the write at Redis',
+          async () => (await redis.call(['get', 'cart'])) === 'in flight' || undefined,
+        );
+        assert.is(await resultOf(footprint), 'whole');
+        assert.is(await redis.call(['get', 'cart']), 'old');
+      });
+    } finally {
+      tunnel.close();
+    }
+  });
 
   test('a second FLUSHDB does not delete what another client wrote after the first', async ({
     redis,

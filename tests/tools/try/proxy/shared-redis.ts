@@ -4,7 +4,8 @@
  * @module
  */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type NetConnectOpts } from 'node:net';
+import { type AddressInfo, connect, createServer, type NetConnectOpts, type Socket } from 'node:net';
+import type { Readable } from 'node:stream';
 import { type Callback, suite, type Test } from 'uvu';
 import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
 import { greetTarget } from '../../../../tools/try/proxy/greet-target.js';
@@ -135,11 +136,18 @@ export async function fillCache(redis: RedisProcess): Promise<unknown> {
   return redis.call(['dbsize']);
 }
 
-/** Forwards a free port to this address, as `ssh -L` does: a client that has ended its side still gets its replies. */
-export async function openTunnel(address: NetConnectOpts): Promise<{ readonly port: number; close(): void }> {
+/**
+ * Forwards a free port to this address. Like `ssh -L`, the tunnel forwards the replies of a half-closed connection.
+ *
+ * @param requestsOf can delay what a client sends
+ */
+export async function openTunnel(
+  address: NetConnectOpts,
+  requestsOf = (client: Socket): Readable => client,
+): Promise<{ readonly port: number; close(): void }> {
   const listener = createServer({ noDelay: true, allowHalfOpen: true }, client => {
     const server = connect({ ...address, noDelay: true });
-    client.pipe(server).pipe(client);
+    requestsOf(client).pipe(server).pipe(client);
     for (const end of [client, server])
       end.on('error', () => end.destroy()).on('close', () => (end === client ? server : client).end());
   }).listen(0, '127.0.0.1');
