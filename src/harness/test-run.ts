@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Bug } from '../base/text/bug.js';
 import { bugText } from '../base/text/bug-text.js';
 import { plainCount } from '../base/text/count.js';
 import { BASIC_FAULT_KINDS } from '../contract/faults/fault-kinds.js';
@@ -343,20 +344,11 @@ export class TestRun {
       await unlessAborted(leaving, deadline.waiting);
       deadline.release();
       const result = await this.#check(untilMs, unreadKeys, this.#observer?.timeline ?? null, tableOf);
-      return this.#withBug({
-        ...result,
-        ...(await leaving),
-        startingFaults: this.#userFaults?.starting ?? [],
-      });
+      const whole = { ...result, ...(await leaving), startingFaults: this.#userFaults?.starting ?? [] };
+      return withBug(whole, this.#bugs.first);
     } finally {
       await this.close();
     }
-  }
-
-  /** A bug of raftkv replaces the other reasons. They may be its consequences, and would accuse the server of `--target`. */
-  #withBug(result: TestResult): TestResult {
-    const bug = this.#bugs.first;
-    return bug === null ? result : { ...result, ok: false, isUndecided: false, reasons: [bugText(bug)] };
   }
 
   async close(): Promise<void> {
@@ -546,3 +538,7 @@ export class TestRun {
     }
   }
 }
+
+/** A bug of raftkv replaces the other reasons. They may be its consequences, and would accuse the server of `--target`. */
+export const withBug = (result: TestResult, bug: Bug | null): TestResult =>
+  bug === null ? result : { ...result, ok: false, isUndecided: false, reasons: [bugText(bug)] };

@@ -19,6 +19,7 @@ import {
 import { OperationFailed, RefusedOption } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
 import { printError } from '../../base/console/terminal.js';
+import { BugWatch } from '../../base/text/bug-log.js';
 import { InvalidValue } from '../../base/text/invalid-value.js';
 import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
@@ -52,7 +53,13 @@ import {
   SERIES,
   type TestKind,
 } from '../../harness/test-kinds.js';
-import { type TestOptions, type TestProgress, type TestResult, TestRun } from '../../harness/test-run.js';
+import {
+  type TestOptions,
+  type TestProgress,
+  type TestResult,
+  TestRun,
+  withBug,
+} from '../../harness/test-run.js';
 import { type AnyWorkloadName, CHOOSABLE } from '../../harness/workloads/workload-names.js';
 import { makeDirectory } from '../../store/storage/disk/make-directory.js';
 import { checkFaultFlags, checkFaultsFit, faultMixOf, programFaultsOf } from '../fault-flags.js';
@@ -323,6 +330,7 @@ const testStore = async (
     valueBytes: experiment === 'value-size' ? Math.max(...VALUE_SIZES) : flags.valueSize,
     isForced: flags.force === true,
   };
+  const watch = new BugWatch();
   const target =
     own === undefined
       ? await openTarget(flags, load)
@@ -352,9 +360,12 @@ const testStore = async (
     } satisfies TestOptions);
     interrupts.running = { testRun, progress };
     const runIt = () => experimentOf(experiment, testRun, flags, workloads, durationMs);
-    const result = await (target.guard?.watch(testRun, runIt) ?? runIt());
+    const checked = await (target.guard?.watch(testRun, runIt) ?? runIt());
     progress.end();
     isStopped = interrupts.stopSignal.aborted || testRun.isCheckStopped;
+    // A bug in the stop of the test's own cluster must not follow a PASS.
+    if (own !== undefined) await target.close();
+    const result = withBug(checked, watch.bugs?.first ?? null);
     const { startingFaults = [] } = result;
     const warmUp = own === undefined ? COLD_CLIENTS : COLD_CLUSTER;
     const circumstances = runMetadataOf(startedAt, {

@@ -20,6 +20,7 @@ const PLACES = {
   'the snapshot writer': 'src/store/storage/snapshot-file-writer.ts',
   'the router': 'src/cluster/router/router-link.ts',
   'a chaos verb': 'src/cluster/chaos/language/commands/links.ts',
+  'the stop': 'src/cluster/library/open-runtime.ts',
   'a host link': 'src/cluster/hosts/frame-reader.ts',
   'the metrics': 'src/ops/metrics/cluster-metrics.ts',
   'a test client': 'src/harness/load/load-client.ts',
@@ -147,7 +148,7 @@ const first = (place: Place, all: readonly Place[]): readonly Place[] => [...new
 const WAYS: readonly Way[] = [
   {
     name: 'test',
-    places: first('a test client', CLUSTER),
+    places: first('a test client', [...CLUSTER, 'the stop']),
     report: run => raftkv(run, 'test', ...LOAD, ...ownCluster(run)),
   },
   {
@@ -157,7 +158,7 @@ const WAYS: readonly Way[] = [
   },
   {
     name: 'a series',
-    places: [...CLUSTER, 'a test client'],
+    places: [...CLUSTER, 'a test client', 'the stop'],
     report: run => raftkv(run, 'test', ...LOAD, '--repeat', '1', '--warm-up', '1', ...ownCluster(run)),
     isLong: true,
   },
@@ -166,7 +167,11 @@ const WAYS: readonly Way[] = [
     places: [...CLUSTER, 'a test client'],
     report: run => raftkv(run, 'test', ...LOAD, '--simulated', '--repeat', '1', ...ownCluster(run)),
   },
-  { name: 'run', places: first('a chaos verb', CLUSTER), report: run => raftkv(run, 'run', script(run)) },
+  {
+    name: 'run',
+    places: first('a chaos verb', [...CLUSTER, 'the stop']),
+    report: run => raftkv(run, 'run', script(run)),
+  },
   {
     name: 'run --simulated',
     places: first('the log', CLUSTER),
@@ -174,7 +179,7 @@ const WAYS: readonly Way[] = [
   },
   {
     name: '--exec',
-    places: first('the router', CLUSTER),
+    places: first('the router', [...CLUSTER, 'the stop']),
     report: run =>
       failing(node(run, build.tui, write(run, 'config.txt', CONFIG), '--exec', LINES.join('; '))),
   },
