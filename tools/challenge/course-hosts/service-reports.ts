@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { noteBug } from '../../../src/base/text/bug-log.js';
 import {
   type Erasure,
   erasureText,
@@ -85,7 +86,8 @@ export class ServiceReports {
     if (at === -1) return null;
     try {
       return this.#evidenceOf(node, JSON.parse(line.slice(at + PREFIX.length)) as ServiceReport) ?? null;
-    } catch {
+    } catch (error) {
+      noteBug(error);
       return null;
     }
   }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, posix } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { BugWatch } from '../../../../src/base/text/bug-log.js';
 import { GoModule } from '../../../../tools/challenge/course/go-module.js';
 import { importsOf, withImports } from '../../../../tools/challenge/course/go-source.js';
 import { findLab, type Lab, partsOf, usesCondInstall } from '../../../../tools/challenge/course/lab.js';
@@ -13,6 +14,7 @@ import { missedByTester } from '../../../../tools/challenge/course-tests/check-l
 import { checkResult } from '../../../../tools/challenge/course-tests/test-results.js';
 import { findProgram } from '../../../../tools/challenge/program/program.js';
 import { readReportedState } from '../../../../tools/challenge/state/reported-state.js';
+import { planted } from '../../../helpers/planted.js';
 import { writeFiles } from './lab-folder.js';
 
 const test = suite('a folder of the course');
@@ -147,6 +149,18 @@ test('an entry that was confirmed before it was persisted counts only if the nod
   assert.equal(reports.killed('n1'), []);
   assert.match(JSON.stringify(reports.killed('n2')), /"store-log".*command 1 of n0/);
 });
+
+test(
+  'a report that is cut off is no report, and an error in reading a whole one is a bug',
+  planted(() => {
+    const reports = new ServiceReports(findProgram(process.execPath, root));
+    const watch = new BugWatch();
+    assert.is(reports.read('n1', 'raft-service {"kind":"deadl'), null);
+    assert.is(watch.bugs, null);
+    reports.read('n1', 'raft-service {"kind":"deadlock","stacks":null}');
+    assert.match(watch.bugs?.first.stack ?? '', 'service-reports.ts');
+  }),
+);
 
 test('a scene that no seed reaches is only named, if the tests and most scenes of its part have passed', () => {
   const passed = checkResult('TestPersist13C', 'C');
