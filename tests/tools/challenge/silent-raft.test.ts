@@ -86,16 +86,16 @@ run('a line that expects no leader does not wait until there is one', () => {
   });
 });
 
-run('a node that holds a read until the election gets no second one', () => {
+run('a node that holds a request until the election gets no second one', () => {
   const request = '    def request(self, client, body):\n';
-  const holdsReads = [
+  const holdsProbes = [
     ['ELECTION = (0.5, 1.0)', 'ELECTION = (1.0, 2.0)'],
     [
       request,
-      `${request}        if body["type"] == "read":\n            return print("held", file=sys.stderr, flush=True)\n`,
+      `${request}        if body["key"] != "a":\n            return print("held", file=sys.stderr, flush=True)\n`,
     ],
   ] as const;
-  return withNodes(writeRaft(folder, 'holding', 'plain', holdsReads), async cluster => {
+  return withNodes(writeRaft(folder, 'holding', 'plain', holdsProbes), async cluster => {
     await passes(cluster, 'put a 1');
     const lines = (await cluster.debug('lines', 0)) as string[];
     assert.ok(lines.filter(line => line === 'held').length <= 1);
@@ -114,15 +114,15 @@ run('a logged state outranks the messages', () => {
   });
 });
 
-/** Replaces the Raft by a store whose nodes log each write, and answer it with the error code at their place in the list. */
+/** Replaces the Raft by a store whose nodes log each write to `a`, and answer it with the error code at their place in the list. */
 const answering = (codes: string): string =>
   writeRaft(folder, 'answering', 'plain', [
     ['ELECTION = (0.5, 1.0)', 'ELECTION = (9999, 9999)'],
     [
       '    def request(self, client, body):\n',
       `    def request(self, client, body):
-        code = ${codes}[int(self.me[1])] if body["type"] == "write" else 20
-        print(body["type"], file=sys.stderr, flush=True)
+        code = ${codes}[int(self.me[1])] if body["key"] == "a" else 0
+        print(body["type"], body["key"], file=sys.stderr, flush=True)
         if code is not None:
             self.send(client, "error" if code else "write_ok", in_reply_to=body["msg_id"], code=code)
         return
@@ -142,11 +142,19 @@ for (const [name, codes, verdict, writes] of [
         [0, 1, 2].map(node => cluster.debug('lines', node) as Promise<string[]>),
       );
       assert.equal(
-        logs.map(lines => lines.filter(line => line === 'write').length),
+        logs.map(lines => lines.filter(line => line === 'write a').length),
         writes,
       );
     }),
   );
+
+run('a script that only writes sends no read, on which an unfinished program may crash', () =>
+  withNodes(answering('[0, 0, 0]'), async cluster => {
+    await passes(cluster, 'put a 1');
+    const lines = (await cluster.debug('lines', 0)) as string[];
+    assert.equal([...new Set(lines.map(line => line.split(' ')[0]))], ['write']);
+  }),
+);
 
 test('a store that is no Raft gets no leader, and a line about its leader is undecided', () =>
   withNodes(PROXY, async cluster => {

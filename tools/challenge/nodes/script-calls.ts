@@ -22,8 +22,8 @@ const FIRST_ELECTION_MS = 15_000;
 const POLL_MS = 25;
 /** Interval between two rounds of requests, so that a node without a leader is not flooded. */
 const ROUND_MS = 200;
-/** A read of this key shows whether a node executes requests. */
-const PROBE_KEY = 0;
+/** A write to this unused key shows whether a node executes requests. Unfinished programs often crash on the read of a missing key. */
+const PROBE_KEY = 2 ** 31 - 1;
 
 export class ScriptCalls {
   readonly #nodes: Nodes;
@@ -104,7 +104,7 @@ export class ScriptCalls {
     return !this.#hasHadLeader && mayElect && performance.now() < (this.#electionEndMs ?? 0);
   }
 
-  /** A silent program may be a Raft before its first timeout, or a store without a leader. Only the latter answers a read. */
+  /** A silent program may be a Raft before its first timeout, or a store without a leader. Only the latter executes a write. */
   async #awaitAnswers(): Promise<void> {
     let nextProbeMs = 0;
     await this.#while(() => {
@@ -120,7 +120,7 @@ export class ScriptCalls {
     if (this.#probed.has(node)) return;
     this.#probed.add(node);
     const store = new NodeLinKv(this.#nodes.network, node, this.#spec.config.rpcTimeoutMs);
-    const answer = await store.read(PROBE_KEY);
+    const answer = await store.write(PROBE_KEY, 0);
     const isUnavailable = answer.kind === 'refused' && answer.code === 'no-quorum';
     if (isUnavailable) this.#probed.delete(node);
     this.#hasAnswered ||= answer.kind !== 'unknown' && !isUnavailable;
