@@ -149,6 +149,8 @@ run('of several programs, only a stated rule chooses one, and the row names the 
     [{ 'echo.mjs': right, 'counter.mjs': other }, 'echo.mjs'],
     [{ 'echo.mjs': other, 'echo (1).mjs': right }, null],
     [{ 'echo.mjs': other, 'echo - Copy.mjs': right }, null],
+    [{ 'echo.mjs': other, 'echo_v2.mjs': right }, null],
+    [{ 'echo.mjs': other, 'echo_solution.mjs': right }, null],
     [{ 'src/echo.mjs': right, 'src/epidemic_echo.mjs': other, 'src/main.mjs': other }, 'src/echo.mjs'],
     [{ 'echo.mjs': right, [`echo_${'20240115'.repeat(6)}_old.mjs`]: other }, 'echo.mjs'],
     [{ 'run.mjs': "import './node.mjs';", 'node.mjs': right }, 'run.mjs'],

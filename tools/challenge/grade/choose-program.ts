@@ -47,8 +47,8 @@ const INIT = {
   dest: 'n0',
   body: { type: 'init', msg_id: 1, node_id: 'n0', node_ids: ['n0', 'n1', 'n2'] },
 };
-/** What browsers, file managers and learning platforms add to the name of a second version. */
-const OF_COPY = /^copy of |(?:[ _.-]*(?:\(\d+\)|\d|\(?copy\)?))+$/g;
+/** What students, browsers, file managers and learning platforms add to the name of a second version. */
+const OF_COPY = /^copy of |(?:[ _.-]*(?:\(\d+\)|v?\d|\(?copy\)?|final|fixed|new|solution))+$/g;
 const INIT_OK = /"init_ok"/;
 
 /** @throws NotTestable */
