@@ -326,7 +326,9 @@ export const writeContainer = async (target: DeployTarget, folder: string): Prom
   print(await packProgram(program, join(folder, PROGRAM_ARCHIVE)));
   for (const [name, content] of files) write(`config/${name}`, content);
   for (const [name, text] of containerFiles(target.config, mountsFolder ? ['.'] : secrets)) write(name, text);
-  if (secrets.length > 0 && !mountsFolder) {
+  if (mountsFolder) {
+    printError(`note: only the mode 700 of ${folder} protects its secrets, so copy that folder as a whole`);
+  } else if (secrets.length > 0) {
     printError(
       `warning: ${folder} has other files and keeps its mode, so Compose mounts each secret alone, and misses a certificate ` +
         'that is renewed by a rename: name a new folder, or run chmod 700 on this one, and write it again',

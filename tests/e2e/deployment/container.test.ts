@@ -129,6 +129,7 @@ test('only its owner can enter the folder with the secrets', () => {
   writeFileSync(join(scratch.folder, 'secrets/password'), PASSWORD, { mode: 0o600 });
   const written = raftkv('deploy', scratch.config, '--write-container', image);
   assert.is(written.code, 0, written.stderr);
+  assert.match(written.stderr, 'copy that folder as a whole');
   assert.is(statSync(image).mode & 0o777, 0o700);
 });
 
