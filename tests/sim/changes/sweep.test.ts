@@ -8,6 +8,7 @@ import { test } from 'uvu';
 import { Patches } from '../../../src/sim/mutants/mutant.js';
 import { Raft } from '../../../src/store/raft/raft.js';
 import { casesOf } from '../../helpers/long-form.js';
+import { planted } from '../../helpers/planted.js';
 import { CHANGES } from './changes.js';
 import { failuresOf, nameOf, trialsOf } from './trial.js';
 
@@ -22,19 +23,22 @@ for (const change of casesOf(SMALL_CHANGES, 4)) {
   }
 }
 
-test('the sweep finds the blocked election if the nodes ignore the hints of their peers', async () => {
-  const change =
-    CHANGES.find(({ name, voters }) => name === 'remove a follower' && voters === 2) ?? assert.fail();
-  const patches = new Patches();
-  patches.method(Raft, 'learnCommit', () => () => {});
-  try {
-    const cuts = (await trialsOf(change, false)).filter(
-      ({ fault }) => fault.kind === 'crash' && fault.node === 0,
-    );
-    assert.match((await failuresOf(cuts)).join(), /the cluster serves no read/);
-  } finally {
-    patches.undo();
-  }
-});
+test(
+  'the sweep finds the blocked election if the nodes ignore the hints of their peers',
+  planted(async () => {
+    const change =
+      CHANGES.find(({ name, voters }) => name === 'remove a follower' && voters === 2) ?? assert.fail();
+    const patches = new Patches();
+    patches.method(Raft, 'learnCommit', () => () => {});
+    try {
+      const cuts = (await trialsOf(change, false)).filter(
+        ({ fault }) => fault.kind === 'crash' && fault.node === 0,
+      );
+      assert.match((await failuresOf(cuts)).join(), /the cluster serves no read/);
+    } finally {
+      patches.undo();
+    }
+  }),
+);
 
 test.run();
