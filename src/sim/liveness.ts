@@ -88,7 +88,9 @@ export class Liveness {
     this.#observers.healed();
     yield time.now() + SERVE_MS;
     yield* this.#awaitCall('a write after the faults healed', this.#writeAt(group.nodes));
-    yield* this.#await('the clients to finish, and the last reads', this.#load.finish());
+    const unread = yield* this.#await('the clients to finish, and the last reads', this.#load.finish());
+    if (unread !== null)
+      throw new Violation('no-progress', time.now(), `no node has answered the last read of ${unread}`);
     yield* this.#waitFor('no-progress', 'the blocked clients to finish', () => this.#observers.isQuiet);
     yield* this.#waitFor('not-converged', 'all nodes to be equal', () => group.isConverged());
     for (const { driver } of group.nodes) if (driver?.role === 'leader') logTimes.settled(driver);
@@ -223,12 +225,11 @@ export class Liveness {
     return this.#await(what, call, Math.round(2 * CALL_TIMEOUT_MS + CALL_ELECTIONS * electionMs));
   }
 
-  *#await(what: string, work: Promise<void>, withinMs = WITHIN_MS): Phases {
-    let isDone = false;
-    work.then(() => {
-      isDone = true;
-    }, this.#machine.failWith);
-    yield* this.#waitFor('no-progress', what, () => isDone, withinMs);
+  *#await<Result>(what: string, work: Promise<Result>, withinMs = WITHIN_MS): Generator<number, Result> {
+    const results: Result[] = [];
+    work.then(result => results.push(result), this.#machine.failWith);
+    yield* this.#waitFor('no-progress', what, () => results.length > 0, withinMs);
+    return results[0] as Result;
   }
 
   *#waitFor(kind: ViolationKind, what: string, holds: () => boolean, withinMs = WITHIN_MS): Phases {

@@ -88,11 +88,10 @@ export class PlannedLoad {
     });
   }
 
-  /** Ends the calls, and then reads every key. */
-  async finish(): Promise<void> {
+  /** Ends the calls, and then reads every key. Resolves with a key whose read no node has answered. */
+  async finish(): Promise<string | null> {
     await this.#load.stop();
-    const unread = await this.#load.readAll();
-    if (unread !== null) this.#machine.fail('no-progress', `no node has answered the last read of ${unread}`);
+    return this.#load.readAll();
   }
 
   /** @throws Violation */

@@ -253,6 +253,14 @@ const RUNS: readonly Partial<Experiment>[] = [
   { plan: { drawn: { nodes: 3, safetyMs: 3_000, operationsPerSecond: 10, faults: ['drop'] } } },
 ];
 
+test('a typed kill that takes the majority during the last reads of a drawn plan is no violation', async () => {
+  const plan = { drawn: { nodes: 3, safetyMs: 3_000, operationsPerSecond: 10, faults: ['drop'] } } as const;
+  const acts = [{ atMs: 7_700, line: 'kill leader' }];
+  const session = await play({ plan, seed: 890, nodes: 3, acts }, 14_000);
+  session.end();
+  assert.equal([session.hasEnded, session.violation], [true, null]);
+});
+
 test('with all rules on, no mix of typed commands and faults makes the verdict red', async () => {
   let judged = 0;
   const steps = fc.array(fc.tuple(fc.constantFrom(0, 5, 40, 300, 900), LINE), {
