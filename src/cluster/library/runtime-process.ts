@@ -6,7 +6,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { codeRange } from '../../base/system/address-space.js';
-import { addBug, noteBug } from '../../base/text/bug-log.js';
+import { addBug, noteBug, orElse } from '../../base/text/bug-log.js';
 import { knownSecrets } from '../../base/text/secrets.js';
 import type { Notice } from '../../contract/status/event-detail.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
@@ -49,7 +49,7 @@ export class RuntimeProcess {
   readonly #task: ThreadTask;
   readonly #statusPort: MessagePort;
   readonly #progress = sharedProgress();
-  #cause: Error | undefined;
+  #cause: Promise<Error> | undefined;
   #settleEnded: (gone: NodeGone) => void = () => {};
 
   constructor(
@@ -102,11 +102,11 @@ export class RuntimeProcess {
         onError: error => {
           // The runtime has recorded the error itself, unless its program has failed to load.
           noteBug(error, 'uncaught');
-          this.#cause = new ExecutionProgress(this.#progress).explain(error);
+          this.#cause = this.#explain(error);
         },
         // The output can only be a warning from a library, which must not appear on the terminal UI.
         onOutput: () => {},
-        onExit: exitCode => this.#onExit(exitCode),
+        onExit: exitCode => void this.#onExit(exitCode),
       },
     );
   }
@@ -122,12 +122,18 @@ export class RuntimeProcess {
     await this.ended;
   }
 
-  #onExit(exitCode: number): void {
+  /** Loads the table of commands only now, because it would slow down every start. An upgrade may have removed its file. */
+  async #explain(error: Error): Promise<Error> {
+    const table = await import('../../store/kv/commands/all-commands.js').catch(orElse(null));
+    return new ExecutionProgress(this.#progress).explain(error, opcode => table?.commandOfOpcode(opcode));
+  }
+
+  async #onExit(exitCode: number): Promise<void> {
     // The last messages may name the bug that has ended the runtime.
     const port = this.#statusPort;
     for (let last = receiveMessageOnPort(port); last !== undefined; last = receiveMessageOnPort(port))
       if ('bug' in last.message) addBug((last.message as RuntimeBug).bug);
-    const gone = new NodeGone('the runtime', exitCode, this.#cause);
+    const gone = new NodeGone('the runtime', exitCode, this.#cause && (await this.#cause));
     this.rpc.end(gone);
     this.#statusPort.close();
     this.#settleEnded(gone);

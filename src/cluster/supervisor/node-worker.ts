@@ -9,6 +9,7 @@ import type { Bug } from '../../base/text/bug.js';
 import { isBug } from '../../base/text/bug.js';
 import { addBug, noteBug, withVerdict } from '../../base/text/bug-log.js';
 import { codeOf } from '../../base/text/errors.js';
+import { commandOfOpcode } from '../../store/kv/commands/all-commands.js';
 import { ExecutionProgress } from '../../store/kv/progress.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { ControlError } from '../common/rpc/control-error.js';
@@ -252,7 +253,10 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
     noteBug(error, 'uncaught', this.#linkEnd.node);
     // An expected error keeps its code although nothing has caught it, because the restart policy reads that code.
     const cause = isBug(error, 'unexpected') ? remoteError(describeError(error)) : error;
-    this.#fail(new ExecutionProgress(this.#flags.progress).explain(cause), codeOf(cause) ?? 'error');
+    this.#fail(
+      new ExecutionProgress(this.#flags.progress).explain(cause, commandOfOpcode),
+      codeOf(cause) ?? 'error',
+    );
   }
 
   #onExit(exitCode: number): void {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { commandOfOpcode } from './commands/all-commands.js';
+import type { Command } from './execution/command.js';
 
 const INDEX = 0;
 const OPCODE = 1;
@@ -33,7 +33,7 @@ export class ExecutionProgress {
   }
 
   /** Adds the entry and its command to the error that has ended the thread, if an entry was being executed. */
-  explain(error: Error): Error {
+  explain(error: Error, commandOfOpcode: (opcode: number) => Pick<Command, 'name'> | undefined): Error {
     const [index = 0, opcode = NO_COMMAND] = this.#numbers;
     const name = commandOfOpcode(opcode)?.name.toUpperCase();
     if (index === 0) return error;
