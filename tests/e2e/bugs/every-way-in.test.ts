@@ -349,7 +349,10 @@ const WAYS: readonly Way[] = [
         terminal.run(
           `${process.execPath} ${build.tui} ${write(run, 'config.txt', CONFIG)} --script ${script(run)}`,
         );
-        return await terminal.waitFor('the bug', screen => screen.includes('raftkv has a bug'));
+        await terminal.waitFor('the bug', screen => screen.includes('raftkv has a bug'));
+        // A panel may cut the line, so the UI prints it again at its end.
+        for (const pid of terminal.children()) process.kill(pid, 'SIGTERM');
+        return await terminal.waitFor('the end', screen => screen.includes('--verbose prints'));
       } finally {
         terminal.close();
       }
