@@ -31,8 +31,10 @@ export function showResult(
   noteRows: number,
 ): void {
   if (flags.report !== undefined) {
-    writeJsonFile(join(flags.report, 'summary.json'), summaryJson(description, result));
-    writeOutputFile(join(flags.report, 'report.html'), reportPage(description, result));
+    const { config, connect, port, target, data } = flags;
+    const readers = (config ?? connect ?? port ?? target ?? data) === undefined ? 'umask' : 'owner';
+    writeJsonFile(join(flags.report, 'summary.json'), summaryJson(description, result), readers);
+    writeOutputFile(join(flags.report, 'report.html'), reportPage(description, result), readers);
   }
   if (flags.json) printJson(summaryJson(description, result));
   else {

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { OperationFailed, UnusableFile } from '../base/console/cli-error.js';
 import { print } from '../base/console/terminal.js';
 import { messageOf } from '../base/text/errors.js';
-import { writeOutputFile } from '../base/text/output-file.js';
+import { type Readers, writeOutputFile } from '../base/text/output-file.js';
 import { nameOfFile } from '../base/text/read-text.js';
 
 export interface PageFile {
@@ -21,15 +21,24 @@ export interface PageFile {
   readonly source: string;
   readonly title?: string | undefined;
   readonly isQuiet?: boolean;
+  /** Who may read the page, unless the trace has a verdict: scripts and tests judge a cluster of their own. */
+  readonly readers?: Readers;
 }
 
-export const writePage = async ({ trace, html, source, title, isQuiet }: PageFile): Promise<void> => {
+export const writePage = async ({
+  trace,
+  html,
+  source,
+  title,
+  isQuiet,
+  readers = 'umask',
+}: PageFile): Promise<void> => {
   terminalProgram();
   const { pageOfTrace, titleOf } = await import('./trace-page/trace-page.js');
   const name = basename(nameOfFile(source));
   const page = await unusableIfDamaged(pageOfTrace(trace, title ?? titleOf(name), name));
   try {
-    writeOutputFile(html, page.html);
+    writeOutputFile(html, page.html, page.hasVerdict ? 'umask' : readers);
   } catch (error) {
     throw new OperationFailed(`the page cannot be written: ${messageOf(error)}`);
   }

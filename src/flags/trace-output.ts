@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { reserveStandardOutput } from '../base/console/terminal.js';
 import { codeOf } from '../base/text/errors.js';
-import { outputFile } from '../base/text/output-file.js';
+import { keepPrivate, outputFile } from '../base/text/output-file.js';
 
 const STANDARD_OUTPUT = 1;
 const PASS_EVERY_MS = 100;
@@ -21,6 +21,7 @@ const PIECE_BYTES = 64 * 1024;
 export function traceFileOf(path: string): string {
   if (path !== '-') return outputFile(path, 'trace');
   reserveStandardOutput();
+  keepPrivate(STANDARD_OUTPUT);
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-trace-'));
   const file = join(folder, 'trace.jsonl');
   const descriptor = openSync(file, 'w+', 0o600);

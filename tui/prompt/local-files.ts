@@ -20,7 +20,7 @@ export type Execute = (line: string) => Promise<CommandResult>;
 export function executeWithFiles(handle: ClusterHandle, sender: Sender): Execute {
   const execute = withFiles(line => handle.execute(line, sender), {
     readMatrix: path => loadMatrix(path),
-    writeText: (path, text) => writeOutputFile(fromHome(path), text, { mode: 0o600 }),
+    writeText: (path, text) => writeOutputFile(fromHome(path), text),
     checkRecording: path => void outputFile(fromHome(path), 'recording'),
   });
   return async typed => {

@@ -36,7 +36,7 @@ export async function copyOut(text: string, screen: FullScreen): Promise<Toast> 
 async function fileOut(what: string, ending: string, make: () => string | Promise<string>): Promise<Toast> {
   const file = `raftkv-${new Date().toISOString().replace(/[:.]/g, '-')}.${ending}`;
   try {
-    writeOutputFile(file, await make(), { mode: 0o600 });
+    writeOutputFile(file, await make());
     return reported('good', `${what} written to ${file}`);
   } catch (error) {
     return failed(error);

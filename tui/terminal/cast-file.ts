@@ -4,7 +4,8 @@
  * @module
  */
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, writeSync } from 'node:fs';
+import { openOutputFile } from '../../src/base/text/output-file.js';
 import { maskSecrets } from '../../src/base/text/secrets.js';
 
 export interface CastSize {
@@ -20,7 +21,7 @@ export class CastFile {
 
   /** @throws the error of opening the file */
   constructor(path: string, { columns, rows }: CastSize, now: () => number = () => performance.now()) {
-    this.#descriptor = openSync(path, 'w', 0o600);
+    this.#descriptor = openOutputFile(path, 'w');
     this.#now = now;
     this.#startMs = now();
     const timestamp = Math.floor(Date.now() / 1000);

@@ -1,6 +1,6 @@
 /**
  * Writes output files, and checks their names before the work begins. This protects a script or config from being overwritten after a mistyped option, and hours
- * of work from being lost because a folder is not writable.
+ * of work from being lost because a folder is not writable. This module also decides who can read an output file.
  *
  * @module
  */
@@ -9,11 +9,12 @@ import {
   accessSync,
   closeSync,
   constants,
+  fchmodSync,
+  fstatSync,
   openSync,
   readSync,
   type Stats,
   statSync,
-  type WriteFileOptions,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -23,7 +24,10 @@ import { TextError } from './text-error.js';
 
 /** The beginning of each kind of file that this program writes. */
 const KINDS = {
-  page: { name: 'a page', beginning: /^\s*(<!doctype html|<html)/i },
+  page: {
+    name: 'a page of raftkv',
+    beginning: /^<!doctype html>.*<link rel="icon" href="data:,".*--paper:/s,
+  },
   trace: { name: 'a trace', beginning: /^\{"t":\d+,"node":-?\d+,"ev":"/ },
   history: { name: 'a history', beginning: /^\{"client":/ },
   plan: { name: 'a plan', beginning: /^\{\s*"version":\s*\d+,\s*"mutant":/ },
@@ -31,8 +35,6 @@ const KINDS = {
   failure: { name: 'a script of --shrink', beginning: /^# raftkv run / },
   summary: { name: 'a summary', beginning: /^\{[\s\S]*"(ok|seed)":/ },
   junit: { name: 'a JUnit file of `raftkv try`', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv try"/ },
-  series: { name: 'the table of a series', beginning: /^cell,/ },
-  plot: { name: 'a plot of a series', beginning: /^<svg [^>]*class="series-plot"/ },
   recording: { name: 'a recorded script', beginning: /^nodes \d+\s+seed \d+/ },
   screen: { name: 'a recorded screen', beginning: /^\{"version":\s*2,/ },
 } as const;
@@ -42,6 +44,8 @@ export type OutputKind = keyof typeof KINDS;
 /** The files of a report. */
 const REPORT: readonly (readonly [string, OutputKind])[] = [
   ['report.html', 'page'],
+  ['replay.html', 'page'],
+  ['lab.html', 'page'],
   ['summary.json', 'summary'],
   ['history.jsonl', 'history'],
   ['junit.xml', 'junit'],
@@ -70,13 +74,45 @@ export function outputFile(path: string, kind: OutputKind): string {
   throw refusal(path, `this file is there already and is not ${name}: it would be lost`);
 }
 
+/** Only the owner may read a file that can contain values of a real store, or grades. Other files follow the umask, because people publish them. */
+export type Readers = 'owner' | 'umask';
+
+/** Takes an open file away from other users. Pipes and devices stay as they are. */
+export function keepPrivate(descriptor: number): void {
+  const status = fstatSync(descriptor);
+  if (!status.isFile() || (status.mode & 0o077) === 0) return;
+  try {
+    fchmodSync(descriptor, 0o600);
+  } catch (error) {
+    // The file belongs to another user, or its file system has no modes.
+    if (!['EPERM', 'ENOTSUP', 'ENOSYS'].includes(codeOf(error) ?? '')) throw error;
+  }
+}
+
+/** Returns the descriptor of a file to replace (`w`) or to append to (`a`). `readers` also holds for a file that exists. */
+export function openOutputFile(path: string, flags: 'w' | 'a', readers: Readers = 'owner'): number {
+  const descriptor = openSync(path, flags, readers === 'owner' ? 0o600 : 0o666);
+  if (readers === 'owner') keepPrivate(descriptor);
+  return descriptor;
+}
+
+/** Writes the content as it is, with any secrets in it. */
+export function writeExactFile(path: string, content: string | Buffer, readers: Readers): void {
+  const descriptor = openOutputFile(path, 'w', readers);
+  try {
+    writeFileSync(descriptor, content);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
 /** Writes a report, a page or a script for the user, without secrets. */
-export const writeOutputFile = (path: string, text: string, options?: WriteFileOptions): void =>
-  writeFileSync(path, hideAllPasswords(text), options);
+export const writeOutputFile = (path: string, text: string, readers: Readers = 'owner'): void =>
+  writeExactFile(path, hideAllPasswords(text), readers);
 
 /** Writes a value as indented JSON, without secrets. */
-export const writeJsonFile = (path: string, value: unknown): void =>
-  writeFileSync(path, `${jsonWithoutSecrets(value, 2)}\n`);
+export const writeJsonFile = (path: string, value: unknown, readers: Readers = 'owner'): void =>
+  writeExactFile(path, `${jsonWithoutSecrets(value, 2)}\n`, readers);
 
 /** Returns a parser for the options of commander. */
 export const outputFileOf =

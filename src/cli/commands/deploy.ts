@@ -4,16 +4,16 @@
  * @module
  */
 
-import { chmodSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
-import { isWindows } from '../../base/system/windows.js';
 import { plainCount } from '../../base/text/count.js';
+import { OutputFolder } from '../../base/text/output-folder.js';
 import { configOf, readName, wholeNumber } from '../../flags/arguments.js';
-import { CONFIG_NAME, collectConfig } from '../../ops/deploy/config-files.js';
-import { containerFiles } from '../../ops/deploy/container-files.js';
+import { collectConfig } from '../../ops/deploy/config-files.js';
+import { containerFiles, MOUNTED_FOLDER, PRIVATE_FOLDER } from '../../ops/deploy/container-files.js';
 import { deploy, type HostReport } from '../../ops/deploy/deploy.js';
 import { DeployError } from '../../ops/deploy/deploy-error.js';
 import type { DeployTarget, HostResult } from '../../ops/deploy/deployment.js';
@@ -295,54 +295,43 @@ export const writeSystemd = (target: DeployTarget, folder: string): void => {
   const units = hosts.map(host => {
     const member = target.listed?.find(other => other !== host);
     const options = { config, host, member, directory: directory.replaceAll('%h', host), node, entry };
-    return { file: join(folder, unitNameOf(host)), text: systemdUnit({ ...options, user: access.user }) };
+    return [unitNameOf(host), systemdUnit({ ...options, user: access.user })] as const;
   });
-  makeDirectory(folder);
-  for (const { file, text } of units) {
-    writeFileSync(file, text);
-    print(file);
-  }
+  writeFiles(folder, new Map(units), () => makeDirectory(folder));
 };
 
 /** Writes a folder from which an image can be built: the program, the config and its files, a Dockerfile, and a compose file. */
 export const writeContainer = async (target: DeployTarget, folder: string): Promise<void> => {
-  const program = collectProgram();
-  const { files } = collectConfig(target.configFile);
-  const secrets = [...files.keys()].filter(name => name !== CONFIG_NAME);
-  makeDirectory(folder);
-  // Any user of a container must be able to read what it mounts, so the folder above the mount protects the secrets.
-  const mountsFolder = secrets.length > 0 && makePrivate(folder);
-  makeDirectory(join(folder, 'config'));
-  chmodSync(join(folder, 'config'), mountsFolder ? 0o755 : 0o700);
-  const write = (name: string, content: string | Buffer): void => {
-    const file = join(folder, name);
-    makeDirectory(dirname(file));
-    for (let inner = dirname(name); dirname(inner) !== '.'; inner = dirname(inner))
-      chmodSync(join(folder, inner), 0o755);
-    writeFileSync(file, content);
-    chmodSync(file, 0o644);
-    print(file);
-  };
-  print(await packProgram(program, join(folder, PROGRAM_ARCHIVE)));
-  for (const [name, content] of files) write(`config/${name}`, content);
-  for (const [name, text] of containerFiles(target.config, mountsFolder ? ['.'] : secrets)) write(name, text);
-  if (mountsFolder) {
-    printError(`note: only the mode 700 of ${folder} protects its secrets, so copy that folder as a whole`);
-  } else if (secrets.length > 0) {
-    printError(
-      `warning: ${folder} has other files and keeps its mode, so Compose mounts each secret alone, and misses a certificate ` +
-        'that is renewed by a rename: name a new folder, or run chmod 700 on this one, and write it again',
-    );
+  const mounted = [...collectConfig(target.configFile).files].map(
+    ([name, content]) => [`${MOUNTED_FOLDER}/${name}`, content] as const,
+  );
+  const files = new Map<string, string | Buffer>([
+    ...containerFiles(target.config),
+    [PROGRAM_ARCHIVE, await packProgram(collectProgram())],
+    ...mounted,
+  ]);
+  writeFiles(folder, files, () => {
+    for (const [name] of mounted) makeDirectory(join(folder, dirname(name)));
+    chmodSync(join(folder, PRIVATE_FOLDER), 0o700);
+  });
+  // Any user of a container must be able to read what it mounts, whatever the umask is.
+  for (const [name] of mounted) {
+    for (let inner = name as string; inner !== PRIVATE_FOLDER; inner = dirname(inner))
+      chmodSync(join(folder, inner), inner === name ? 0o644 : 0o755);
   }
 };
 
-/** What we write, and what users add for Compose. */
-const BUILD_FILES = /^(config|Dockerfile|\.dockerignore|compose\..*|\.env)$/;
-
-/** Returns false if other users can enter the folder, and may need its other files. */
-function makePrivate(folder: string): boolean {
-  if (isWindows() || (statSync(folder).mode & 0o077) === 0) return true;
-  if (readdirSync(folder).some(name => name !== PROGRAM_ARCHIVE && !BUILD_FILES.test(name))) return false;
-  chmodSync(folder, 0o700);
-  return true;
+/** Changes nothing if one of the files belongs to the user. */
+function writeFiles(
+  folder: string,
+  files: ReadonlyMap<string, string | Buffer>,
+  makeFolders: () => void,
+): void {
+  const output = new OutputFolder(folder);
+  for (const [name, content] of files) output.check(name, content);
+  makeFolders();
+  for (const [name, content] of files) {
+    output.write(name, content, 'umask');
+    print(join(folder, name));
+  }
 }

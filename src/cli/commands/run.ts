@@ -13,7 +13,8 @@ import { EXIT_FAILED, EXIT_INTERRUPTED, InvalidOperation } from '../../base/cons
 import { print, printJson, printResult } from '../../base/console/terminal.js';
 import { onInterrupt } from '../../base/system/interrupts.js';
 import { plainCount } from '../../base/text/count.js';
-import { outputFile, outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
+import { outputFile, outputFileOf, reportFolder } from '../../base/text/output-file.js';
+import { freeScriptPath, writeScriptFile } from '../../base/text/output-script.js';
 import { shellCommand } from '../../base/text/shell.js';
 import { indented, replyText, stepText } from '../../cluster/chaos/script/outcome-text.js';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
@@ -166,7 +167,9 @@ function checkSimulated(flags: RunFlags, files: readonly ScriptFile[]): void {
 }
 
 const shrunkPathOf = ({ path }: ScriptFile, { shrink }: RunFlags): string =>
-  typeof shrink === 'string' ? shrink : `${path === '-' ? 'script' : basename(path, '.chaos')}.shrunk.chaos`;
+  typeof shrink === 'string'
+    ? shrink
+    : freeScriptPath(`${path === '-' ? 'script' : basename(path, '.chaos')}.shrunk.chaos`);
 
 /** Runs the script and creates the page from a temporary trace. */
 const runWithPage = async (file: ScriptFile, flags: RunFlags, batch: Batch): Promise<boolean> => {
@@ -254,7 +257,7 @@ async function shrink(
   }
   const path = shrunkPathOf(file, flags);
   const lines = [`# ${commandOf(path, seed, flags)}`, ...shrunk.lines];
-  writeOutputFile(path, `${lines.join('\n')}\n`);
+  writeScriptFile(path, `${lines.join('\n')}\n`, 'umask');
   say(
     `wrote ${path} after ${plainCount(shrunk.runs, 'run')}${shrunk.isMinimal ? '' : '; a smaller script may exist'}`,
   );

@@ -421,7 +421,7 @@ const filesOf = (flags: TestFlags): { readonly history: string; remove(): void }
   const named =
     flags.history ?? (flags.report === undefined ? undefined : join(flags.report, 'history.jsonl'));
   if (named !== undefined) {
-    writeOutputFile(named, '', { mode: 0o600 });
+    writeOutputFile(named, '');
     return { history: named, remove: () => undefined };
   }
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));

@@ -5,7 +5,7 @@
  */
 
 import { join } from 'node:path';
-import { writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
+import { reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
 import {
   type ScriptResult,
   scriptPage,
@@ -17,9 +17,9 @@ import { makeDirectory } from '../../store/storage/disk/make-directory.js';
 const PAGE = 'report.html';
 
 const write = (directory: string, page: string, summary: unknown): void => {
-  makeDirectory(directory);
-  writeOutputFile(join(directory, PAGE), page);
-  writeJsonFile(join(directory, 'summary.json'), summary);
+  makeDirectory(reportFolder(directory));
+  writeOutputFile(join(directory, PAGE), page, 'umask');
+  writeJsonFile(join(directory, 'summary.json'), summary, 'umask');
 };
 
 /** Returns folder names based on the scripts' names. A number is added to repeated names. */

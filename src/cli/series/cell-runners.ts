@@ -38,7 +38,7 @@ const withHistory =
     const folder = mkdtempSync(join(tmpdir(), 'raftkv-series-'));
     const historyPath = join(folder, 'history.jsonl');
     try {
-      writeOutputFile(historyPath, '', { mode: 0o600 });
+      writeOutputFile(historyPath, '');
       const result = await runOnce({ settings: cell.settings, load, seed, historyPath }, signal);
       if (result.verdict !== 'FAIL' || report === null || signal.aborted) return result;
       const history = join(report, `history-cell-${cellNumber}-run-${round}.jsonl`);

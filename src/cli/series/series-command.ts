@@ -4,14 +4,14 @@
  * @module
  */
 
-import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { EXIT_FAILED, EXIT_INTERRUPTED } from '../../base/console/cli-error.js';
 import { type ProgressLine, progressLine, SILENT, timeLeftText } from '../../base/console/progress-line.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { BugWatch } from '../../base/text/bug-log.js';
 import { count, grouped } from '../../base/text/count.js';
-import { outputFile, writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
+import { writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
+import { OutputFolder } from '../../base/text/output-folder.js';
 import type { ExperimentName } from '../../harness/experiments.js';
 import { runMetadataOf } from '../../harness/report/collect-metadata.js';
 import { type CellSettings, cellName } from '../../harness/series/cells.js';
@@ -119,7 +119,7 @@ async function warmUpOf(
 /** @throws TextError if the folder has a file of the user under the name of a result */
 function prepareReport(folder: string): void {
   makeDirectory(folder);
-  for (const [name, kind] of SERIES_FILES) outputFile(join(folder, name), kind);
+  for (const name of SERIES_FILES) new OutputFolder(folder).check(name);
 }
 
 /** Passes the runs to another runner, and shows the progress with the time left. */
@@ -210,12 +210,13 @@ function sharedSettings(
 }
 
 function writeReport(folder: string, description: SeriesDescription, result: SeriesResult): void {
+  const output = new OutputFolder(folder);
   // Plots of an earlier series must not stay beside the new results.
-  for (const [name] of SERIES_FILES) rmSync(join(folder, name), { force: true });
-  writeJsonFile(join(folder, 'summary.json'), seriesJson(description, result));
+  for (const name of SERIES_FILES) output.remove(name);
+  writeJsonFile(join(folder, 'summary.json'), seriesJson(description, result), 'umask');
   for (const [name, text] of [...seriesCsvFiles(result), ...seriesPlots(description, result)])
-    writeOutputFile(join(folder, name), text);
-  writeOutputFile(join(folder, 'report.html'), seriesPage(description, result));
+    output.write(name, text, 'umask');
+  writeOutputFile(join(folder, 'report.html'), seriesPage(description, result), 'umask');
 }
 
 function show(description: SeriesDescription, result: SeriesResult, flags: TestFlags): void {

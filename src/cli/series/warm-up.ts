@@ -115,7 +115,7 @@ async function rehearse(cluster: OwnTarget['cluster'], rehearsal: Rehearsal): Pr
   const stop = (): void => clients.stop();
   signal.addEventListener('abort', stop);
   try {
-    writeOutputFile(historyPath, '', { mode: 0o600 });
+    writeOutputFile(historyPath, '');
     const readShare = sum(cells.map(cell => cell.readShare)) / cells.length;
     const workloads = [...new Set(cells.flatMap(({ script }) => script?.workloads ?? load.workloads))];
     const phase = { name: WARM_UP_PHASE, workloads, readShare };

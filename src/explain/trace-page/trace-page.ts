@@ -10,6 +10,7 @@ import { aboutText } from './about.js';
 
 export interface TracePage {
   readonly html: string;
+  readonly hasVerdict: boolean;
   /** Duration and number of nodes, as text. */
   readonly length: string;
   /** Descriptions of omitted content, in full sentences. */
@@ -27,6 +28,7 @@ export async function pageOfTrace(trace: string, title: string, source: string):
   const missing = [...notes, ...leftOut];
   return {
     html: replayPage(recording, { title, about, introduction, verdict, lines, leftOut: missing }),
+    hasVerdict: verdict !== null,
     length,
     leftOut: missing,
   };

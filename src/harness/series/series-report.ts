@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { OutputKind } from '../../base/text/output-file.js';
 import { tableJson } from '../experiment-tables.js';
 import { framed } from '../report/frame.js';
 import { escapeHtml, type Section, table } from '../report/html.js';
@@ -38,11 +37,13 @@ const plotFileOf = (figure: Figure): string => `${FIGURE_ROWS[figure].name}.svg`
 const latencyFileOf = (figure: Figure): string => `${FIGURE_ROWS[figure].name}_by_throughput.svg`;
 
 /** The files that only the report of a series has. */
-export const SERIES_FILES: readonly (readonly [name: string, kind: OutputKind])[] = [
-  ...[CELLS_FILE, STEPS_FILE, FAILOVERS_FILE].map(name => [name, 'series'] as const),
-  ...[...FIGURES.map(plotFileOf), ...LATENCIES.map(latencyFileOf), FAILOVER_PLOT_FILE].map(
-    name => [name, 'plot'] as const,
-  ),
+export const SERIES_FILES: readonly string[] = [
+  CELLS_FILE,
+  STEPS_FILE,
+  FAILOVERS_FILE,
+  ...FIGURES.map(plotFileOf),
+  ...LATENCIES.map(latencyFileOf),
+  FAILOVER_PLOT_FILE,
 ];
 
 type CsvRow = readonly (string | number)[];

@@ -25,6 +25,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { codeOf } from '../../base/text/errors.js';
+import { keepPrivate } from '../../base/text/output-file.js';
 import { reasonOf } from '../../cluster/data/file-reasons.js';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.js';
 import { checksum } from '../../store/storage/checksum.js';
@@ -89,6 +90,7 @@ export class BackupFileWriter {
     this.#path = path;
     this.#temporary = isStandardOutput(path) ? null : `${path}.${randomBytes(4).toString('hex')}.unfinished`;
     this.#descriptor = this.#temporary === null ? STDOUT : openNew(this.#temporary, path);
+    keepPrivate(this.#descriptor);
     const text = Buffer.from(JSON.stringify({ format: level, ...description }));
     const head = Buffer.alloc(HEAD_BYTES);
     MAGIC.copy(head);

@@ -3,25 +3,22 @@
  *
  * @module
  */
-import { posix } from 'node:path';
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { CONFIG_NAME } from './config-files.js';
 import { PROGRAM_ARCHIVE } from './pack.js';
 
-/**
- * Returns the text files by name. The archive of the program and the folder `config` must be beside them.
- * @param mounted the secrets, relative to the config, or `.` for its whole folder. They stay out of the image and of its build context
- */
-export function containerFiles(
-  config: ClusterConfig,
-  mounted: readonly string[],
-): ReadonlyMap<string, string> {
-  return new Map([
+/** Has the mode 700, which a copy keeps. The folder inside it must be readable for any user of a container. */
+export const PRIVATE_FOLDER = 'private';
+/** Has the config and its secrets. Compose mounts it as a whole, so the container sees a certificate that a rename has replaced. */
+export const MOUNTED_FOLDER = `${PRIVATE_FOLDER}/config`;
+
+/** Returns the text files by name. The build context has only what the image needs, and so no secret. */
+export const containerFiles = (config: ClusterConfig): ReadonlyMap<string, string> =>
+  new Map([
     ['Dockerfile', dockerfile(config)],
-    ['.dockerignore', `config/*\n!config/${CONFIG_NAME}\n`],
-    ['compose.yaml', compose(config, mounted)],
+    ['.dockerignore', `*\n!${PROGRAM_ARCHIVE}\n!${MOUNTED_FOLDER}/${CONFIG_NAME}\n`],
+    ['compose.yaml', compose(config)],
   ]);
-}
 
 /** Asks `src/cli/serve/health-socket.ts`, which needs no password, certificate or port. */
 const HEALTH_CHECK = [
@@ -51,7 +48,7 @@ const dockerfile = (config: ClusterConfig): string => {
 FROM node:24-slim
 ADD ${PROGRAM_ARCHIVE} /opt/raftkv/
 # Mount the passwords and keys beside the config, as compose.yaml does.
-COPY config/${CONFIG_NAME} /etc/raftkv/
+COPY ${MOUNTED_FOLDER}/${CONFIG_NAME} /etc/raftkv/
 RUN chmod -R a+rX /opt/raftkv /etc/raftkv && ln -sf /opt/raftkv/bin/raftkv /usr/local/bin/raftkv
 # Any other numeric user works too.
 RUN mkdir -m 1777 /data && chown 1000:1000 /data
@@ -66,25 +63,16 @@ CMD exec /opt/raftkv/bin/raftkv serve /etc/raftkv/${CONFIG_NAME} --host "${hostV
 `;
 };
 
-function mountOf(name: string): string {
-  const [source, target] = [`./${posix.join('config', name)}`, posix.join('/etc/raftkv', name)];
-  // `z` lets a container read the file under SELinux. That short syntax allows no colon in a path.
-  const mount = name.includes(':')
-    ? { type: 'bind', source, target, read_only: true }
-    : `${source}:${target}:ro,z`;
-  // Compose reads a single dollar sign as the beginning of a variable.
-  return JSON.stringify(mount).replaceAll('$', () => '$$');
-}
-
-/** Uses the network of the host, so that the address of a node is the one in the config. */
-const compose = (config: ClusterConfig, mounted: readonly string[]): string => `services:
+/** Uses the network of the host, so that the address of a node is the one in the config. `z` lets a container read the mount under SELinux. */
+const compose = (config: ClusterConfig): string => `services:
   raftkv:
     build: .
     network_mode: host
     environment:
       RAFTKV_HOST: ${hostVariable(config)}
     volumes:
-      - ${['data:/data', ...mounted.map(mountOf)].join('\n      - ')}
+      - data:/data
+      - ./${MOUNTED_FOLDER}:/etc/raftkv:ro,z
     restart: unless-stopped
     stop_grace_period: 60s
 volumes:

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { DeployError } from './deploy-error.js';
@@ -12,8 +12,8 @@ import { runProgram } from './run-program.js';
 
 export const PROGRAM_ARCHIVE = 'program.tar.gz';
 
-/** Returns the path of the archive. @throws DeployError `local` */
-export async function packProgram({ files }: ProgramFiles, archive: string): Promise<string> {
+/** Returns the content of the archive. @throws DeployError `local` */
+export async function packProgram({ files }: ProgramFiles): Promise<Buffer> {
   const staging = mkdtempSync(join(tmpdir(), 'raftkv-program-'));
   try {
     for (const [file, content] of files) {
@@ -22,11 +22,12 @@ export async function packProgram({ files }: ProgramFiles, archive: string): Pro
       const isScript = content.toString('latin1', 0, 2) === '#!';
       writeFileSync(copy, content, { mode: isScript ? 0o755 : 0o644 });
     }
+    const archive = join(staging, PROGRAM_ARCHIVE);
     await tar(archive, staging);
+    return readFileSync(archive);
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
-  return archive;
 }
 
 /**

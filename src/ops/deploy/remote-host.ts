@@ -8,8 +8,7 @@
  * @module
  */
 import { randomBytes } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { basename } from 'node:path';
+import { Readable } from 'node:stream';
 import { shellWord } from '../../base/text/shell.js';
 import { DeployError } from './deploy-error.js';
 import { sshPath } from './quote.js';
@@ -97,13 +96,13 @@ export class RemoteHost {
    *
    * @throws DeployError `unreachable`, or `refused` with the error message of the host
    */
-  async upload(path: string): Promise<string> {
+  async upload(name: string, content: Buffer): Promise<string> {
     const folder = `/tmp/raftkv-upload.${randomBytes(8).toString('hex')}`;
-    const command = `sh -c 'mkdir -m 700 ${folder} && { cat > ${folder}/${basename(path)} || { rm -r ${folder}; exit 1; }; }'`;
+    const command = `sh -c 'mkdir -m 700 ${folder} && { cat > ${folder}/${name} || { rm -r ${folder}; exit 1; }; }'`;
     const { code: exitCode, stderr } = await runProgram(
       'ssh',
       this.#arguments(command),
-      createReadStream(path),
+      Readable.from(content),
     );
     if (exitCode === SSH_FAILED) throw new DeployError('unreachable', this.#advice(stderr));
     if (exitCode !== 0) throw new DeployError('refused', `it takes no copy: ${lastLine(stderr)}`);

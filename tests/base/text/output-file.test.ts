@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftkv-output-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 const SAMPLES: Readonly<Record<OutputKind, string>> = {
-  page: '<!doctype html><html lang="en"></html>\n',
+  page: '<!doctype html><html lang="en"><head><link rel="icon" href="data:,"><style>:root{--paper: #fff}',
   trace: '{"t":12,"node":-1,"ev":"caption","text":"x"}\n',
   history: '{"client":3,"op":"get"}\n',
   plan: '{\n  "version": 2,\n  "mutant": null\n}\n',
@@ -21,8 +21,6 @@ const SAMPLES: Readonly<Record<OutputKind, string>> = {
   failure: '# raftkv run x --node y\nnodes 3\n',
   summary: '{\n  "script": "x",\n  "ok": true\n}\n',
   junit: '<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="raftkv try" tests="1">\n',
-  series: 'cell,loss,verdict\n',
-  plot: '<svg xmlns="http://www.w3.org/2000/svg" class="series-plot">\n',
   recording: 'nodes 3\nseed 7\nat 11ms put a 1\n',
   screen: '{"version":2,"width":80}\n',
 };
@@ -41,7 +39,13 @@ test('a file is only written over by one of its kind, or when it is empty', () =
     writeFileSync(path, SAMPLES[there]);
     assert.equal(KINDS.filter(isTaken), [there]);
   }
-  for (const other of ['nodes 3\nput a 1\n', 'port_start: 7000\n', '{"my":"notes"}', '\0\x01']) {
+  for (const other of [
+    'nodes 3\nput a 1\n',
+    'port_start: 7000\n',
+    '{"my":"notes"}',
+    '<!doctype html><title>mine</title>',
+    '\0\x01',
+  ]) {
     writeFileSync(path, other);
     assert.equal(KINDS.filter(isTaken), [], JSON.stringify(other));
   }
@@ -79,6 +83,7 @@ test('every command that writes refuses before it begins, and leaves the file as
     ['serve', '--memory', '--trace', script],
     ['try', '--save', script, '--', 'true'],
     ['replay', script, '--html', script],
+    ['lab', '--out', script],
   ]) {
     const { code, stderr } = raftkv(...words);
     assert.is(code, 2, words.join(' '));

@@ -10,31 +10,24 @@ const test = suite('container files');
 const config = { ...DEFAULT_CONFIG, servers: ['one', 'two'], nodesPerServer: 2 };
 
 test('the image has the ports of the config, and a numeric user, as runAsNonRoot demands', () => {
-  const text = containerFiles(config, []).get('Dockerfile') ?? '';
+  const text = containerFiles(config).get('Dockerfile') ?? '';
   assert.match(text, /^EXPOSE 5001 5002$/m);
   assert.match(text, /^USER 1000:1000$/m);
 });
 
-const composeOf = (servers: readonly string[], mounted: readonly string[] = []) =>
-  parse(containerFiles({ ...config, servers }, mounted).get('compose.yaml') ?? '');
+const composeOf = (servers: readonly string[]) =>
+  parse(containerFiles({ ...config, servers }).get('compose.yaml') ?? '');
 
 test('the compose file uses the host’s network, and mounts the data and the whole folder of the secrets', () => {
-  const { services, volumes } = composeOf(['one'], ['.']);
+  const { services, volumes } = composeOf(['one']);
   const { build, network_mode, volumes: mounts } = services.raftkv;
   assert.equal([build, network_mode], ['.', 'host']);
-  assert.equal(mounts, [`${Object.keys(volumes)[0]}:/data`, './config:/etc/raftkv:ro,z']);
-});
-
-test('the compose file mounts single files with any name', () => {
-  assert.equal(composeOf(['one'], ['tls/$key', 'a:b']).services.raftkv.volumes.slice(1), [
-    './config/tls/$$key:/etc/raftkv/tls/$$key:ro,z',
-    { type: 'bind', source: './config/a:b', target: '/etc/raftkv/a:b', read_only: true },
-  ]);
+  assert.equal(mounts, [`${Object.keys(volumes)[0]}:/data`, './private/config:/etc/raftkv:ro,z']);
 });
 
 /** Returns what a shell makes of the host's name in the compose file and in the command of the image. */
 function hostsOf(servers: readonly string[], variables: NodeJS.ProcessEnv): readonly string[] {
-  const dockerfile = containerFiles({ ...config, servers }, []).get('Dockerfile') ?? '';
+  const dockerfile = containerFiles({ ...config, servers }).get('Dockerfile') ?? '';
   const defaults = /^ENV (RAFTKV_HOST=.*)/m.exec(dockerfile)?.[1] ?? ':';
   return [
     `echo "${composeOf(servers).services.raftkv.environment.RAFTKV_HOST}"`,

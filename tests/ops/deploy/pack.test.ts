@@ -1,6 +1,6 @@
 /** Tests that any `tar` can create the archives, including that of BusyBox, and that they contain every file name. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -21,7 +21,7 @@ async function holdsAll(name: string): Promise<void> {
   const unpacked = join(folder, name);
   const files = new Map(FILES.map(file => [file, Buffer.from(`text of ${file}`)]));
   const archive = join(folder, `${name}.tar.gz`);
-  await packProgram({ files, entry: '', name: '' }, archive);
+  writeFileSync(archive, await packProgram({ files, entry: '', name: '' }));
   mkdirSync(unpacked);
   assert.is(spawnSync('tar', ['-xzof', archive, '-C', unpacked]).status, 0);
   for (const file of FILES) assert.is(readFileSync(join(unpacked, file), 'utf8'), `text of ${file}`);

@@ -134,6 +134,10 @@ function writeReport(folder: string, run: ScenesRun, summary: ScenesSummary): vo
   makeDirectory(folder);
   const linksLab = run.lab !== undefined && summary.findings.some(({ rule }) => rule?.chapter != null);
   if (linksLab) copyFileSync(LAB_PAGE, join(folder, 'lab.html'));
-  writeOutputFile(join(folder, 'report.html'), scenesPage(linksLab ? { ...run, lab: 'lab.html' } : run));
-  writeJsonFile(join(folder, 'summary.json'), summary);
+  writeOutputFile(
+    join(folder, 'report.html'),
+    scenesPage(linksLab ? { ...run, lab: 'lab.html' } : run),
+    'umask',
+  );
+  writeJsonFile(join(folder, 'summary.json'), summary, 'umask');
 }

@@ -135,7 +135,7 @@ const writeSmaller = async (outcome: NodeTestResult, path: string, signal: Abort
   if (smallest === null) return printError('it did not fail again');
   const missing = unscriptable(smallest.test);
   if (missing !== null) return printError(`no script is written, because scripts cannot check ${missing}`);
-  writeOutputFile(path, scriptOf(smallest, path));
+  writeOutputFile(path, scriptOf(smallest, path), 'umask');
   printError(shellCommand(['raftkv', 'run', path, '--node', smallest.test.program]));
 };
 
@@ -156,16 +156,16 @@ const writeRunPages = async (
   const run = readRun(trace, outcome.result.zeroNs - outcome.zeroMs * 1e6);
   const command = commandAgain(outcome.test.seed);
   const page = programPage({ outcome, run, startedAt, title, command, replay: 'replay.html' });
-  writeOutputFile(join(report, 'report.html'), page);
+  writeOutputFile(join(report, 'report.html'), page, 'umask');
 };
 
 const keep = (outcome: NodeTestResult, { report, history }: TestFiles): void => {
   if (report !== undefined) makeDirectory(report);
   const path = history ?? (report === undefined ? undefined : join(report, 'history.jsonl'));
   const { test, result } = outcome;
-  if (path !== undefined) writeOutputFile(path, historyText(test.workload, result.calls), { mode: 0o600 });
+  if (path !== undefined) writeOutputFile(path, historyText(test.workload, result.calls));
   if (report === undefined) return;
-  writeJsonFile(join(report, 'summary.json'), summaryOf(outcome));
+  writeJsonFile(join(report, 'summary.json'), summaryOf(outcome), 'umask');
 };
 
 /** Returns the history. For lin-kv, it has the format of `raftkv check`. */

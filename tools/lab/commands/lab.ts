@@ -12,6 +12,7 @@ import { Command } from 'commander';
 import { OperationFailed } from '../../../src/base/console/cli-error.js';
 import { print, printError } from '../../../src/base/console/terminal.js';
 import { messageOf } from '../../../src/base/text/errors.js';
+import { outputFileOf } from '../../../src/base/text/output-file.js';
 import { readPlan } from '../../../src/flags/plan-io.js';
 import type { RunFlags } from '../../../src/flags/simulated-run.js';
 import { addRunFlags, planOptionsOf } from '../../../src/flags/simulated-run.js';
@@ -32,7 +33,7 @@ export const labCommand = (): Command =>
   addRunFlags(
     new Command('lab')
       .description('Run a simulated cluster in a web page. Without options, print the path of the page.')
-      .option('--out <file>', 'write a copy of the page')
+      .option('--out <file>', 'write a copy of the page', outputFileOf('page'))
       .option('--open', 'open the essay in your browser; it links to the full lab'),
   )
     .addHelpText('after', '\nWith --seed or --plan, the page shows this run of `raftkv sim`.')

@@ -5,10 +5,10 @@
  */
 
 import { mkdirSync } from 'node:fs';
-import { dirname, extname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { print } from '../../../src/base/console/terminal.js';
 import { BugWatch } from '../../../src/base/text/bug-log.js';
-import { writeOutputFile } from '../../../src/base/text/output-file.js';
+import { freeScriptPath, writeScriptFile } from '../../../src/base/text/output-script.js';
 import type { Cluster } from '../../../src/cluster/library/cluster.js';
 import { linesOf, scriptOf } from '../schedule.js';
 import { raceIn } from '../search/race.js';
@@ -20,12 +20,12 @@ import { reportedLevelOf, ruleFieldsOf } from '../verdict/rules.js';
 import { hasFailed, type ObservedRun } from '../verdict/run.js';
 import { failsJob } from '../verdict/status.js';
 import { type TracedCall, withLives } from './call-lives.js';
-import type { TryFlags } from './flags.js';
+import { readersOf, type TryFlags } from './flags.js';
 import type { TryFinding } from './try-result.js';
 import { findingText, fullText, shortText } from './verdict-text.js';
 
 interface OutputOptions {
-  readonly flags: Pick<TryFlags, 'json' | 'save' | 'script' | 'report'>;
+  readonly flags: Pick<TryFlags, 'from' | 'target' | 'json' | 'save' | 'script' | 'report'>;
   readonly nodes: number;
   readonly clusterOf: (run: ObservedRun) => Cluster;
   /** Returns the command that runs this script. */
@@ -108,14 +108,17 @@ export class FindingOutput {
     const path = failsJob(entry) ? this.#pathOfFailure(entry) : this.#pathOfObservation(entry);
     if (path === null) return null;
     const comment = `${repeat(path, unit)}\n${findingText({ ...finding, ...ruleFieldsOf(entry) })}`;
-    writeOutputFile(path, scriptOf(schedule, { nodes, seed, comment }));
+    writeScriptFile(path, scriptOf(schedule, { nodes, seed, comment }), readersOf(flags));
     return path;
   }
 
   #pathOfFailure({ finding, seed }: JudgedFinding): string | null {
     const known = this.#scripts.get(finding.calls);
     if (known === undefined && this.#scripts.size >= MAX_SCRIPTS) return null;
-    const path = known ?? this.#freePath(this.#options.flags.save ?? `try-${seed}.chaos`);
+    const { save } = this.#options.flags;
+    const taken = [...this.#scripts.values()];
+    const named = save === undefined || taken.includes(save) ? undefined : save;
+    const path = known ?? named ?? freeScriptPath(save ?? `try-${seed}.chaos`, taken);
     this.#scripts.set(finding.calls, path);
     return path;
   }
@@ -125,16 +128,10 @@ export class FindingOutput {
     const { report, save = '' } = this.#options.flags;
     const folder = join(report ?? dirname(save), OBSERVATIONS);
     const scripts = this.#observationScripts;
-    const path = scripts.get(finding.calls) ?? join(folder, `${scripts.size + 1}.chaos`);
+    const path = scripts.get(finding.calls) ?? freeScriptPath(join(folder, `${scripts.size + 1}.chaos`));
     mkdirSync(folder, { recursive: true });
     scripts.set(finding.calls, path);
     return path;
-  }
-
-  #freePath(wanted: string): string {
-    if (![...this.#scripts.values()].includes(wanted)) return wanted;
-    const ending = extname(wanted);
-    return `${wanted.slice(0, wanted.length - ending.length)}-${this.#scripts.size + 1}${ending}`;
   }
 
   /** Gives the name of `--save` to the script of the finding that decides the verdict. */

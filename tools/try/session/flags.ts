@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Readers } from '../../../src/base/text/output-file.js';
 import type { SourceFlags, SpawnFlags, TargetFlags } from '../proxy/target-options.js';
 import type { FaultKind } from '../search/fault-kinds.js';
 import type { Acceptance } from '../verdict/acceptance.js';
@@ -13,6 +14,10 @@ export const USUAL_MINUTES = 5;
 /** `--accept-all` searches longer, because a finding that only a later, faster search reaches would fail that job. */
 export const ACCEPT_MINUTES = 15;
 export const ACCEPTED_FILE = 'raftkv-accepted.txt';
+
+/** Findings quote values, so only the owner may read the reports and scripts about a real store. */
+export const readersOf = ({ target, from }: TargetFlags & SourceFlags): Readers =>
+  (target ?? from) === undefined ? 'umask' : 'owner';
 
 export interface TryFlags extends TargetFlags, SpawnFlags, SourceFlags {
   /** Whether the target is emptied before each run. */

@@ -45,7 +45,7 @@ import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from '
 import { profilesIn } from './command-profile.js';
 import { FindingOutput } from './finding-output.js';
 import { firstRuns } from './first-runs.js';
-import { ACCEPTED_FILE, searchMsOf, type TryFlags, USUAL_RUNS } from './flags.js';
+import { ACCEPTED_FILE, readersOf, searchMsOf, type TryFlags, USUAL_RUNS } from './flags.js';
 import { interruptibleCompute } from './interruptible.js';
 import type { TestEnvironment } from './open-environment.js';
 import { ProgramRunner } from './program-runner.js';
@@ -231,7 +231,8 @@ export class TrySession {
 
   /** Writes the files of `--report` for the result of `run`. */
   writeReport(result: TryResult): void {
-    if (this.#flags.report !== undefined) writeReport(this.#flags.report, result, this.#reported);
+    if (this.#flags.report !== undefined)
+      writeReport(this.#flags.report, result, this.#reported, readersOf(this.#flags));
   }
 
   async #runFirst(): ReturnType<typeof firstRuns> {

@@ -4,9 +4,13 @@
  * @module
  */
 
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.js';
+import {
+  type Readers,
+  writeExactFile,
+  writeJsonFile,
+  writeOutputFile,
+} from '../../../src/base/text/output-file.js';
 import { jsonWithoutSecrets } from '../../../src/base/text/secrets.js';
 import { runMetadataOf } from '../../../src/harness/report/collect-metadata.js';
 import { escapeHtml } from '../../../src/harness/report/html.js';
@@ -22,7 +26,12 @@ import { passedOnSites } from './try-result.js';
 import { wholeText } from './verdict-text.js';
 
 /** @param runs the run that the page shows, followed by those of the second and later findings */
-export function writeReport(directory: string, result: TryResult, runs: readonly ObservedRun[]): void {
+export function writeReport(
+  directory: string,
+  result: TryResult,
+  runs: readonly ObservedRun[],
+  readers: Readers,
+): void {
   const [shown] = runs;
   const page = tryPage({
     ...result,
@@ -35,14 +44,14 @@ export function writeReport(directory: string, result: TryResult, runs: readonly
     }),
   });
   makeDirectory(directory);
-  writeOutputFile(join(directory, 'report.html'), page);
+  writeOutputFile(join(directory, 'report.html'), page, readers);
   for (const [at, { events }] of runs.slice(0, MAX_RECORDS).entries()) {
     const lines = events.map(event => `${jsonWithoutSecrets({ ...event, cachedScript: undefined })}\n`);
     const name = at === 0 ? 'calls.jsonl' : `calls-${at + 1}.jsonl`;
-    writeFileSync(join(directory, name), lines.join(''), { mode: 0o600 });
+    writeExactFile(join(directory, name), lines.join(''), 'owner');
   }
-  writeJsonFile(join(directory, 'summary.json'), result);
-  writeOutputFile(join(directory, 'junit.xml'), junitOf(result));
+  writeJsonFile(join(directory, 'summary.json'), result, readers);
+  writeOutputFile(join(directory, 'junit.xml'), junitOf(result), readers);
 }
 
 const MAX_RECORDS = 10;

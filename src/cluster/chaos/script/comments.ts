@@ -24,8 +24,8 @@ export function commentsOf(text: string): ScriptComments {
     const words = wordsOf(line);
     const end = words.at(-1)?.end ?? 0;
     const written = /^\s*#+\s*(.*?)\s*$/.exec(line.slice(end))?.[1] ?? '';
-    // `raftkv run --node` reads such a comment. It explains no command.
-    const comment = written.startsWith('needs: ') ? '' : written;
+    // raftkv itself reads these comments. They explain no command.
+    const comment = /^(needs|checksum): /.test(written) ? '' : written;
     if (end === 0 && comment !== '') {
       above.push(comment);
       continue;

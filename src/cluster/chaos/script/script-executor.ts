@@ -19,7 +19,7 @@ export const scriptExecutor = (
   const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
   return withFiles(line => cluster.execute(line, sender), {
     readMatrix: name => loadMatrix(placeOf(name)),
-    writeText: (name, text) => writeOutputFile(placeOf(name), text, { mode: 0o600 }),
+    writeText: (name, text) => writeOutputFile(placeOf(name), text),
     checkRecording: name => void outputFile(placeOf(name), 'recording'),
   });
 };
