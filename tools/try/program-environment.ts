@@ -36,7 +36,8 @@ export const PLACE_NAMES: readonly string[] = Object.keys(PLACES).map(name => `{
 
 const addressOf = (node: StoreAddress | undefined): string => (node === undefined ? '' : printHostPort(node));
 
-const whoIn = ({ username = '', password }: StoreAccess): string =>
+/** With an empty name, redis-cli 7.0 logs in as the user "". */
+const whoIn = ({ username = 'default', password }: StoreAccess): string =>
   password === undefined ? '' : `${encodeURIComponent(username)}:${encodeURIComponent(password)}@`;
 
 /**

@@ -75,7 +75,7 @@ test('a program is told the password and the encryption of the store', () => {
   const closed = environmentOf(nodes, {}, { password: 'a/b c', tls: {}, authorityFile: '/ca.pem' });
   assert.equal(
     [closed.REDIS_URL, closed.REDIS_PASSWORD, closed.NODE_EXTRA_CA_CERTS],
-    ['rediss://:a%2Fb%20c@127.0.0.1:5001', 'a/b c', '/ca.pem'],
+    ['rediss://default:a%2Fb%20c@127.0.0.1:5001', 'a/b c', '/ca.pem'],
   );
 });
 

@@ -1,26 +1,20 @@
 /**
  * Decides what a client may do at a proxy that asks for a password.
  *
- * - An admin of the config may do everything. The proxy logs in at the server for such a client.
- * - On loopback, all other clients are refused, because their connection to the server is already logged in.
- * - Outside loopback, they log in at the server themselves. CHAOS then needs the login that the proxy itself has there, and a config
- *   without users.
+ * - An admin may do everything. The proxy logs in at the server for such a client.
+ * - If the server has a password, other clients can log in there themselves, and get no CHAOS. Otherwise they are refused.
  *
  * @module
  */
-import { createHash } from 'node:crypto';
-import { DEFAULT_USER, Users } from '../../../src/cluster/gateway/config/users.js';
+import { DEFAULT_USER, type Users } from '../../../src/cluster/gateway/config/users.js';
 import type { CommandArguments } from '../../../src/store/engine/engine.js';
 import { error, OK, type Reply } from '../../../src/store/kv/replies/reply.js';
 import { greetingOf, type TargetServer } from './open-server.js';
 import type { ConnectionState } from './session.js';
 
 export interface LoginRules {
-  /** The users of the config. */
   readonly users: Users;
   readonly target: TargetServer;
-  /** Whether the proxy leaves it to clients to log in at the server. */
-  readonly asksClients: boolean;
 }
 
 /** What the proxy does with a request, in this order. */
@@ -49,7 +43,11 @@ export class ClientLogin {
 
   /** Whether no byte of the client may reach the server. */
   get isLocked(): boolean {
-    return !this.#rules.asksClients && !this.#isAdmin;
+    return !this.#isAdmin && !(this.#serverAsks && this.#session.authenticated);
+  }
+
+  get #serverAsks(): boolean {
+    return this.#rules.target.password !== undefined;
   }
 
   /** Null if the client may send CHAOS. */
@@ -64,7 +62,7 @@ export class ClientLogin {
   }
 
   stepsFor(name: string, args: CommandArguments): LoginSteps {
-    const { users, target, asksClients } = this.#rules;
+    const { users, target } = this.#rules;
     const session = this.#session;
     const unchanged = { answer: { request: args } };
     const given = session.transaction === null ? credentialsIn(name, args) : null;
@@ -74,7 +72,7 @@ export class ClientLogin {
       return unchanged;
     }
     // The server has refused the proxy's SELECT as long as nobody was logged in.
-    const select = session.authenticated || !asksClients ? [] : greetingOf(target, false);
+    const select = session.authenticated || !this.#serverAsks ? [] : greetingOf(target, false);
     const account = users.isOpen ? null : users.logIn(given.user, given.password);
     if (account?.role === 'admin') {
       this.#isAdmin = true;
@@ -83,8 +81,8 @@ export class ClientLogin {
       return { before, answer: name === 'auth' ? { reply: OK } : { request: given.rest } };
     }
     if (account !== null) return { answer: { reply: NO_ROLES } };
-    if (this.isLocked) return { answer: { reply: WRONG_PASSWORD } };
-    if (asksClients) this.#isAdmin = users.isOpen && isLoginOf(target, given);
+    if (this.#serverAsks) this.#isAdmin = false;
+    else if (this.isLocked) return { answer: { reply: WRONG_PASSWORD } };
     return { ...unchanged, after: select };
   }
 }
@@ -104,12 +102,4 @@ function credentialsIn(name: string, args: CommandArguments): Credentials | null
   const at = [2, 4].find(place => args[place]?.toLowerCase() === 'auth');
   if (name !== 'hello' || at === undefined || args.length < at + 3) return null;
   return { user: args[at + 1] ?? '', password: args[at + 2] ?? '', rest: args.toSpliced(at, 3) };
-}
-
-function isLoginOf({ username = DEFAULT_USER, password }: TargetServer, given: Credentials): boolean {
-  if (password === undefined) return false;
-  const passwordSha256 = createHash('sha256').update(password).digest('hex');
-  return (
-    new Users([{ name: username, role: 'admin', passwordSha256 }]).logIn(given.user, given.password) !== null
-  );
 }

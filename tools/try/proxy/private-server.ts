@@ -4,7 +4,7 @@
  * @module
  */
 import { once } from 'node:events';
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +16,7 @@ import { messageOf, systemErrorText } from '../../../src/base/text/errors.js';
 import { printableLine } from '../../../src/base/text/printable.js';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
 import type { TargetServer } from './open-server.js';
+import { randomPassword } from './store-lock.js';
 
 export interface SpawnOptions {
   /** Line of the shell that runs the server in the foreground, such as `redis-server --loadmodule /opt/json.so`. */
@@ -37,6 +38,7 @@ export class PrivateServer {
   readonly #folder = mkdtempSync(join(tmpdir(), 'raftkv-redis-'));
   /** Kills the server and removes the folder, also if this process dies. */
   readonly #watchdog = new Watchdog(this.#folder);
+  readonly #login: { readonly password?: string };
   #port = 0;
   /** Redis 7 allows DEBUG only with an option that Redis 6 does not know. */
   #debugOption = ['--enable-debug-command', 'local'];
@@ -44,13 +46,14 @@ export class PrivateServer {
   #connection: ClientConnection | null = null;
   #settings: ReadonlyMap<string, string> = new Map();
 
-  private constructor(options: SpawnOptions) {
+  private constructor(options: SpawnOptions, isProtected: boolean) {
     this.#options = options;
+    this.#login = isProtected ? { password: randomPassword() } : {};
   }
 
   /** @throws ControlError `refused` with the reason */
-  static async start(options: SpawnOptions): Promise<PrivateServer> {
-    const server = new PrivateServer(options);
+  static async start(options: SpawnOptions, isProtected = false): Promise<PrivateServer> {
+    const server = new PrivateServer(options, isProtected);
     try {
       await server.#startFirst();
       return server;
@@ -61,7 +64,7 @@ export class PrivateServer {
   }
 
   get target(): TargetServer {
-    return { host: HOST, port: this.#port };
+    return { host: HOST, port: this.#port, ...this.#login };
   }
 
   /** Starts a new process with the data of the old one. Scripts and connections are lost, as in every restart. */
@@ -140,6 +143,12 @@ export class PrivateServer {
       ...['--save', '', '--appendonly', 'no', '--daemonize', 'no', '--logfile', ''],
       ...['--pidfile', join(this.#folder, 'pid'), '--unixsocket', '', ...this.#debugOption],
     ];
+    if (this.#login.password !== undefined) {
+      // Every local user can read a command line.
+      const file = join(this.#folder, 'password.conf');
+      writeFileSync(file, `requirepass ${this.#login.password}\n`, { mode: 0o600 });
+      options.push('--include', file);
+    }
     const line = `exec 2>&1; ${command.trim()} "$@"`;
     const child = new Child('sh', ['-c', line, 'sh', ...options], {
       watchdog: this.#watchdog,

@@ -28,9 +28,7 @@ import type { Footprint } from './shared/footprint.js';
 
 export interface ProxyOptions {
   readonly target: TargetServer;
-  /** Whether clients have to send the password of the server themselves. */
-  readonly asksClients: boolean;
-  /** The users of the config. Default: none. */
+  /** Those who log in at the proxy itself. Default: none. */
   readonly users?: readonly UserAccount[];
   readonly host: string;
   /** Address on which the port opens. Default: `host`. */
@@ -68,7 +66,7 @@ export class ProxyServer {
   #port: number;
 
   constructor(options: ProxyOptions) {
-    const { host, port, admin, reportCalls, target, asksClients } = options;
+    const { host, port, admin, reportCalls, target } = options;
     const users = new Users(options.users ?? []);
     this.#options = options;
     this.#port = port;
@@ -90,9 +88,9 @@ export class ProxyServer {
       order: new CallOrder(),
       footprint: options.footprint,
       isPrivate: options.isPrivate ?? false,
-      login: asksClients || !users.isOpen ? { users, target, asksClients } : null,
+      login: target.password !== undefined || !users.isOpen ? { users, target } : null,
       limits: DEFAULT_GATEWAY_LIMITS,
-      greeting: greetingOf(options.target, !options.asksClients),
+      greeting: greetingOf(target, false),
       countError: text => this.#metrics.errors.count(text),
     };
     this.clients = new ClientRegistry(NODE, this.#connections, this.#services, () => undefined);

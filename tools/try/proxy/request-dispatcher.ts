@@ -28,7 +28,7 @@ import { type Clearance, WriteGuard } from './shared/write-guard.js';
 export interface ProxyServices extends WatchServices, Pick<GatewayServices, 'admin'> {
   readonly order: CallOrder;
   readonly limits: GatewayLimits;
-  /** Commands that the proxy sends first on every connection to the server, such as AUTH and SELECT. */
+  /** Commands that the proxy sends first on every connection to the server, such as SELECT. */
   readonly greeting: readonly CommandArguments[];
   readonly countError: (text: string) => void;
   /** Null if nothing is taken back later. */
@@ -268,8 +268,14 @@ export class RequestDispatcher implements Turn {
   #logIn(login: ClientLogin, name: string, args: string[], frame: Buffer): void {
     const { before = [], answer, after = [] } = login.stepsFor(name, args);
     for (const command of before) this.#commands.sendOwn(command);
-    if ('reply' in answer) this.#connection.write(answer.reply);
-    else if (answer.request === args) this.#send(name, args, frame, false, false);
+    if ('reply' in answer) {
+      // The record shows why a program without a login fails.
+      if (login.isLocked) {
+        this.#watch?.record.ask(args);
+        this.#watch?.answered(answer.reply, true);
+      }
+      this.#connection.write(answer.reply);
+    } else if (answer.request === args) this.#send(name, args, frame, false, false);
     else this.#send(name, answer.request, requestOf(answer.request), false, false);
     for (const command of after) this.#commands.sendOwn(command);
   }

@@ -16,7 +16,7 @@ export interface ServerCommandsParts {
   readonly session: ConnectionState;
   readonly awaited: AwaitedReplies;
   readonly order: CallOrder;
-  /** Commands that the proxy sends first, such as AUTH and SELECT. */
+  /** Commands that the proxy sends first, such as SELECT. */
   readonly greeting: readonly CommandArguments[];
 }
 

@@ -11,6 +11,8 @@ import { LONGEST_TIMER_MS } from '../../../src/cluster/common/time/real-time.js'
 import type { Cluster } from '../../../src/cluster/library/cluster.js';
 import { type ClusterOptions, resolveOptions } from '../../../src/cluster/library/cluster-options.js';
 import { openCluster } from '../../../src/cluster/library/start-cluster.js';
+import type { TargetServer } from './open-server.js';
+import { lockFor } from './store-lock.js';
 import type { ServerChoice, SharedData, StoreCalls, TargetSpec } from './target-spec.js';
 
 const ENTRY = new URL('../../../workers/redis-target.js', import.meta.url);
@@ -35,11 +37,23 @@ export interface RunningTarget {
   onRefusal(listener: (reason: string) => void): void;
 }
 
+/** Without users of its own, the proxy and its control port ask for the login of the server. @throws ControlError `refused` */
+function usersFor(target: TargetServer): TargetSpec['users'] {
+  const lock = lockFor(target);
+  if (lock === null || target.password !== undefined) return lock?.users ?? [];
+  throw new ControlError(
+    'refused',
+    'the proxy would lend its client certificate to every local user: give it a password with RAFTKV_PASSWORD or password_file',
+  );
+}
+
 /** @throws ControlError `refused` with the reason in one line, GatewayError */
 export async function startTarget(options: TargetOptions): Promise<RunningTarget> {
   const { port1, port2 } = new MessageChannel();
+  const resolved = resolveOptions({ ...options, nodes: 1 });
   const spec: TargetSpec = {
-    ...resolveOptions({ ...options, nodes: 1 }),
+    ...resolved,
+    users: resolved.users.length === 0 && 'target' in options ? usersFor(options.target) : resolved.users,
     server:
       'target' in options
         ? { target: options.target }

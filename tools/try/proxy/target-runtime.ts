@@ -82,7 +82,7 @@ export class TargetRuntime {
       const { target } = server;
       return new TargetRuntime(spec, { target, facts: await greetTarget(target), own: null }, surroundings);
     }
-    const own = await PrivateServer.start(server.spawn);
+    const own = await PrivateServer.start(server.spawn, server.source?.lock != null);
     try {
       const target = { ...own.target, database: server.database ?? 0 };
       return new TargetRuntime(spec, { target, facts: await greetTarget(target), own }, surroundings);
@@ -127,8 +127,6 @@ export class TargetRuntime {
       footprint: this.#footprint,
       isPrivate: own !== null,
       target,
-      // From other machines, nobody may use the server without its password.
-      asksClients: !isLoopback(listenHost(config, host)),
       listen: config.listen,
       users: spec.users,
       host,

@@ -22,6 +22,7 @@ import type { TargetServer } from '../proxy/open-server.js';
 import type { SourceData } from '../proxy/source/source-data.js';
 import { REDIS_PORT, type SourceGuard } from '../proxy/source/source-guard.js';
 import type { RunningTarget } from '../proxy/start-target.js';
+import { lockFor } from '../proxy/store-lock.js';
 import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.js';
 import type { SharedData } from '../proxy/target-spec.js';
 import { mayAffectNodes } from '../store-reset.js';
@@ -75,6 +76,8 @@ export async function openEnvironment(
   const threads = file?.script.statements.some(mayAffectNodes) === true ? 'many' : 'one';
   // Loaded only here, so that errors in options are reported at once.
   const { startCluster } = await import('../../../src/cluster/library/start-cluster.js');
+  const hasUsers = placed.passwordFile !== '' || placed.usersFile !== '';
+  const lock = hasUsers ? null : (flags.source?.lock ?? null);
   // The seed of a script with faults of nodes chooses its first leader.
   const options = {
     seed: file?.script.seed ?? 1,
@@ -82,12 +85,14 @@ export async function openEnvironment(
     signal,
     waitForLeader: threads === 'many',
     firstDatabase: flags.source?.firstDatabase ?? 0,
+    ...(lock === null ? {} : { users: lock.users }),
   } as const;
   const cluster = await startAt(flags.port, placed, at => startCluster({ ...options, config: at }));
   if (!options.waitForLeader) await electFirstNode(cluster, placed);
   const status = await cluster.status();
   const addresses = status.nodes.map(({ host, port }) => ({ host, port }));
-  const access = clientAccess(placed, process.env);
+  const variables = lock === null ? {} : { RAFTKV_USER: '', RAFTKV_PASSWORD: lock.password };
+  const access = clientAccess(placed, { ...process.env, ...variables });
   const store = { host: '127.0.0.1', port: addresses[0]?.port ?? 0, ...access };
   return {
     cluster,
@@ -147,11 +152,12 @@ async function openTargetEnvironment(
           ...(source === undefined ? {} : { source }),
         };
   const placed = withNodeCount({ ...onLoopback(config), tlsCertFile: '' }, 1);
+  const lock = 'target' in server ? lockFor(server.target) : (source?.lock ?? null);
   const options = {
     ...server,
     seed: file?.script.seed ?? 1,
     takesBack: !flush,
-    users: [],
+    users: lock?.users ?? [],
     onNotice: printError,
     signal,
   };
@@ -162,7 +168,7 @@ async function openTargetEnvironment(
   return {
     cluster,
     nodes: nodes.map(({ host, port }) => ({ host, port })),
-    access: {},
+    access: lock === null ? {} : { password: lock.password },
     script: file?.script ?? null,
     execute: await executorOf(cluster, file),
     ...(sharedData === null ? { empty: () => running.reset(flush) } : protect(running, sharedData, signal)),

@@ -8,6 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.js';
 import type { ProxyOptions } from '../../../../tools/try/proxy/proxy-server.js';
+import { lockFor } from '../../../../tools/try/proxy/store-lock.js';
 import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
@@ -52,11 +53,11 @@ async function replies(options: Partial<ProxyOptions>, ...lines: readonly string
     .join(' ');
 }
 
-withRedis('on loopback, the password of the config is asked for', async () => {
+withRedis('the password of the config is asked for', async () => {
   const lines = [
     'get place',
     'chaos status',
-    'auth server',
+    'auth wrong',
     'auth reader config',
     'auth config',
     'get place',
@@ -78,16 +79,16 @@ withRedis('on loopback, the password of the config is asked for', async () => {
 withRedis(
   'clients that log in themselves begin in the chosen database, and only the operator gets CHAOS',
   async () => {
-    const outside = { asksClients: true };
+    const own = { users: lockFor({ host: '', port, password: 'server' })?.users ?? [] };
     assert.is(
-      await replies(outside, 'chaos status', 'auth guest guest', 'get place', 'chaos status'),
+      await replies(own, 'chaos status', 'auth guest guest', 'get place', 'chaos status'),
       'NOAUTH OK five NOPERM',
     );
     assert.is(
-      await replies(outside, 'auth wrong', 'hello 2 auth default server', 'get place', 'chaos status'),
+      await replies(own, 'auth wrong', 'hello 2 auth default server', 'get place', 'chaos status'),
       'WRONGPASS server five ran',
     );
-    const both = { ...outside, users: USERS };
+    const both = { users: USERS };
     assert.is(await replies(both, 'auth server', 'get place', 'chaos status'), 'OK five NOPERM');
     assert.is(await replies(both, 'auth config', 'get place', 'chaos status'), 'OK five ran');
   },
@@ -97,7 +98,7 @@ withRedis('a big number that is no integer passes unchanged', async () => {
   const proxy = await openProxy(port, { target: { host: '127.0.0.1', port, password: 'server' } });
   const client = await RawClient.open(proxy.port);
   const commands = [
-    ['hello', '3'],
+    ['hello', '3', 'auth', 'default', 'server'],
     ['multi'],
     ['eval', 'return { big_number = "1.5" }', '0'],
     ['exec'],

@@ -26,7 +26,6 @@ export function freePort(): Promise<number> {
 export async function openProxy(port: number, options: Partial<ProxyOptions> = {}): Promise<ProxyServer> {
   const proxy = new ProxyServer({
     target: { host: '127.0.0.1', port },
-    asksClients: false,
     host: '127.0.0.1',
     port: 0,
     maxClients: DEFAULT_GATEWAY_LIMITS.clients,

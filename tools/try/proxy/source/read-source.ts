@@ -23,6 +23,7 @@ import { greetTarget } from '../greet-target.js';
 import { placeText } from '../shared/restore-texts.js';
 import { listOf, ServerData } from '../shared/server-data.js';
 import { readMemory, readServerState, type ServerState } from '../shared/server-state.js';
+import { lockFor } from '../store-lock.js';
 import { hasParts, readInParts } from './read-in-parts.js';
 import type { SourceData, SourceKey, SourceOptions } from './source-data.js';
 
@@ -128,6 +129,7 @@ class SourceReader {
     const summary = `copied ${count(this.#keys.length, 'key')}${matching} from ${name}; each run begins with this copy`;
     return {
       firstDatabase: database ?? 0,
+      lock: lockFor(this.#options.server),
       keys: this.#keys,
       libraries: libraries.value.map(([, code]) => code),
       notes: [summary, ...notes],

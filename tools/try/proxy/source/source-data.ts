@@ -4,6 +4,7 @@
  * @module
  */
 import type { TargetServer } from '../open-server.js';
+import type { StoreLock } from '../store-lock.js';
 
 export interface SourceOptions {
   readonly server: TargetServer;
@@ -28,6 +29,8 @@ export interface SourceKey {
 export interface SourceData {
   /** The database in which the clients of the private store begin. */
   readonly firstDatabase: number;
+  /** Null if the copy needs no password. */
+  readonly lock: StoreLock | null;
   readonly keys: readonly SourceKey[];
   /** The code of each function library. */
   readonly libraries: readonly string[];

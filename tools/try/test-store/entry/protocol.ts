@@ -53,6 +53,7 @@ export interface Copies {
 /** Ports in the order of the nodes. */
 export interface Started {
   readonly ports: readonly number[];
+  readonly password: string | undefined;
   readonly copies?: Copies;
 }
 

@@ -50,7 +50,7 @@ export interface HoldOptions {
 
 /** A running store, from `startRedis`. */
 export class RedisServer {
-  /** Connection URL for any client: `redis://127.0.0.1:PORT`. */
+  /** Connection URL for any client: `redis://127.0.0.1:PORT`. It contains `password`, if there is one. */
   readonly url: string;
   /** One URL for each node. All nodes hold the same data. */
   readonly urls: readonly string[];
@@ -58,15 +58,19 @@ export class RedisServer {
   /** Port of the first node, as in `url`. */
   readonly port: number;
   readonly ports: readonly number[];
+  /** A new password of the user `default`, if the server of `target` or `from` asks for a login. */
+  readonly password: string | undefined;
   readonly #thread: StoreThread;
   #isExploring = false;
 
   /** Use `startRedis` instead of the constructor. */
-  constructor(thread: StoreThread, ports: readonly number[]) {
+  constructor(thread: StoreThread, ports: readonly number[], password?: string) {
     this.#thread = thread;
     this.ports = ports;
     this.port = ports[0] ?? 0;
-    this.urls = ports.map(port => `redis://${HOST}:${port}`);
+    this.password = password;
+    const login = password === undefined ? '' : `default:${password}@`;
+    this.urls = ports.map(port => `redis://${login}${HOST}:${port}`);
     this.url = this.urls[0] ?? '';
   }
 

@@ -89,12 +89,12 @@ export async function startRedis(options: RedisOptions = {}): Promise<RedisServe
     keepAlive,
   );
   try {
-    const { ports, copies } = await thread.call('start');
+    const { ports, password, copies } = await thread.call('start');
     if (target !== null || spawn !== null) {
       const forget = copies === undefined ? null : restoreAtExit(copies, () => thread.stop());
       thread.beforeStop(() => thread.call('close').finally(forget));
     }
-    return new RedisServer(thread, ports);
+    return new RedisServer(thread, ports, password);
   } catch (error) {
     await thread.stop();
     throw error;

@@ -9,6 +9,7 @@ import { ControlError } from '../../../../src/cluster/common/rpc/control-error.j
 import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
 import type { CommandResult } from '../../../../src/cluster/control/handle.js';
 import { LOCAL_CONFIG } from '../../../../src/cluster/library/cluster-options.js';
+import { lockFor } from '../../proxy/store-lock.js';
 import { TargetControl } from '../../proxy/target-control.js';
 import { TargetRuntime } from '../../proxy/target-runtime.js';
 import type { ServerChoice } from '../../proxy/target-spec.js';
@@ -21,6 +22,7 @@ import { report } from './report.js';
 interface Running {
   readonly runtime: TargetRuntime;
   readonly control: TargetControl;
+  readonly password: string | undefined;
 }
 
 async function serverOf({ target, spawn, from }: StoreSpec): Promise<ServerChoice> {
@@ -43,12 +45,15 @@ export class TargetStore extends ClientCalls implements StoreApi {
 
   async start(): Promise<Started> {
     const { port, seed, flush } = this.#spec;
+    const server = await serverOf(this.#spec);
+    const lock = 'target' in server ? lockFor(server.target) : server.source?.lock;
+    const password = lock?.password;
     const runtime = await TargetRuntime.create(
       {
-        server: await serverOf(this.#spec),
+        server,
         restartCommand: null,
         takesBack: !flush,
-        users: [],
+        users: lock?.users ?? [],
         config: { ...LOCAL_CONFIG, portStart: port, controlPort: null },
         seed: seed ?? Math.floor(Math.random() * 0x1_0000_0000),
       },
@@ -57,12 +62,12 @@ export class TargetStore extends ClientCalls implements StoreApi {
         report,
       },
     );
-    this.#running = { runtime, control: new TargetControl(runtime) };
+    this.#running = { runtime, control: new TargetControl(runtime), password };
     await runtime.start();
     if (this.#spec.from !== null) await runtime.reset(false);
     const copies = runtime.sharedData();
     if (copies !== null) report(copies.plan);
-    return { ports: [runtime.proxy.port], ...(copies === null ? {} : { copies }) };
+    return { ports: [runtime.proxy.port], password, ...(copies === null ? {} : { copies }) };
   }
 
   async close(): Promise<void> {
@@ -102,7 +107,12 @@ export class TargetStore extends ClientCalls implements StoreApi {
   }
 
   protected reach(): StoreReach {
-    const login = { host: '127.0.0.1', port: this.#open.runtime.proxy.port };
+    const { runtime, password } = this.#open;
+    const login = {
+      host: '127.0.0.1',
+      port: runtime.proxy.port,
+      ...(password === undefined ? {} : { password }),
+    };
     return { login: this.#spec.spawn === null ? null : login, hasFollowers: false };
   }
 

@@ -6,6 +6,7 @@
 
 import { parseRedisUrl } from '../../../../src/base/addresses/redis-url.js';
 import { checkNobodyAccepts } from '../../../../src/base/client/taken-ports.js';
+import { credentialsFor } from '../../../../src/base/console/store-credentials.js';
 import { undoActions } from '../../../../src/cluster/common/actions/undo.js';
 import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
 import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
@@ -17,6 +18,7 @@ import { RuntimeControl } from '../../../../src/cluster/runtime/runtime-control.
 import { StatusWatch } from '../../../../src/cluster/runtime/status-watch.js';
 import type { LaunchNode } from '../../../../src/cluster/supervisor/running-node.js';
 import type { PrivateCopy } from '../../proxy/source/private-copy.js';
+import { lockFor } from '../../proxy/store-lock.js';
 import type { Started, StoreApi, StoreSpec } from '../entry/protocol.js';
 import { ClientCalls, type Execute } from './client-calls.js';
 import type { StoreReach } from './explored-run.js';
@@ -39,19 +41,24 @@ export class TestStore extends ClientCalls implements StoreApi {
   readonly #watch: StatusWatch;
   readonly #execute: Execute;
   readonly #spec: StoreSpec;
+  readonly #password: string | undefined;
   #copy: PrivateCopy | null = null;
 
   constructor(given: StoreSpec, execute: Execute, launchNode: LaunchNode) {
     super();
     const { nodes, port, seed, from } = given;
+    const source = parseRedisUrl(from?.url ?? '');
+    const lock = source === null ? null : lockFor({ ...credentialsFor('FROM', process.env), ...source });
     const spec = resolveOptions({
       nodes,
       config: { ...LOCAL_CONFIG, portStart: port, controlPort: null },
       threads: 'one',
-      firstDatabase: from?.database ?? parseRedisUrl(from?.url ?? '')?.database ?? 0,
+      firstDatabase: from?.database ?? source?.database ?? 0,
+      ...(lock === null ? {} : { users: lock.users }),
       ...(seed === null ? {} : { seed }),
     });
     this.#spec = given;
+    this.#password = lock?.password;
     this.#nodes = nodes;
     this.#execute = execute;
     this.#runtime = new ClusterRuntime(spec, openPlacement(spec), line => this.run(line), launchNode);
@@ -76,7 +83,7 @@ export class TestStore extends ClientCalls implements StoreApi {
     if (this.#nodes > 1) void this.#runtime.ask(0, { kind: 'campaign' }).catch(() => {});
     await this.#leader();
     await this.#writeCopy();
-    return { ports: this.#runtime.roster.addresses.map(({ port }) => port) };
+    return { ports: this.#runtime.roster.addresses.map(({ port }) => port), password: this.#password };
   }
 
   /** A store in memory has nothing to save. */
@@ -93,8 +100,14 @@ export class TestStore extends ClientCalls implements StoreApi {
   }
 
   async #writeCopy(): Promise<void> {
+    const login = this.#login;
+    if (login !== null) await this.#copy?.writeTo(login);
+  }
+
+  get #login(): StoreReach['login'] {
     const [first] = this.#runtime.roster.addresses;
-    if (first !== undefined) await this.#copy?.writeTo(first);
+    if (first === undefined) return null;
+    return this.#password === undefined ? first : { ...first, password: this.#password };
   }
 
   async advance(ms: number): Promise<void> {
@@ -129,7 +142,7 @@ export class TestStore extends ClientCalls implements StoreApi {
   }
 
   protected reach(): StoreReach {
-    return { login: this.#runtime.roster.addresses[0] ?? null, hasFollowers: this.#nodes >= FAILOVER_NODES };
+    return { login: this.#login, hasFollowers: this.#nodes >= FAILOVER_NODES };
   }
 
   protected run(line: string): Promise<CommandResult> {
