@@ -13,7 +13,7 @@ export const LAYERS = [
   {
     folder: 'src/base',
     purpose: 'text files, config, addresses, the client, output to a console',
-    imports: 'node:',
+    imports: '@exodus/bytes damerau-levenshtein get-east-asian-width node:',
   },
   {
     folder: 'src/store',
@@ -34,7 +34,7 @@ export const LAYERS = [
     folder: 'src/cluster',
     purpose:
       'a running cluster: **supervisor**, node workers, **router** with matrix, **gateway**, **chaos** scripts',
-    imports: 'src/base src/store src/contract comlink node:',
+    imports: 'src/base src/store src/contract comlink denque protobufjs node:',
   },
   {
     folder: 'src/explain',
@@ -79,7 +79,7 @@ export const LAYERS = [
   {
     folder: 'tools/lab',
     purpose: '`raftkv lab`: the simulator in a browser tab',
-    imports: `${CORE} src/sim ${COMMAND_LINE} tools/challenge acorn buffer/ node:`,
+    imports: `${CORE} src/sim ${COMMAND_LINE} tools/challenge acorn buffer/ events node:`,
   },
 ];
 
