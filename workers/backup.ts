@@ -1,5 +1,5 @@
 /**
- * Entry of the thread that loads a backup for `inspect` and `restore`.
+ * Entry of the thread that loads a backup for `inspect`, `restore` and `migrate`.
  *
  * @module
  */
@@ -10,10 +10,12 @@ import { largestIn } from '../src/ops/backup/data-size.js';
 import { foundCluster } from '../src/ops/backup/found-cluster.js';
 import { loadBackup } from '../src/ops/backup/load-backup.js';
 import { LoadMemory } from '../src/ops/backup/load-memory.js';
-import type { AppliedState } from '../src/store/kv/applied-state.js';
+import { AppliedState } from '../src/store/kv/applied-state.js';
+import { StateMachine } from '../src/store/kv/state-machine.js';
 
 const { port, plan } = workerData as BackupThreadData;
-let loaded: AppliedState | null = null;
+let loaded = new AppliedState();
+let machine: StateMachine | undefined;
 
 exposeRpc<BackupThreadApi>(
   {
@@ -30,9 +32,22 @@ exposeRpc<BackupThreadApi>(
         size: { ...largestIn(state), dataBytes, ...memory.measure() },
       };
     },
-    found(founding) {
-      if (loaded === null) throw new Error('no backup is loaded');
-      return foundCluster(loaded, founding);
+    found: founding => foundCluster(loaded, founding),
+    living() {
+      const { databases, context } = loaded;
+      const { size, shared } = databases;
+      shared.nowMs = Math.max(shared.nowMs, Date.now() + shared.aheadMs);
+      databases.removeDue(Number.POSITIVE_INFINITY);
+      return {
+        databases: databases.used.map(({ database }) => database),
+        libraries: context.scripts.libraries().map(({ name, text }) => [name, text]),
+        expired: size - databases.size,
+      };
+    },
+    read(database, commands) {
+      machine ??= new StateMachine(loaded);
+      const reader = machine;
+      return commands.map(words => reader.readWords(words, 0, database));
     },
   },
   port,

@@ -128,8 +128,11 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
   restore: { examples: ['store.backup --data new-data', 'dump.rdb --data new-data --nodes 3'] },
   'restore-keys': { examples: ['FILE'] },
   migrate: {
-    examples: ['redis://localhost:6379 redis://localhost:5001'],
-    common: '--overwrite --checkpoint',
+    examples: [
+      'redis://localhost:6379 redis://localhost:5001',
+      "store.backup redis://localhost:5001 --match 'user:*'",
+    ],
+    common: '--match --overwrite --checkpoint',
   },
 };
 

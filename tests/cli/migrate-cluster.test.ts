@@ -15,7 +15,9 @@ import { SILENT } from '../../src/base/console/progress-line.js';
 import { MigrationCheckpoint } from '../../src/ops/migrate/checkpoint.js';
 import { ClusterEnd, slotRangesOf } from '../../src/ops/migrate/cluster-end.js';
 import { mustKeepFieldDeadlines } from '../../src/ops/migrate/field-deadlines.js';
+import { migrateMatching } from '../../src/ops/migrate/matching-keys.js';
 import { migrate } from '../../src/ops/migrate/migration.js';
+import { listKeys } from '../../src/ops/migrate/pages.js';
 import { openRedis } from '../../src/ops/migrate/redis-end.js';
 import { commandsFor, readRecords } from '../../src/ops/migrate/stored-record.js';
 import { freePorts } from '../helpers/free-ports.js';
@@ -82,6 +84,13 @@ const KEYS = 300;
     assert.is((await move(from, cluster)).keys, KEYS);
     assert.is((await move(cluster, to)).keys, KEYS);
     assert.is(await hashOfStore(to, KEYS), await hashOfStore(from, KEYS));
+    await cluster.write((await listKeys(from)).slice(0, 40).map(key => ['DEL', key]));
+    const checkpoint = new MigrationCheckpoint(join(folder, 'match.json'), 'from', 'cluster');
+    const some = await migrateMatching(
+      { from, to: cluster, checkpoint, progress: SILENT, overwrite: false },
+      ['*'],
+    );
+    assert.equal([some.keys, some.kept, await cluster.read([['DBSIZE']])], [40, KEYS - 40, [KEYS]]);
     cluster.close();
   } finally {
     for (const master of masters) master.kill('SIGKILL');

@@ -39,9 +39,15 @@ test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 const fileFor = (name: string): string => join(folder, `${name}.json`);
 
-function move(from: StoreEnd, to: StoreEnd, file: string, overwrite = false): Promise<MigrationResult> {
+function move(
+  from: StoreEnd,
+  to: StoreEnd,
+  file: string,
+  overwrite = false,
+  deletesLost?: number,
+): Promise<MigrationResult> {
   const checkpoint = new MigrationCheckpoint(fileFor(file), from.name, to.name);
-  return migrate({ from, to, checkpoint, progress: SILENT, overwrite });
+  return migrate({ from, to, checkpoint, progress: SILENT, overwrite, deletesLost });
 }
 
 /** Returns the error message. */
@@ -157,7 +163,7 @@ for (const [change, said] of [
       close: () => undefined,
     };
     assert.match(await failureOf(move(from, slow, 'changed')), said);
-    await move(from, to, 'changed');
+    await move(from, to, 'changed', false, change[0] === 'DEL' ? 1 : undefined);
     const all = [['DBSIZE'], ['MGET', 'a', 'b', change[1]]];
     assert.equal(await to.read(all), await from.read(all));
   });
@@ -246,7 +252,7 @@ test('libraries of functions come along; one with another text is replaced only 
     assert.equal(await to.read([['FCALL', 'up', '1', 'n']]), [3]);
     assert.match(
       await failureOf(move(from, new MemoryStore('elsewhere'), 'elsewhere')),
-      /^elsewhere does not support functions, but .*: counts\. .* --skip-functions$/,
+      /has function libraries, which elsewhere does not support: counts\. .* --skip-functions$/,
     );
   } finally {
     from.close();
@@ -410,6 +416,7 @@ test('bad input is one clear line', async () => {
       InvalidOperation,
       /^endpoints of etcd: expected HOST:PORT, found "h"$/,
     ],
+    ['localhost:6379', 'etcd://h:1', InvalidOperation, /^expected redis:.*, found "localhost:6379"$/],
     ['https://h:1', 'etcd://h:1', InvalidOperation, /; for etcd, put etcd:\/\/ in front of it$/],
     ['etcd://h:1?prefix=100%', 'etcd://h:1', InvalidOperation, /write a percent sign as %25$/],
     ['etcd://h:1', 'etcd://h:1', InvalidOperation, /^FROM and TO are the same store$/],

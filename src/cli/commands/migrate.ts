@@ -1,5 +1,5 @@
 /**
- * `raftkv migrate FROM TO`: copies all keys from one store to another, for any supported store.
+ * `raftkv migrate FROM TO`: copies keys from a store or a file to another store.
  *
  * @module
  */
@@ -14,9 +14,10 @@ import { withoutPassword } from '../../base/console/without-password.js';
 import { plainCount } from '../../base/text/count.js';
 import { wholeNumber } from '../../flags/arguments.js';
 import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.js';
-import type { Deletion } from '../../ops/migrate/libraries.js';
+import type { Compared } from '../../ops/migrate/comparison.js';
+import { withFileEnd } from '../../ops/migrate/file-end.js';
+import { migrateMatching } from '../../ops/migrate/matching-keys.js';
 import { type MigrationResult, migrate } from '../../ops/migrate/migration.js';
-import { someKeys } from '../../ops/migrate/own-keys.js';
 import { openRedis, redisAddressOf, wantsWhenAsked } from '../../ops/migrate/redis-end.js';
 import type { StoreEnd } from '../../ops/migrate/store-end.js';
 import {
@@ -28,6 +29,7 @@ import {
 
 interface MigrateFlags extends EtcdAccessFlags {
   readonly checkpoint?: string;
+  readonly match?: readonly string[];
   readonly overwrite?: true;
   readonly deleteLost?: number;
   readonly skipFunctions?: true;
@@ -38,18 +40,23 @@ export const migrateCommand = (): Command =>
   withEtcdAccess(
     new Command('migrate')
       .description(
-        'Copy all keys from one store to another, then compare both stores. Stop all writes to both stores first.',
+        'Copy all keys from a store, a backup or a dump.rdb to another store, then compare both. Stop all writes first.',
       )
-      .argument('<from>', 'store to read')
+      .argument('<from>', 'store, backup or RDB file to read')
       .argument('<to>', 'empty store to write')
+      .option(
+        '--match <pattern>',
+        'copy only these keys, into a store that may be in use; existing keys are kept (repeatable)',
+        (pattern: string, earlier: readonly string[] = []) => [...earlier, pattern],
+      )
       .option('--overwrite', 'accept a target with keys, and replace keys of the same name')
       .addOption(
         new Option(
           '--delete-lost <count>',
-          'like --overwrite, and let a rerun delete up to this many keys that the source has lost',
+          'let a rerun delete up to this many copied keys that the source no longer has',
         )
           .argParser(wholeNumber(0, Number.MAX_SAFE_INTEGER))
-          .implies({ overwrite: true }),
+          .conflicts('match'),
       )
       .option('--checkpoint <file>', 'file for the progress, so that the same command can continue later')
       .option('--skip-functions', 'copy only the keys, and no function libraries')
@@ -61,57 +68,78 @@ export const migrateCommand = (): Command =>
         '\n  redis://HOST:PORT[/DATABASE]              a cluster of this project, Redis or Valkey' +
         '\n  etcd://HOST:PORT,HOST:PORT[?prefix=TEXT]  etcd' +
         '\n  rediss://…, etcd://https://…              the same with TLS' +
+        '\nWithout /DATABASE, all databases of the source are copied.' +
         '\n\nPasswords: RAFTKV_FROM_USER with RAFTKV_FROM_PASSWORD or RAFTKV_FROM_PASSWORD_FILE,' +
         '\nand the same variables with RAFTKV_TO_ for the other store.',
     )
     .action(run);
 
+/** Matches what is meant as the address of a server, also without its scheme. */
+const ADDRESS = /:\/\/|^[^/\\]*:\d+(?:\/\d*)?$/;
+
 const run = async (from: string, to: string, flags: MigrateFlags): Promise<void> => {
   if (from === to) throw new InvalidOperation('FROM and TO are the same store');
+  // Checks both addresses before it connects to a store.
+  const [server, target] = [
+    ADDRESS.test(from) ? storeAt(from, 'FROM', flags) : null,
+    storeAt(to, 'TO', flags),
+  ];
+  const copyFrom = (source: StoreEnd): Promise<void> =>
+    withStore(target.open(), store => copy(source, store, flags));
+  if (server === null) return withFileEnd(from, printError, copyFrom);
+  await demandOwnPasswords([server, target]);
+  // Within one server, all databases would include the target.
+  await withStore(server.open(server.place === target.place ? 0 : undefined), copyFrom);
+};
+
+const withStore = async (
+  opening: Promise<StoreEnd>,
+  use: (store: StoreEnd) => Promise<void>,
+): Promise<void> => {
+  const store = await opening;
+  await use(store).finally(() => store.close());
+};
+
+const copy = async (from: StoreEnd, to: StoreEnd, flags: MigrateFlags): Promise<void> => {
   const startedAt = performance.now();
   const progress = progressLine(process.stderr);
-  // Checks both addresses before it connects to a store.
-  const stores = [storeAt(from, 'FROM', flags), storeAt(to, 'TO', flags)] as const;
-  await demandOwnPasswords(stores);
-  const source = await stores[0].open();
-  let target: StoreEnd | null = null;
-  try {
-    target = await stores[1].open();
-    const checkpoint = new MigrationCheckpoint(
-      flags.checkpoint ?? defaultFile(source, target),
-      source.name,
-      target.name,
-    );
-    const choices = {
-      overwrite: flags.overwrite === true,
-      deletesLost: flags.deleteLost,
-      skipsFunctions: flags.skipFunctions === true,
-    };
-    const onDelete = (deletion: Deletion): void => {
-      const what = 'keys' in deletion ? someKeys(deletion.keys) : `the function library ${deletion.library}`;
+  const source = [from.name, ...(flags.match ?? [])].join(' --match ');
+  const options = {
+    from,
+    to,
+    progress,
+    checkpoint: new MigrationCheckpoint(flags.checkpoint ?? defaultFile(source, to.name), source, to.name),
+    overwrite: flags.overwrite === true,
+    deletesLost: flags.deleteLost,
+    skipsFunctions: flags.skipFunctions === true,
+    onDelete: (what: string): void => {
       progress.end();
-      printError(`deleting from the target what the source has deleted: ${what}`);
-    };
-    const result = await migrate({ from: source, to: target, checkpoint, progress, onDelete, ...choices });
-    progress.end();
-    const seconds = (performance.now() - startedAt) / 1000;
-    for (const warning of result.warnings) printError(`warning: ${warning}`);
-    if (flags.json) {
-      const byType = Object.fromEntries(result.byType);
-      printJson({ from: source.name, to: target.name, ...result, byType, seconds });
-    } else
-      print(summary(source, target, result, seconds) + functionsText(result) + leftBehind(result.notMoved));
-  } finally {
-    progress.end();
-    source.close();
-    target?.close();
+      printError(`deleting from the target what the source no longer has: ${what}`);
+    },
+  };
+  const copying = flags.match === undefined ? migrate(options) : migrateMatching(options, flags.match);
+  const result = await copying.finally(() => progress.end());
+  const seconds = (performance.now() - startedAt) / 1000;
+  for (const warning of result.warnings) printError(`warning: ${warning}`);
+  if (flags.json) {
+    printJson({
+      from: from.name,
+      to: to.name,
+      ...result,
+      byType: Object.fromEntries(result.byType),
+      seconds,
+    });
+    return;
   }
+  const rest = 'kept' in result ? keptText(result.kept) : functionsText(result);
+  print(`${from.name} → ${to.name}: ${summary(result, seconds)}${rest}`);
 };
 
 interface NamedEnd {
   /** Address without database and prefix. */
   readonly place: string;
-  readonly open: () => Promise<StoreEnd>;
+  /** @param database applies if the address names none */
+  readonly open: (database?: number) => Promise<StoreEnd>;
   /** Returns the variable whose password this store would get although the password was not set for this store. Null if there is none. */
   readonly borrows: () => Promise<string | null>;
 }
@@ -132,7 +160,7 @@ const storeAt = (text: string, store: 'FROM' | 'TO', flags: EtcdAccessFlags): Na
     const address = redisAddressOf(text, store);
     return {
       place: `${address.host}:${address.port}`,
-      open: () => openRedis(address),
+      open: database => openRedis(database === undefined ? address : { database, ...address }),
       borrows: async () => ((await wantsWhenAsked(address)) ? PASSWORD_VARIABLE : null),
     };
   }
@@ -164,8 +192,8 @@ const decodedPrefix = (text: string): string => {
 };
 
 /** Name of the checkpoint file in the current directory. Each pair of stores has its own. */
-const defaultFile = (from: StoreEnd, to: StoreEnd): string => {
-  const pair = createHash('sha256').update(`${from.name}\n${to.name}`).digest('hex').slice(0, 8);
+const defaultFile = (from: string, to: string): string => {
+  const pair = createHash('sha256').update(`${from}\n${to}`).digest('hex').slice(0, 8);
   return `raftkv-migrate-${pair}.json`;
 };
 
@@ -176,17 +204,18 @@ const functionsText = ({ libraries, librariesLeft }: MigrationResult): string =>
     : `${copied}\nwarning: function libraries were not copied: ${librariesLeft}`;
 };
 
-const leftBehind = (databases: readonly number[]): string =>
-  databases.length === 0
+const keptText = (kept: number): string =>
+  kept === 0
     ? ''
-    : `\nthe source has keys in other databases, too; migrate each one by its address (…/${databases[0]}): ${databases.join(', ')}`;
+    : `\nkept ${plainCount(kept, 'key')} that the target already had; --overwrite replaces existing keys`;
 
-const summary = (from: StoreEnd, to: StoreEnd, result: MigrationResult, seconds: number): string => {
-  const { keys, byType, resumedAfter, sha256 } = result;
+const summary = (result: Compared & Partial<MigrationResult>, seconds: number): string => {
+  const { keys, byType, resumedAfter = 0, databases = [], sha256 } = result;
   const types = [...byType].map(([type, count]) => `${count} ${type}${type === 'hash' ? 'es' : 's'}`);
   const resumed = resumedAfter === 0 ? '' : ` (${resumedAfter} of them by an earlier run)`;
+  const places = databases.some(database => database !== 0) ? `\ndatabases: ${databases.join(', ')}` : '';
   return (
-    `${from.name} → ${to.name}: ${plainCount(keys, 'key')}${resumed} in ${seconds.toFixed(1)} s: ${types.join(', ')}\n` +
+    `${plainCount(keys, 'key')}${resumed} in ${seconds.toFixed(1)} s: ${types.join(', ')}${places}\n` +
     `read both stores again and compared them: sha256 ${sha256}`
   );
 };

@@ -14,6 +14,7 @@ import { type MemoryPlan, planMemory } from '../../cluster/common/threads/memory
 import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
 import { limitsOfNodes } from '../../cluster/supervisor/node-limits.js';
 import type { HostList } from '../../store/kv/host-list.js';
+import type { Reply } from '../../store/kv/replies/reply.js';
 import type { BackupDescription } from './backup-file.js';
 import type { DataSize } from './data-size.js';
 import type { Founding } from './found-cluster.js';
@@ -32,13 +33,31 @@ export interface BackupFacts {
   readonly hosts: HostList | null;
 }
 
+interface LivingData {
+  /** The databases that have keys. */
+  readonly databases: readonly number[];
+  readonly libraries: readonly (readonly [name: string, code: string])[];
+  /** Number of removed keys. */
+  readonly expired: number;
+}
+
 /** Methods of the thread. */
 export interface BackupThreadApi {
   /** Reads and verifies the whole file, and keeps its state. */
   load(file: string): BackupFacts;
   /** Writes the state into a new data directory. Resolves with the number of its nodes. */
   found(founding: Founding): Promise<number>;
+  /** Removes the keys that have expired by now, and describes the rest. */
+  living(): LivingData;
+  /** Executes read-only commands. */
+  read(database: number, commands: readonly (readonly string[])[]): readonly Reply[];
 }
+
+type BackupThread = {
+  readonly [Name in Exclude<keyof BackupThreadApi, 'load'>]: (
+    ...args: Parameters<BackupThreadApi[Name]>
+  ) => Promise<Awaited<ReturnType<BackupThreadApi[Name]>>>;
+};
 
 export interface BackupThreadData {
   readonly port: MessagePort;
@@ -46,12 +65,12 @@ export interface BackupThreadData {
 }
 
 /**
- * Loads `file` and calls `use`, which can write the loaded state to a directory. Errors of the thread keep their message and their `code`, but
+ * Loads `file` and calls `use`, which can read the loaded state or write it to a directory. Errors of the thread keep their message and their `code`, but
  * not their class.
  */
 export async function withLoadedBackup<Result>(
   file: string,
-  use: (facts: BackupFacts, found: BackupThreadApi['found']) => Result | Promise<Result>,
+  use: (facts: BackupFacts, thread: BackupThread) => Result | Promise<Result>,
 ): Promise<Result> {
   const { port1, port2 } = new MessageChannel();
   const plan = planMemory(1);
@@ -67,7 +86,11 @@ export async function withLoadedBackup<Result>(
     rpc.end(isFull ? tooLarge(nameOfFile(file), 'it has filled the heap of a node') : error);
   });
   try {
-    return await use(await rpc.call('load', [file]), founding => rpc.call('found', [founding]));
+    return await use(await rpc.call('load', [file]), {
+      found: founding => rpc.call('found', [founding]),
+      living: () => rpc.call('living', []),
+      read: (database, commands) => rpc.call('read', [database, commands]),
+    });
   } finally {
     rpc.end(new Error('the backup is closed'));
     await worker.terminate();

@@ -16,6 +16,7 @@ import { RdbReader } from '../../store/kv/rdb/rdb-reader.js';
 import { DATABASE_COUNT } from '../../store/kv/store/databases.js';
 import { markUnix } from '../../store/kv/store/unix-deadline.js';
 import type { Value } from '../../store/kv/values/value-types.js';
+import { DataMissing } from '../missing-data.js';
 import { BackupFileError, damaged } from './backup-error.js';
 import type { BackupDescription } from './backup-file.js';
 import { shownKey } from './data-size.js';
@@ -34,8 +35,6 @@ export interface RdbDescription {
   readonly libraries: number;
   /** Modules whose data outside of keys was left out. */
   readonly modules: readonly string[];
-  /** Whether the file is the base of an append-only file. Later writes are then in other files. */
-  readonly isAofBase: boolean;
 }
 
 const HEADER = /^(?:REDIS(\d{4})|VALKEY(\d{3}))$/;
@@ -54,7 +53,7 @@ const DEFAULT_NODES = 3;
 
 export const isRdb = (input: InputFile): boolean => HEADER.test(input.peek(HEADER_BYTES).toString('latin1'));
 
-/** @throws BackupFileError `backup-format`, `backup-damaged`, `not-loadable` */
+/** @throws BackupFileError `backup-format`, `backup-damaged`, `not-loadable`; DataMissing */
 export function readRdb(input: InputFile): {
   readonly backup: BackupDescription;
   readonly state: AppliedState;
@@ -69,6 +68,8 @@ export function readRdb(input: InputFile): {
   const hasChecksum = records.finish();
   if (loader.hasProblems) throw loader.refusal(input.name);
   const { state, fields } = loader;
+  // The older `aof-preamble` has its later writes in the same file, and `finish` has found none.
+  if (fields.get('aof-base') === '1') throw new DataMissing(input.name, { kind: 'append-only-base' });
   const takenAtMs = /^\d{1,11}$/.test(fields.get('ctime') ?? '')
     ? 1000 * Number(fields.get('ctime'))
     : Date.now();
@@ -91,7 +92,6 @@ export function readRdb(input: InputFile): {
       hasChecksum,
       libraries: state.context.scripts.libraries().length,
       modules: [...loader.modules],
-      isAofBase: fields.get('aof-base') === '1' || fields.get('aof-preamble') === '1',
     },
   };
 }

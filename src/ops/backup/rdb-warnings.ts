@@ -3,12 +3,11 @@ import { plainCount } from '../../base/text/count.js';
 import type { RdbDescription } from './rdb-file.js';
 
 export function rdbWarnings({
-  expired,
-  rounded,
-  hasChecksum,
-  modules,
-  isAofBase,
-}: RdbDescription): readonly string[] {
+  expired = 0,
+  rounded = 0,
+  hasChecksum = true,
+  modules = [],
+}: Partial<RdbDescription>): readonly string[] {
   return [
     ...(hasChecksum
       ? []
@@ -26,8 +25,5 @@ export function rdbWarnings({
       : [
           `warning: left out: data of modules that belongs to no key, such as search indexes (${modules.join(', ')})`,
         ]),
-    ...(isAofBase
-      ? ['warning: this is the base of an append-only file; the writes in its .incr.aof files are not in it']
-      : []),
   ];
 }

@@ -5,13 +5,13 @@
  * ```
  * {"raftkvMigration":2,"from":"…","to":"…"}    the two stores
  * {"pid":7,"startedAt":"…","place":"…"}        a run has begun
- * {"warned":900}                               the run has stopped, because --overwrite would delete so many only copies
- * {"deleted":3}                                the run deletes so many keys that the source has deleted
- * {"runId":"…","overwrite":false,…}            the run has checked the target, and copies from this process of the source
+ * {"runId":"…"}                                the run copies from this process of the source
  * "…"                                          the fingerprints of a page as base64, durable before the page is written
+ * {"database":3,"written":"…"}                 the same for another database than 0
  * ```
  *
- * Up to 0.10.0, the file was one line of version 1, without fingerprints. A run continues such a file with the other lines.
+ * Up to 0.10.0, the file was one line of version 1, without fingerprints. A run continues such a file with the other lines. Up to
+ * 0.14.0, it had further kinds of lines, which are ignored.
  *
  * @module
  */
@@ -53,28 +53,16 @@ interface Run {
   readonly place: string;
 }
 
-/** The circumstances in which a run has copied keys. */
-interface Copy {
-  readonly runId?: string | undefined;
-  readonly overwrite: boolean;
-  /** Set if the run has deleted all copied keys that the source lacked. With `overwrite`, a run of 0.12.0 may have kept them. */
-  readonly hasFollowed?: true;
-  /** Set if the operator has accepted a loss, which settles the deletions so far. */
-  readonly hasConsent?: boolean;
-  /** Hashes of some key names from the whole source, because a run may copy only the first keys. */
-  readonly sample: readonly string[];
+export interface EarlierRuns {
+  /** The `runId` of the source from which the last run has copied. */
+  readonly runId: string | undefined;
+  /** The databases to which a run has written. */
+  readonly databases: ReadonlyMap<number, EarlierCopy>;
 }
 
-type Count = 'warned' | 'deleted';
-
-export interface EarlierRuns {
-  /** Versions up to 0.11.0 have recorded none. */
-  readonly copies: readonly Copy[];
+/** What earlier runs have written to one database. */
+export interface EarlierCopy {
   readonly written: Fingerprints;
-  /** Number of keys that runs have deleted since the operator has last accepted a loss. */
-  readonly deleted: number;
-  /** Number of deletions of which the last refusal has warned. Null without a warning, or if a run has copied keys since. */
-  readonly warned: number | null;
   /** Present if an older version has begun the migration. That version has recorded only the keys that the source has deleted. */
   readonly older?: { readonly gone: ReadonlySet<string> };
 }
@@ -118,21 +106,23 @@ export class MigrationCheckpoint {
         `process ${last.pid} is still running this migration. Wait for it, or end it and run the same command again`,
       );
     }
-    const sinceConsent = lines.slice(lines.findLastIndex(line => isCopy(line) && line.hasConsent) + 1);
-    const runs: EarlierRuns = {
-      copies: lines.filter(isCopy),
-      written: fingerprintsIn(lines),
-      deleted: countsIn(sinceConsent, 'deleted').reduce((sum, count) => sum + count, 0),
-      warned: countsIn(lines.slice(lines.findLastIndex(isCopy) + 1), 'warned').at(-1) ?? null,
-    };
-    if (header.raftkvMigration === 2) return runs;
-    const gone = (header.gone ?? []).map(text => Buffer.from(text, 'base64').toString('latin1'));
-    return { ...runs, older: { gone: new Set(gone) } };
+    const databases = new Map<number, EarlierCopy>();
+    for (const [database, pages] of pagesIn(lines))
+      databases.set(database, { written: new Fingerprints(pages) });
+    if (header.raftkvMigration === 1) {
+      const gone = (header.gone ?? []).map(text => Buffer.from(text, 'base64').toString('latin1'));
+      databases.set(0, {
+        written: new Fingerprints([]),
+        ...databases.get(0),
+        older: { gone: new Set(gone) },
+      });
+    }
+    return { runId: lines.findLast(isSource)?.runId, databases };
   }
 
   /** Returns the fingerprints of all runs, including this one. */
-  written(): Fingerprints {
-    return fingerprintsIn(valuesIn(this.#content() ?? Buffer.alloc(0)));
+  written(database: number): Fingerprints {
+    return new Fingerprints(pagesIn(valuesIn(this.#content() ?? Buffer.alloc(0))).get(database) ?? []);
   }
 
   /** Records that this process runs the migration. Call this after `read`. */
@@ -143,18 +133,21 @@ export class MigrationCheckpoint {
     this.#append(`${this.#size ? '' : JSON.stringify(header)}\n${JSON.stringify(run)}\n`);
   }
 
-  beginCopy(copy: Copy): void {
-    this.#append(`${JSON.stringify(copy)}\n`);
-  }
-
-  /** @throws MigrationStopped if another run has taken over */
-  addCount(name: Count, keys: number): void {
-    this.#append(`${JSON.stringify({ [name]: keys })}\n`);
+  addSource(runId: string): void {
+    this.#append(`${JSON.stringify({ runId })}\n`);
   }
 
   /** Call this before each write to the target. @throws MigrationStopped if another run has taken over */
-  add(fingerprints: readonly Fingerprint[]): void {
-    this.#append(fingerprints.length === 0 ? '' : `"${Buffer.concat(fingerprints).toString('base64')}"\n`);
+  add(database: number, fingerprints: readonly Fingerprint[]): void {
+    const written = Buffer.concat(fingerprints).toString('base64');
+    this.#append(
+      written === '' ? '' : `${JSON.stringify(database === 0 ? written : { database, written })}\n`,
+    );
+  }
+
+  /** Like `add`, before a write that needs no fingerprints. @throws MigrationStopped if another run has taken over */
+  confirm(): void {
+    this.#append('');
   }
 
   /** Leaves the file to another run that has taken over. */
@@ -225,11 +218,17 @@ function valuesIn(content: Buffer): unknown[] {
   return values;
 }
 
-const fingerprintsIn = (lines: readonly unknown[]): Fingerprints =>
-  new Fingerprints(lines.filter(line => typeof line === 'string').map(line => Buffer.from(line, 'base64')));
-
-const countsIn = (lines: readonly unknown[], name: Count): number[] =>
-  lines.flatMap(line => (line as Partial<Record<Count, number>> | null)?.[name] ?? []);
+/** Returns the fingerprints of the written pages by database. */
+function pagesIn(lines: readonly unknown[]): Map<number, Buffer[]> {
+  const pages = new Map<number, Buffer[]>();
+  for (const line of lines) {
+    const page = typeof line === 'string' ? { database: 0, written: line } : line;
+    if (!isPage(page)) continue;
+    if (!pages.has(page.database)) pages.set(page.database, []);
+    pages.get(page.database)?.push(Buffer.from(page.written, 'base64'));
+  }
+  return pages;
+}
 
 function isHeader(value: unknown): value is Header {
   if (typeof value !== 'object' || value === null) return false;
@@ -238,8 +237,11 @@ function isHeader(value: unknown): value is Header {
   return (raftkvMigration === 1 || raftkvMigration === 2) && areTexts;
 }
 
-const isCopy = (value: unknown): value is Copy =>
-  typeof value === 'object' && value !== null && 'sample' in value;
+const isPage = (value: unknown): value is { readonly database: number; readonly written: string } =>
+  typeof value === 'object' && value !== null && 'written' in value;
+
+const isSource = (value: unknown): value is { readonly runId: string } =>
+  typeof value === 'object' && value !== null && 'runId' in value;
 
 const isRun = (value: unknown): value is Run =>
   typeof value === 'object' && value !== null && 'pid' in value && Number.isInteger(value.pid);

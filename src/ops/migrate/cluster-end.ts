@@ -6,6 +6,7 @@
 
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.js';
+import { select } from './databases.js';
 import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
 
 export interface SlotRange {
@@ -93,6 +94,17 @@ export class ClusterEnd implements StoreEnd {
     return new Map(all.flat().filter(library => on === 'any' || isOnAll(library)));
   }
 
+  async databases(): Promise<readonly number[]> {
+    return (
+      await Promise.all(this.#masters.map(async ({ store }) => (await store.databases?.()) ?? []))
+    ).flat();
+  }
+
+  /** A cluster of Valkey 9 can have several databases. */
+  async select(database: number): Promise<boolean> {
+    return (await Promise.all(this.#masters.map(({ store }) => select(store, database)))).every(Boolean);
+  }
+
   async census(): Promise<Census> {
     const all = (
       await Promise.all(this.#masters.map(async ({ store }) => (await store.census?.()) ?? []))
@@ -102,8 +114,6 @@ export class ClusterEnd implements StoreEnd {
         ? null
         : all.reduce((sum, one) => sum + (one.lastingKeys ?? 0), 0),
       hasExpiringFields: all.some(one => one.hasExpiringFields),
-      otherDatabases: [...new Set(all.flatMap(one => one.otherDatabases))],
-      gaps: [...new Set(all.flatMap(one => one.gaps))],
     };
   }
 

@@ -4,9 +4,10 @@
  * @module
  */
 import { createHash } from 'node:crypto';
+import { plainCount } from '../../base/text/count.js';
 import { VALUE_TYPES, type ValueType } from '../../store/kv/values/value-types.js';
-import type { MigrationCheckpoint } from './checkpoint.js';
 import { endingFields, withoutEndingFields } from './field-deadlines.js';
+import type { Fingerprints } from './fingerprints.js';
 import { MigrationStopped } from './migration-stopped.js';
 import { isFarDeadline, type StoredRecord, shown } from './moving-key.js';
 import { pagesOf, readPage } from './pages.js';
@@ -24,9 +25,36 @@ export interface Compared {
   readonly byType: ReadonlyMap<ValueType, number>;
   /** Hash of all keys, types, values and expiry times. It is the same for both stores. */
   readonly sha256: string;
-  readonly hasExpiringFields: boolean;
+  /** What the source may have kept back, and what the target has besides. */
+  readonly warnings: readonly string[];
+}
+
+/** Sums up the keys that were found equal. */
+export class EqualKeys {
+  hasExpiringFields = false;
+  readonly #digest = createHash('sha256');
+  readonly #byType = new Map<ValueType, number>(VALUE_TYPES.map(type => [type, 0]));
+  #keys = 0;
   /** Number of keys whose expiry is so far away that it may have lost milliseconds. */
-  readonly rounded: number;
+  #rounded = 0;
+
+  add(database: number, record: StoredRecord): void {
+    this.#byType.set(record.type, (this.#byType.get(record.type) ?? 0) + 1);
+    this.#keys++;
+    if (isFarDeadline(record.deadlineMs ?? 0)) this.#rounded++;
+    if (database !== 0) this.#digest.update(`${database} `);
+    for (const text of canonicalOf(record)) this.#digest.update(text, 'latin1');
+  }
+
+  result(warnings: readonly string[]): Compared {
+    const rounding = `rounded by up to a second: the expiry of ${plainCount(this.#rounded, 'key')}, more than 140,000 years from now`;
+    return {
+      keys: this.#keys,
+      byType: this.#byType,
+      sha256: this.#digest.digest('hex'),
+      warnings: this.#rounded === 0 ? warnings : [...warnings, rounding],
+    };
+  }
 }
 
 /** Tolerance for different clocks. A key that expires this soon may be missing in one store only. */
@@ -39,34 +67,31 @@ const STOP_SOURCE = 'another program writes to the source. Stop that program, an
 export const newInSource = (key: string): MigrationStopped =>
   new MigrationStopped(`key ${shown(key)} is new in the source: ${STOP_SOURCE}`);
 
-/** Reads both stores and compares each key. @param onProgress receives the number of compared keys @throws MigrationStopped */
+/**
+ * Reads the selected database of both stores, and compares each key.
+ * @param copied returns the fingerprints of what the migration has written
+ * @param onPage receives the number of keys of each page
+ * @throws MigrationStopped
+ */
 export async function compareStores(
-  stores: Stores & { readonly checkpoint: MigrationCheckpoint },
-  keys: readonly string[],
-  onProgress: (compared: number) => void,
-): Promise<Compared> {
-  const digest = createHash('sha256');
-  const byType = new Map<ValueType, number>(VALUE_TYPES.map(type => [type, 0]));
-  const found = { keys: 0, rounded: 0, hasExpiringFields: false };
-  let compared = 0;
+  stores: Stores,
+  { database, keys }: { readonly database: number; readonly keys: readonly string[] },
+  equal: EqualKeys,
+  copied: () => Fingerprints,
+  onPage: (keys: number) => void,
+): Promise<void> {
   for await (const page of pagesOf(stores.from, keys, 'source')) {
     const theirs = await readPage(stores.to, page.keys, 'target');
     for (const key of page.keys) {
       const [read, written] = [page.records.get(key), theirs.records.get(key)];
       const record = commonRecord(stores, read, written);
       if (theirs.unreadable.has(key)) throw changedInTarget(key);
-      if (record === 'differs') throw differenceAt(stores, key, read, written);
-      found.hasExpiringFields ||= (read?.fieldDeadlines.size ?? 0) > 0;
-      if (record === 'absent') continue;
-      byType.set(record.type, (byType.get(record.type) ?? 0) + 1);
-      found.keys++;
-      if (isFarDeadline(record.deadlineMs ?? 0)) found.rounded++;
-      for (const text of canonicalOf(record)) digest.update(text, 'latin1');
+      if (record === 'differs') throw differenceAt(stores, copied(), key, read, written);
+      equal.hasExpiringFields ||= (read?.fieldDeadlines.size ?? 0) > 0;
+      if (record !== 'absent') equal.add(database, record);
     }
-    compared += page.keys.length;
-    onProgress(compared);
+    onPage(page.keys.length);
   }
-  return { ...found, byType, sha256: digest.digest('hex') };
 }
 
 /** Returns what both stores have of a key. A key or field that is about to expire, by the clock of the source, counts as absent. */
@@ -104,9 +129,10 @@ const changedInTarget = (key: string): MigrationStopped =>
       'Stop that program. To replace keys of the same name and delete no key, run the same command with --overwrite',
   );
 
-/** Blames a store only if the checkpoint shows that this store has changed. */
-function differenceAt(
-  { from, to, checkpoint }: Stores & { readonly checkpoint: MigrationCheckpoint },
+/** Blames a store only if the fingerprints of the written values show that this store has changed. */
+export function differenceAt(
+  { from, to }: Stores,
+  copied: Fingerprints,
   key: string,
   read: StoredRecord | undefined,
   written: StoredRecord | undefined,
@@ -117,7 +143,6 @@ function differenceAt(
       'is gone from the source: it has expired, or a program has deleted it. Stop any program that writes to the source, and run the same command again',
     );
   }
-  const copied = checkpoint.written();
   if (written !== undefined && !copied.covers(written, to.lacksExpireTime !== true))
     return changedInTarget(key);
   if (!copied.covers(read, from.lacksExpireTime !== true)) return stopped(`differs: ${STOP_SOURCE}`);

@@ -14,14 +14,12 @@ import { failureReply } from '../../store/engine/outcome-replies.js';
 import { appendCommand } from '../../store/kv/admission.js';
 import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.js';
-import { type CommandWords, type PlainReply, type StoreEnd, ValueTooLarge } from './store-end.js';
+import { plainReply } from './plain-reply.js';
+import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
 
 const WAIT_MS = 10_000;
 /** Timeout of one transaction. A page of a migration is far larger than the request of a client, and nobody waits for its reply. */
 const TRANSACTION_TIMEOUT_MS = 30_000;
-/** Matches the replies of the engine, of etcd and of gRPC to a request above their limit. */
-const TOO_LARGE = /etcd takes up to|request is too large|message larger than max/;
 /** Number of batches that are written in parallel, because etcd is limited by latency. */
 const PARALLEL_BATCHES = 4;
 
@@ -95,34 +93,7 @@ class EtcdEnd implements StoreEnd {
       begin(id);
     });
     const replies = outcome.kind === 'done' ? outcome.replies : [failureReply(outcome)];
-    return replies.map(reply => this.#plain(reply));
-  }
-
-  /** @throws OperationFailed if the reply is an error */
-  #plain(reply: Reply): PlainReply {
-    if (reply === null || typeof reply !== 'object') return reply;
-    if (isArrayReply(reply)) return reply.map(item => this.#plain(item));
-    switch (reply.kind) {
-      case 'map':
-      case 'set':
-      case 'pairs':
-        return reply.items.map(item => this.#plain(item));
-      case 'named':
-        return pairsOf(reply.items).map(pair => this.#plain(pair));
-      case 'error': {
-        const message = `${this.name}: ${reply.text.replace(/^ERR /, '')}`;
-        throw TOO_LARGE.test(reply.text) ? new ValueTooLarge(message) : new OperationFailed(message);
-      }
-      case 'simple':
-      case 'verbatim':
-      case 'decimal':
-        return reply.text;
-      case 'null-array':
-        return null;
-      case 'double':
-      case 'boolean':
-        return String(reply.value);
-    }
+    return replies.map(reply => plainReply(this.name, reply));
   }
 }
 

@@ -21,9 +21,6 @@ export function fingerprintOf(kind: string, name: string, texts: readonly string
     .subarray(0, FINGERPRINT_BYTES);
 }
 
-/** Shows that a run has copied a key of this name, also after a client of the target has changed the value. */
-export const fingerprintOfName = (key: string): Fingerprint => fingerprintOf('name', key, []);
-
 /** Returns the fingerprints of all parts of a record, and of its TTL. */
 export function fingerprintsOf(record: StoredRecord): Fingerprint[] {
   const { key, type, fieldDeadlines } = record;

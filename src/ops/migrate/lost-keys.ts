@@ -1,95 +1,69 @@
 /**
- * Decides whether a rerun may follow its source. No rule can tell a drained queue from a flush, an eviction or the empty master of a replica. So
- * the operator decides about a large deletion, after a refusal has named the keys.
+ * Decides whether a rerun follows a source that has lost copied data. No rule can tell a drained queue from a flush, an eviction or the empty
+ * master of a replica. So only the user deletes, with `--delete-lost COUNT`.
  *
  * @module
  */
-import { plainCount } from '../../base/text/count.js';
 import type { EarlierRuns } from './checkpoint.js';
 import type { Stores } from './comparison.js';
-import { fingerprintOfName } from './fingerprints.js';
 import { MigrationStopped } from './migration-stopped.js';
-import { isInSource, someKeys, type TargetKeys } from './own-keys.js';
+import { isInSource, someKeys } from './own-keys.js';
 import { pagesOf, readPage } from './pages.js';
 
-/** Keys whose only copy may be in the target, with the sign that the source has lost them. */
+/** Data whose only copy may be in the target. */
 export interface Loss {
-  readonly sign: 'restart' | 'most-keys';
+  /** Copied keys and function libraries that the source lacks. */
   readonly keys: readonly string[];
+  readonly libraries: readonly string[];
+  /** Keys that have another value in the source after a restart, which may have loaded an older dump. */
+  readonly changed: readonly string[];
 }
 
-const SAMPLED_KEYS = 256;
-/** Deletions up to this number and this share of the source are few, even if an interrupted run has copied no other keys. */
-const FEW = { keys: 100, share: 0.1 };
-const hashOfName = (key: string): string => fingerprintOfName(key).toString('base64');
-
-/** Returns the hashes of evenly spaced key names. */
-export function sampleOf(keys: readonly string[]): string[] {
-  const step = Math.ceil(keys.length / SAMPLED_KEYS);
-  return keys.filter((_, at) => at % step === 0).map(hashOfName);
+export interface Consent {
+  readonly overwrite: boolean;
+  /** The highest number of keys and libraries that a rerun may delete. */
+  readonly deletesLost?: number | undefined;
 }
 
-/** Returns whether the source is known to have at least half of the keys that each earlier run has listed. */
-function hasKeptMost(copies: EarlierRuns['copies'], sourceKeys: ReadonlySet<string>): boolean {
-  if (copies.length === 0) return false;
-  const missing = new Set(copies.flatMap(({ sample }) => sample));
-  for (const key of sourceKeys) missing.delete(hashOfName(key));
-  return copies.every(({ sample }) => 2 * sample.filter(hash => missing.has(hash)).length <= sample.length);
+const deletionsOf = ({ keys, libraries }: Loss): number => keys.length + libraries.length;
+
+/** Returns the part of a loss that the target keeps, because the user has not given it up. */
+export function keptOf(loss: Loss, { overwrite, deletesLost = -1 }: Consent): Loss {
+  if (deletionsOf(loss) <= deletesLost) return { keys: [], libraries: [], changed: [] };
+  return overwrite ? { ...loss, changed: [] } : loss;
 }
 
-function hasRestarted({ from }: Stores, copies: EarlierRuns['copies']): boolean {
-  // A run that has followed the source has settled all earlier restarts.
-  const followedAt = copies.findLastIndex(
-    ({ runId, overwrite, hasFollowed = !overwrite }) => runId !== undefined && hasFollowed,
-  );
-  const sameRun = [from.runId, ...(from.formerRunIds ?? [])];
-  return copies
-    .slice(Math.max(0, followedAt))
-    .some(({ runId }) => runId !== undefined && !sameRun.includes(runId));
-}
+export const hasRestarted = ({ from }: Stores, { runId }: EarlierRuns): boolean =>
+  runId !== undefined && ![from.runId, ...(from.formerRunIds ?? [])].includes(runId);
 
-/** Returns null if the changes of the source look like the work of its clients. */
-export async function suspectedLoss(
-  stores: Stores,
-  earlier: EarlierRuns,
-  { stale, foreign, shared }: TargetKeys,
-  sourceKeys: ReadonlySet<string>,
-): Promise<Loss | null> {
-  const changed = foreign.filter(key => !sourceKeys.has(key) && earlier.written.has(fingerprintOfName(key)));
-  const lacking = [...stale, ...changed];
-  // The deletions of earlier runs count too, or reruns could follow a slow eviction to its end.
-  const gone = lacking.length + earlier.deleted;
-  if (lacking.length > 0 && gone > shared.length) {
-    const areFew = gone <= Math.min(FEW.keys, FEW.share * sourceKeys.size);
-    if (!areFew || !hasKeptMost(earlier.copies, sourceKeys)) return { sign: 'most-keys', keys: lacking };
-  }
-  if (!hasRestarted(stores, earlier.copies)) return null;
-  // A source that has loaded an older dump also has older values.
-  const keys = [...stale];
+/** Returns those of the `shared` keys that have content in the target which the source lacks. */
+export async function changedKeys(stores: Stores, shared: readonly string[]): Promise<string[]> {
+  const keys: string[] = [];
   for await (const page of pagesOf(stores.from, shared, 'source')) {
     const target = await readPage(stores.to, page.keys, 'target');
     for (const [key, written] of target.records)
       if (!isInSource(stores, page.records.get(key), written)) keys.push(key);
   }
-  return keys.length === 0 ? null : { sign: 'restart', keys };
+  return keys;
 }
 
-/** @param checkpointFile given if --overwrite is no consent, because the command had that flag before any warning */
-export function lostKeys(
-  { from }: Stores,
-  { sign, keys }: Loss,
-  { stale, foreign }: TargetKeys,
-  checkpointFile?: string,
-): MigrationStopped {
-  const restart = `${from.isReplica === true ? 'or its master ' : ''}has restarted with other data`;
-  const cause = sign === 'restart' ? restart : 'lacks most of the copied keys';
-  const others = foreign.length === 0 ? '' : `The target also has ${someKeys(foreign)} of unknown origin. `;
-  const follow = `To delete ${plainCount(stale.length, 'key')} in the target and replace keys of the same name, run the same command with`;
-  const remedy =
-    checkpointFile === undefined
-      ? `${follow} --overwrite`
-      : `To keep the keys that the source lacks, delete ${checkpointFile}. Without that file, --overwrite deletes no key. ${follow} --delete-lost ${stale.length}`;
-  return new MigrationStopped(
-    `${from.name} ${cause}, so the target may have the only copy of ${someKeys(keys)}. ${others}Nothing was changed. ${remedy}`,
+export const lostText = ({ keys, libraries }: Loss): string =>
+  [
+    ...(keys.length === 0 ? [] : [someKeys(keys)]),
+    ...libraries.map(name => `the function library ${name}`),
+  ].join(' and ');
+
+/** Call this after everything else is copied. @throws MigrationStopped if the target has kept something */
+export function mustKeepNothing({ from }: Stores, kept: Loss): void {
+  const deletions = deletionsOf(kept);
+  if (deletions + kept.changed.length === 0) return;
+  const restart = `${from.isReplica === true ? 'has a master that ' : ''}has restarted with other values in`;
+  const causes = [
+    ...(deletions === 0 ? [] : [`no longer has ${lostText(kept)}`]),
+    ...(kept.changed.length === 0 ? [] : [`${restart} ${someKeys(kept.changed)}`]),
+  ];
+  throw new MigrationStopped(
+    `${from.name} ${causes.join(', and ')}. The target keeps this data, because it may have the only copy. Everything else is copied and compared. ` +
+      `To give that data up, run the same command with ${deletions === 0 ? '--overwrite' : `--delete-lost ${deletions}`}`,
   );
 }

@@ -1,107 +1,97 @@
 /**
- * Copies all keys from one store to another in byte order, then reads both stores and compares them.
+ * Copies all keys from one store to another, database by database and in byte order. Then reads both stores and compares them.
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ProgressLine } from '../../base/console/progress-line.js';
 import { plainCount } from '../../base/text/count.js';
-import type { EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
-import { type Compared, compareStores, newInSource, type Stores } from './comparison.js';
-import { mustKeepFieldDeadlines } from './field-deadlines.js';
-import { fingerprintOfName, fingerprintsOf } from './fingerprints.js';
-import { type CopiedLibraries, copyLibraries, type Deletion, mustKeepLibraries } from './libraries.js';
-import { type Loss, lostKeys, sampleOf, suspectedLoss } from './lost-keys.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { type StoredRecord, shown } from './moving-key.js';
-import { examineTarget, foreignKeys, isOwn, overwriteAdvice, type TargetKeys } from './own-keys.js';
+import type { EarlierCopy, EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
+import { type Compared, compareStores, EqualKeys, type Stores } from './comparison.js';
+import { databasesOf, inDatabase, mustHoldDatabases } from './databases.js';
+import { fingerprintsOf } from './fingerprints.js';
+import { type CopiedLibraries, copyLibraries, mustKeepLibraries, staleLibraries } from './libraries.js';
+import {
+  type Consent,
+  changedKeys,
+  hasRestarted,
+  keptOf,
+  type Loss,
+  lostText,
+  mustKeepNothing,
+} from './lost-keys.js';
+import { adviseRerun, MigrationStopped } from './migration-stopped.js';
+import { shown } from './moving-key.js';
+import { examineTarget, foreignKeys, isOwn, OVERWRITE_ADVICE, type TargetKeys } from './own-keys.js';
 import { listKeys, pagesOf, readPage } from './pages.js';
-import { type CommandWords, ConnectionClosed, type StoreEnd, ValueTooLarge } from './store-end.js';
+import { countOf, listSource, mustBeComplete } from './source-keys.js';
+import type { StoreEnd } from './store-end.js';
 import { commandsFor, isSameRecord } from './stored-record.js';
+import { mustKeepDeadlines, write } from './target-writes.js';
 
-export interface MigrationOptions extends Stores {
+export interface MigrationOptions extends Stores, Consent {
   readonly checkpoint: MigrationCheckpoint;
   readonly progress: ProgressLine;
   /** Allows a target that already has keys. Keys with the same name are replaced, and the others stay. */
   readonly overwrite: boolean;
-  /** With `overwrite`: the number of only copies that a rerun may delete. */
-  readonly deletesLost?: number | undefined;
   /** Copies only the keys, and leaves the function libraries of both stores alone. */
   readonly skipsFunctions?: boolean;
-  /** Called before each deletion in the target, because the run may never end. */
-  readonly onDelete?: (deletion: Deletion) => void;
+  /** Called before a deletion in the target, because the run may never end. */
+  readonly onDelete?: (what: string) => void;
 }
 
-export interface MigrationResult extends CopiedLibraries, Pick<Compared, 'keys' | 'byType' | 'sha256'> {
+export interface MigrationResult extends CopiedLibraries, Compared {
   /** Number of keys copied by an earlier run. */
   readonly resumedAfter: number;
-  /** Other databases of the source that contain keys. */
-  readonly notMoved: readonly number[];
-  /** What the source may have kept back, and what the target has besides. */
-  readonly warnings: readonly string[];
+  /** The databases that have copied keys. */
+  readonly databases: readonly number[];
 }
 
-/** Copying and comparing each count as half of the progress. */
-const HALF = 0.5;
+/** The work in one database. */
+interface Plan extends Omit<TargetKeys, 'shared'>, Pick<Loss, 'changed'> {
+  readonly database: number;
+  /** The keys of the source. */
+  readonly keys: readonly string[];
+  readonly earlier: EarlierCopy | undefined;
+}
+
 const DELETED_AT_ONCE = 512;
-/** From this size on, a value is a likely cause of a closed connection. */
-const LARGE_BYTES = 1024 * 1024;
 
-/** @throws MigrationStopped with a cause and a remedy; copied keys stay, and the checkpoint has their fingerprints */
-export async function migrate(options: MigrationOptions): Promise<MigrationResult> {
-  try {
-    return await copyAndCompare(options);
-  } catch (error) {
-    if (!(error instanceof OperationFailed) || error instanceof MigrationStopped) throw error;
-    throw new MigrationStopped(
-      `${error.message}\nThe copy is not complete. When that is fixed, run the same command again`,
-    );
-  }
-}
+/** @throws MigrationStopped or DataMissing with a cause and a remedy; copied keys stay, and the checkpoint has their fingerprints */
+export const migrate = (options: MigrationOptions): Promise<MigrationResult> =>
+  copyAndCompare(options).catch(adviseRerun);
 
 async function copyAndCompare(options: MigrationOptions): Promise<MigrationResult> {
   const { from, to, checkpoint, progress, overwrite } = options;
   const earlier = checkpoint.read();
-  if (earlier === null && !overwrite) await mustBeEmpty(to);
+  const databases = await databasesOf(from, earlier?.databases.keys());
+  await mustHoldDatabases(options, databases);
+  if (earlier === null && !overwrite)
+    for (const database of databases) await inDatabase([to], database, () => mustBeEmpty(to));
   await mustKeepLibraries(options);
   checkpoint.begin();
   progress.update(null, `listing the keys of ${from.name}`);
-  const keys = await listKeys(from);
-  const known = new Set(keys);
-  const { warnings, keepsLibraries, hasConsent } = await removeStale(options, earlier, known);
-  checkpoint.beginCopy({
-    runId: from.runId,
-    overwrite,
-    hasFollowed: true,
-    hasConsent,
-    sample: sampleOf(keys),
-  });
-  const resumedAfter = await copy(options, earlier, keys);
-  const { hasExpiringFields, rounded, ...result } = await compareStores(options, keys, count =>
-    progress.update(HALF + (HALF * count) / keys.length, `compared ${count} of ${keys.length} keys`),
+  const source = await listSource(from, databases);
+  const plans: Plan[] = [];
+  for (const [database, keys] of source)
+    plans.push(await inDatabase([from, to], database, () => planOf(options, earlier, database, keys)));
+  const kept = await followLoss(options, earlier, plans);
+  const { resumedAfter, equal } = await copyAll(
+    options,
+    kept.changed.length === 0 ? plans : plans.map(withoutChanged),
   );
-  // Count the source's keys before listing them again. If a writer has added a key, the listing then finds it, and the error can name it.
-  const census = await from.census?.();
-  const added = (await listKeys(from)).find(key => !known.has(key));
-  if (added !== undefined) throw newInSource(added);
-  if ((census?.lastingKeys ?? 0) > keys.length) {
-    throw new MigrationStopped(
-      `${from.name} counts ${plainCount(census?.lastingKeys ?? 0, 'key')} without a TTL, but has listed only ${keys.length}: the others are missing in the target. ` +
-        'Give the user the right ~*, stop all writes to the source, and run the same command again',
-    );
-  }
-  warnings.push(...(from.gaps ?? []), ...(census?.gaps ?? []));
-  if (census?.hasExpiringFields === true && !hasExpiringFields)
-    warnings.push('the source counts hash fields with a TTL, but has shown none: their TTLs may be missing');
-  if (rounded > 0)
-    warnings.push(
-      `rounded by up to a second: the expiry of ${plainCount(rounded, 'key')}, more than 140,000 years from now`,
-    );
-  const extra = overwrite ? undefined : (await listKeys(to)).find(key => !known.has(key));
-  if (extra !== undefined) throw writerAtTarget(`a key that the source does not have: ${shown(extra)}`);
-  const copied = await copyLibraries(options, keepsLibraries ? null : earlier);
+  const warnings = await mustBeComplete(options, source, equal.hasExpiringFields);
+  if (!overwrite)
+    for (const plan of plans) await inDatabase([to], plan.database, () => mustHaveNoOthers(to, plan));
+  const libraries = await copyLibraries(options, earlier?.databases.get(0));
+  mustKeepNothing(options, kept);
   checkpoint.remove();
-  return { ...result, ...copied, resumedAfter, notMoved: census?.otherDatabases ?? [], warnings };
+  const foreign = plans.flatMap(plan => plan.foreign);
+  if (foreign.length > 0)
+    warnings.push(
+      `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(foreign[0] ?? '')}`,
+    );
+  const filled = plans.filter(({ keys }) => keys.length > 0).map(({ database }) => database);
+  return { ...equal.result(warnings), ...libraries, resumedAfter, databases: filled };
 }
 
 async function mustBeEmpty(to: StoreEnd): Promise<void> {
@@ -115,75 +105,105 @@ async function mustBeEmpty(to: StoreEnd): Promise<void> {
 
 const writerAtTarget = (what: string): MigrationStopped =>
   new MigrationStopped(
-    `the target has ${what}; another program writes to the target. Stop that program. ${overwriteAdvice()}`,
+    `the target has ${what}; another program writes to the target. Stop that program. ${OVERWRITE_ADVICE}`,
   );
 
-/** Checks the target of an earlier run, and deletes the keys that the source has deleted since. */
-async function removeStale(
-  options: MigrationOptions,
-  earlier: EarlierRuns | null,
-  keys: ReadonlySet<string>,
-): Promise<{ warnings: string[]; keepsLibraries: boolean; hasConsent: boolean }> {
-  if (earlier === null) return { warnings: [], keepsLibraries: false, hasConsent: false };
-  const { to, checkpoint, progress, overwrite } = options;
-  progress.update(null, `checking the keys of ${to.name}`);
-  const target = await examineTarget(options, earlier, keys, overwrite);
-  const { foreign, stale } = target;
-  const loss = await suspectedLoss(options, earlier, target, keys);
-  // The message about foreign keys names no loss, so the message about lost keys comes first.
-  const lacksKeys = loss?.keys.some(key => !keys.has(key)) === true;
-  if (foreign.length > 0 && !overwrite && !lacksKeys) throw foreignKeys(options, earlier, target);
-  // The flag alone allows older values, because it replaces keys of the same name in any case.
-  if (loss !== null && (lacksKeys || !overwrite)) mustHaveConsent(options, earlier, target, loss, lacksKeys);
-  if (stale.length > 0) options.onDelete?.({ keys: stale });
-  for (let at = 0; at < stale.length; at += DELETED_AT_ONCE) {
-    const deletions = stale.slice(at, at + DELETED_AT_ONCE).map(key => ['DEL', key]);
-    checkpoint.addCount('deleted', deletions.length);
-    await write(to, deletions);
-  }
-  const warning = `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(foreign[0] ?? '')}`;
-  return {
-    warnings: foreign.length === 0 ? [] : [warning],
-    keepsLibraries: loss !== null && !lacksKeys,
-    hasConsent: lacksKeys,
-  };
+async function mustHaveNoOthers(to: StoreEnd, { keys, stale, ending }: Plan): Promise<void> {
+  const known = new Set([...keys, ...stale, ...ending]);
+  const extra = (await listKeys(to)).find(key => !known.has(key));
+  if (extra !== undefined) throw writerAtTarget(`a key that the source does not have: ${shown(extra)}`);
 }
 
-/** Only a flag that the operator has added after a warning is consent to delete the only copy. @throws MigrationStopped */
-function mustHaveConsent(
+/** Checks what an earlier run has left in the selected database of the target. Changes nothing. */
+async function planOf(
   options: MigrationOptions,
-  earlier: EarlierRuns,
-  target: TargetKeys,
-  loss: Loss,
-  lacksKeys: boolean,
-): void {
-  const { checkpoint, overwrite, deletesLost = -1 } = options;
-  const deletions = target.stale.length;
-  // A scheduler or the shell's history may repeat a command that has had --overwrite all along.
-  const isFlagOld = lacksKeys && earlier.copies.some(copy => copy.overwrite);
-  const isWarned = !isFlagOld && earlier.warned !== null && deletions <= earlier.warned;
-  if (overwrite && (isWarned || deletions <= deletesLost)) return;
-  if (overwrite || isFlagOld) throw lostKeys(options, loss, target, checkpoint.file);
-  checkpoint.addCount('warned', deletions);
-  throw lostKeys(options, loss, target);
+  runs: EarlierRuns | null,
+  database: number,
+  keys: readonly string[],
+): Promise<Plan> {
+  const { to, progress, overwrite } = options;
+  const earlier = runs?.databases.get(database);
+  if (runs === null) return { database, keys, earlier, stale: [], ending: [], foreign: [], changed: [] };
+  progress.update(null, `checking the keys of ${to.name}`);
+  const { shared, ...target } = await examineTarget(options, earlier, new Set(keys), overwrite);
+  if (target.foreign.length > 0 && !overwrite) throw foreignKeys(options, earlier, target.foreign);
+  const changed = hasRestarted(options, runs) && !overwrite ? await changedKeys(options, shared) : [];
+  return { database, keys, earlier, ...target, changed };
+}
+
+/** Deletes what the source has lost, if the user allows that. Returns what the target keeps. */
+async function followLoss(
+  options: MigrationOptions,
+  earlier: EarlierRuns | null,
+  plans: readonly Plan[],
+): Promise<Loss> {
+  const { from, to, checkpoint } = options;
+  const loss: Loss = {
+    keys: plans.flatMap(({ stale }) => stale),
+    libraries: await staleLibraries(options, earlier?.databases.get(0)),
+    changed: plans.flatMap(({ changed }) => changed),
+  };
+  const kept = keptOf(loss, options);
+  // The next run must notice the restart again while the target keeps values from before it.
+  if (from.runId !== undefined && kept.changed.length === 0) checkpoint.addSource(from.runId);
+  if (kept.keys.length === loss.keys.length && kept.libraries.length === loss.libraries.length) return kept;
+  options.onDelete?.(lostText(loss));
+  for (const { database, stale } of plans) {
+    await inDatabase([to], database, async () => {
+      for (let at = 0; at < stale.length; at += DELETED_AT_ONCE) {
+        checkpoint.confirm();
+        await write(
+          to,
+          stale.slice(at, at + DELETED_AT_ONCE).map(key => ['DEL', key]),
+        );
+      }
+    });
+  }
+  for (const name of loss.libraries) await to.write([['FUNCTION', 'DELETE', name]]);
+  return kept;
+}
+
+function withoutChanged(plan: Plan): Plan {
+  const changed = new Set(plan.changed);
+  return { ...plan, keys: plan.keys.filter(key => !changed.has(key)) };
+}
+
+/** Copies all databases, and then compares them. Each of these counts as half of the progress. */
+async function copyAll(
+  options: MigrationOptions,
+  plans: readonly Plan[],
+): Promise<{ readonly resumedAfter: number; readonly equal: EqualKeys }> {
+  const { from, to, checkpoint, progress } = options;
+  const total = countOf(new Map(plans.map(({ database, keys }) => [database, keys])));
+  let done = 0;
+  const onPage = (keys: number): void => {
+    done += keys;
+    const text = done > total ? `compared ${done - total}` : `copied ${done}`;
+    progress.update(done / (2 * total), `${text} of ${total} keys`);
+  };
+  let resumedAfter = 0;
+  for (const plan of plans)
+    resumedAfter += await inDatabase([from, to], plan.database, () => copy(options, plan, onPage));
+  const equal = new EqualKeys();
+  for (const plan of plans) {
+    const copied = () => checkpoint.written(plan.database);
+    await inDatabase([from, to], plan.database, () => compareStores(options, plan, equal, copied, onPage));
+  }
+  return { resumedAfter, equal };
 }
 
 /** Writes each key that the target lacks or has with another value. Returns the number of keys that an earlier run has finished. */
 async function copy(
   options: MigrationOptions,
-  earlier: EarlierRuns | null,
-  keys: readonly string[],
+  { database, keys, earlier }: Plan,
+  onPage: (keys: number) => void,
 ): Promise<number> {
-  const { from, to, checkpoint, progress, overwrite } = options;
-  let copied = 0;
+  const { from, to, checkpoint, overwrite } = options;
   let finished = 0;
   for await (const page of pagesOf(from, keys, 'source')) {
     const records = [...page.records.values()];
     mustKeepDeadlines(to, records);
-    mustKeepFieldDeadlines(to, records);
-    const fingerprints = records
-      .flatMap(record => [fingerprintOfName(record.key), ...fingerprintsOf(record)])
-      .filter(each => earlier?.written.has(each) !== true);
+    const fingerprints = records.flatMap(fingerprintsOf).filter(each => earlier?.written.has(each) !== true);
     const present = await readPage(to, page.keys, 'target');
     const commands = page.keys.flatMap(key => {
       const [read, written] = [page.records.get(key), present.records.get(key)];
@@ -197,61 +217,9 @@ async function copy(
       // The source may have been flushed since the listing. The comparison stops at such a key, and the rerun judges all of them.
       return read === undefined ? [] : commandsFor(read);
     });
-    checkpoint.add(fingerprints);
-    if (commands.length > 0) await write(to, commands);
-    copied += page.keys.length;
-    progress.update((HALF * copied) / keys.length, `copied ${copied} of ${keys.length} keys`);
+    checkpoint.add(database, fingerprints);
+    await write(to, commands);
+    onPage(page.keys.length);
   }
-  return earlier === null ? 0 : finished;
-}
-
-function mustKeepDeadlines(
-  { name, lastDeadlineMs = Infinity }: StoreEnd,
-  records: readonly StoredRecord[],
-): void {
-  const late = records.find(({ deadlineMs }) => (deadlineMs ?? 0) > lastDeadlineMs);
-  if (late === undefined) return;
-  throw new MigrationStopped(
-    `key ${shown(late.key)} expires after the year ${new Date(lastDeadlineMs).getUTCFullYear()}, which ${name} cannot store; remove the TTL with PERSIST, and run the same command again`,
-  );
-}
-
-/** A store may close the connection at a value that is too large, so the error names the keys itself. @throws OperationFailed */
-async function write(to: StoreEnd, commands: readonly CommandWords[]): Promise<void> {
-  try {
-    await to.write(commands);
-  } catch (error) {
-    if (!(error instanceof OperationFailed) || error instanceof MigrationStopped) throw error;
-    const range = [...new Set([commands[0]?.[1], commands.at(-1)?.[1]])]
-      .map(key => shown(key ?? ''))
-      .join(' to ');
-    throw new OperationFailed(`${error.message} (while writing ${range}${sizeHint(to, commands, error)})`);
-  }
-}
-
-/** Names the largest value with its limit. Returns nothing if the size cannot be the cause, as after a timeout. */
-function sizeHint(to: StoreEnd, commands: readonly CommandWords[], failure: OperationFailed): string {
-  const [key, bytes] = largestValue(to, commands);
-  const value = `key ${shown(key)} has a value of ${bytes} bytes`;
-  const hint =
-    to.wholeKeyLimit === undefined
-      ? `${value}, which max_value_bytes or proto-max-bulk-len of the target must allow`
-      : `${value}, and the limit for a key with its value is ${to.wholeKeyLimit}: shorten or delete that key in the source`;
-  if (failure instanceof ValueTooLarge) return `; ${hint}`;
-  const mayBeCause = failure instanceof ConnectionClosed && bytes >= LARGE_BYTES;
-  return mayBeCause ? `; either the target has stopped, or a value is too large: ${hint}` : '';
-}
-
-function largestValue(
-  { wholeKeyLimit }: StoreEnd,
-  commands: readonly CommandWords[],
-): readonly [key: string, bytes: number] {
-  const sizes = new Map<string, number>();
-  for (const [, key = '', ...words] of commands) {
-    let bytes = sizes.get(key) ?? 0;
-    for (const { length } of words)
-      bytes = wholeKeyLimit === undefined ? Math.max(bytes, length) : bytes + length;
-    sizes.set(key, bytes);
-  }
-  return [...sizes].reduce((one, other) => (other[1] > one[1] ? other : one), ['', 0]);
+  return earlier === undefined ? 0 : finished;
 }

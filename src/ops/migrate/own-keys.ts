@@ -5,7 +5,7 @@
  * @module
  */
 import { plainCount } from '../../base/text/count.js';
-import type { EarlierRuns } from './checkpoint.js';
+import type { EarlierCopy } from './checkpoint.js';
 import { commonRecord, type Stores } from './comparison.js';
 import { Fingerprints, fingerprintsOf } from './fingerprints.js';
 import { MigrationStopped } from './migration-stopped.js';
@@ -15,7 +15,7 @@ import { listKeys, pagesOf, readPage } from './pages.js';
 /** @param read the key in the source @param written the key in the target */
 export function isOwn(
   stores: Stores,
-  earlier: EarlierRuns | null,
+  earlier: EarlierCopy | undefined,
   read: StoredRecord | undefined,
   written: StoredRecord,
 ): boolean {
@@ -37,6 +37,8 @@ export function isInSource(stores: Stores, read: StoredRecord | undefined, writt
 export interface TargetKeys {
   /** Keys that an earlier run has written, and that the source no longer has. */
   readonly stale: readonly string[];
+  /** Like `stale`, but the keys expire in a moment, as they have in the source. */
+  readonly ending: readonly string[];
   /** Keys that are not known to come from an earlier run. */
   readonly foreign: readonly string[];
   /** Keys that both stores have. */
@@ -50,12 +52,12 @@ export interface TargetKeys {
  */
 export async function examineTarget(
   stores: Stores,
-  earlier: EarlierRuns,
+  earlier: EarlierCopy | undefined,
   keys: ReadonlySet<string>,
   overwrite: boolean,
 ): Promise<TargetKeys> {
   const present = await listKeys(stores.to);
-  const [stale, foreign]: [string[], string[]] = [[], []];
+  const [stale, ending, foreign]: [string[], string[], string[]] = [[], [], []];
   const shared = present.filter(key => keys.has(key));
   const examined = overwrite ? present.filter(key => !keys.has(key)) : present;
   for await (const { records, unreadable } of pagesOf(stores.to, examined, 'target')) {
@@ -69,13 +71,14 @@ export async function examineTarget(
       // An older checkpoint lists only the names of keys that the source has deleted. A name alone does not prove that this is the same
       // target. So trust the list only if the target also shares keys with the source, whose values are checked, or with `overwrite`.
       const isGone =
-        earlier.older?.gone.has(key) === true && !keys.has(key) && (shared.length > 0 || overwrite);
+        earlier?.older?.gone.has(key) === true && !keys.has(key) && (shared.length > 0 || overwrite);
       if (unproven.has(record) && !isGone && !isOwn(stores, earlier, source.records.get(key), record))
         foreign.push(key);
-      else if (!keys.has(key)) stale.push(key);
+      else if (!keys.has(key))
+        (commonRecord(stores, undefined, record) === 'absent' ? ending : stale).push(key);
     }
   }
-  return { stale, foreign, shared };
+  return { stale, ending, foreign, shared };
 }
 
 export const someKeys = (keys: readonly string[]): string =>
@@ -84,23 +87,20 @@ export const someKeys = (keys: readonly string[]): string =>
     .map(key => shown(key))
     .join(', ')}${keys.length > 3 ? ', …' : ''})`;
 
-/** @param deleted the keys that a run with the flag would delete */
-export const overwriteAdvice = (deleted: readonly string[] = []): string =>
-  deleted.length === 0
-    ? 'To replace keys of the same name and delete no key, run the same command with --overwrite'
-    : `To replace keys of the same name and delete ${someKeys(deleted)} that the source has deleted, run the same command with --overwrite`;
+export const OVERWRITE_ADVICE =
+  'To replace keys of the same name and delete no key, run the same command with --overwrite';
 
 export function foreignKeys(
   { to }: Stores,
-  earlier: EarlierRuns,
-  { foreign: keys, stale }: TargetKeys,
+  earlier: EarlierCopy | undefined,
+  keys: readonly string[],
 ): MigrationStopped {
   const some = `${to.name} has ${plainCount(keys.length, 'key')}`;
   const example = `${keys.length > 1 ? 'such as ' : ''}${shown(keys[0] ?? '')}`;
   return new MigrationStopped(
-    earlier.older === undefined
+    earlier?.older === undefined
       ? `${some} that this migration has not written, ${example}. Another program has written there, or the address leads to another store now. ` +
-          `Nothing was changed. ${overwriteAdvice(stale)}`
+          `Nothing was changed. ${OVERWRITE_ADVICE}`
       : `${some} unlike the source, ${example}, and the checkpoint of an older version does not show who has written there. ` +
           'Nothing was changed. If the target has only the data of the earlier run, empty it with FLUSHDB, and run the same command again',
   );

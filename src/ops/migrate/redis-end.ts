@@ -11,6 +11,7 @@ import { clientAccess } from '../../base/config/client-access.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { credentialsFor, credentialsIn } from '../../base/console/store-credentials.js';
 import { withoutPassword } from '../../base/console/without-password.js';
+import { DataMissing } from '../missing-data.js';
 import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
 import {
   type Census,
@@ -68,7 +69,7 @@ export function redisAddressOf(text: string, store: 'FROM' | 'TO'): RedisAddress
     ...(tls === undefined ? {} : { tls }),
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port: Number(url.port || DEFAULT_PORT),
-    database,
+    ...(database === undefined ? {} : { database }),
   };
 }
 
@@ -134,14 +135,14 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
     try {
       const askedAtMs = Date.now();
       const survey = await ServerSurvey.of(words => connection.execute(words));
-      const store = new RedisEnd(`${scheme}://${host}:${port}${path}`, database, connection, survey);
+      const store = new RedisEnd(`${scheme}://${host}:${port}${path}`, address.database, connection, survey);
       store.clockAheadMs = clockAheadMs(Number(survey.facts.server_time_usec) / 1000, askedAtMs, Date.now());
       // Test whether the server has HPEXPIRETIME. A refusal for lack of permission proves that it has. The copy then fails at the first
       // hash, instead of silently dropping the TTLs of its fields.
       store.hasFieldDeadlines =
         (await survey.ask('HPEXPIRETIME', NO_HASH, 'FIELDS', '1', 'f').catch(ifMoved)).kind !== 'no';
       store.lacksExpireTime = (await survey.ask('PEXPIRETIME', NO_HASH).catch(ifMoved)).kind === 'no';
-      store.gaps = [(await survey.mode()).gap, survey.staleness].filter(gap => gap !== null);
+      store.gaps = [(await survey.mode()).gap].filter(gap => gap !== null);
       return store;
     } catch (error) {
       connection.close();
@@ -178,10 +179,17 @@ class RedisEnd implements StoreEnd {
   clockAheadMs = 0;
   gaps: readonly string[] = [];
   readonly #survey: ServerSurvey;
-  readonly #database: number;
+  /** Whether the address names a database. The other databases are then out of reach. */
+  readonly #isOneDatabase: boolean;
+  #database: number;
   readonly #connection: ClientConnection;
 
-  constructor(name: string, database: number, connection: ClientConnection, survey: ServerSurvey) {
+  constructor(
+    name: string,
+    database: number | undefined,
+    connection: ClientConnection,
+    survey: ServerSurvey,
+  ) {
     this.name = name;
     const { role, run_id: runId = '', master_replid: history, master_replid2: continued } = survey.facts;
     this.isReplica = !survey.isRaftkv && role === 'slave';
@@ -192,7 +200,8 @@ class RedisEnd implements StoreEnd {
     // A failover keeps the data, and moves the replication id to `master_replid2`. Version 0.13.0 has recorded only the `run_id`.
     this.formerRunIds = [`${runId} ${continued}`, runId];
     this.#survey = survey;
-    this.#database = database;
+    this.#isOneDatabase = database !== undefined;
+    this.#database = database ?? 0;
     this.#connection = connection;
   }
 
@@ -223,19 +232,41 @@ class RedisEnd implements StoreEnd {
     );
   }
 
-  async census(): Promise<Census> {
+  async databases(): Promise<readonly number[]> {
+    await this.#mustFollowMaster();
+    if (this.#isOneDatabase) return [];
     const { value, gap } = await this.#survey.databases(this.#database).catch(this.#fail);
+    if (gap !== null) throw new DataMissing(this.name, { kind: 'hidden-databases', why: gap });
+    return value.map(({ database }) => database);
+  }
+
+  /** Asks anew, because the link may have ended during the copy. */
+  async #mustFollowMaster(): Promise<void> {
+    if (this.#survey.isRaftkv) return;
+    const { facts, staleness } = await ServerSurvey.of(words => this.#connection.execute(words)).catch(
+      this.#fail,
+    );
+    if (staleness !== null) throw new DataMissing(this.name, { kind: 'replica', link: 'down' });
+    // Only HELLO calls the role `replica`, and HELLO does not tell the state of the link.
+    if (facts.role === 'replica' && facts.master_link_status === undefined)
+      throw new DataMissing(this.name, { kind: 'replica', link: 'hidden' });
+  }
+
+  async select(database: number): Promise<boolean> {
+    if (this.#isOneDatabase) return database === 0;
+    if (database === this.#database) return true;
+    const answer = await this.#survey.ask('SELECT', String(database)).catch(this.#fail);
+    if (answer.kind === 'forbidden') throw new OperationFailed(`${this.name}: ${answer.why}`);
+    if (answer.kind === 'yes') this.#database = database;
+    return answer.kind === 'yes';
+  }
+
+  async census(): Promise<Census> {
+    const { value } = await this.#survey.databases(this.#database).catch(this.#fail);
     const own = value.find(({ database }) => database === this.#database);
     return {
       lastingKeys: own?.expiring === null ? null : (own?.keys ?? 0) - (own?.expiring ?? 0),
       hasExpiringFields: own?.hasExpiringFields === true,
-      otherDatabases: value.filter(each => each !== own && each.keys > 0).map(({ database }) => database),
-      gaps: [
-        ...(gap === null ? [] : [`other databases may have keys, too: ${gap}`]),
-        ...(own?.expiring === null
-          ? ['the number of keys was not checked, because the server refuses INFO (the right +info)']
-          : []),
-      ],
     };
   }
 
@@ -284,10 +315,10 @@ function failureOf(error: unknown, name?: string): unknown {
 }
 
 /**
- * Reads the database number in an address: `redis://HOST:PORT/1`. Returns 0 if there is no path, or null if the path is not a
+ * Reads the database number in an address: `redis://HOST:PORT/1`. Returns undefined if there is no path, or null if the path is not a
  * number.
  */
-function databaseInUrl({ pathname }: URL): number | null {
-  if (pathname === '' || pathname === '/') return 0;
+function databaseInUrl({ pathname }: URL): number | null | undefined {
+  if (pathname === '' || pathname === '/') return undefined;
   return /^\/\d{1,5}$/.test(pathname) ? Number(pathname.slice(1)) : null;
 }

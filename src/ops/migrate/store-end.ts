@@ -35,7 +35,11 @@ export interface StoreEnd {
   write(commands: readonly CommandWords[]): Promise<void>;
   /** What the store may keep back from this user, one warning each. */
   readonly gaps?: readonly string[];
-  /** Returns the store's own counts, which do not depend on the commands of the copy. Absent if the store has none. */
+  /** Returns the databases that have keys. Absent if the store has only one. @throws DataMissing if the store may lack or hide data */
+  databases?(): Promise<readonly number[]>;
+  /** Selects the database of the following commands. Returns false if there is no such database. Absent if the store has only one. */
+  select?(database: number): Promise<boolean>;
+  /** Returns the store's own counts of the selected database, which do not depend on the commands of the copy. Absent if the store has none. */
   census?(): Promise<Census>;
   /** Returns the function libraries. Absent if the store does not support them. @throws LibrariesHidden, OperationFailed */
   libraries?(on?: 'any' | 'all'): Promise<Libraries>;
@@ -46,9 +50,6 @@ export interface Census {
   /** Number of keys without a TTL. Null if the store does not tell. */
   readonly lastingKeys: number | null;
   readonly hasExpiringFields: boolean;
-  /** Other databases that contain keys. */
-  readonly otherDatabases: readonly number[];
-  readonly gaps: readonly string[];
 }
 
 /** Source code of the libraries by name. */

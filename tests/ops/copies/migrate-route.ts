@@ -9,7 +9,7 @@ import { type Contents, differences, keyName } from './reader.js';
 import { clear, type Store, type StoreKind } from './stores.js';
 import { demand, demandSame, followRemedy, type Remedy, type Trial } from './trial.js';
 
-const MAX_RUNS = 5;
+const MAX_RUNS = 6;
 /** Above etcd's 1.5 MiB for a request, and above the 8 MiB of `max_value_bytes`. */
 const TOO_LARGE: Partial<Record<StoreKind, number>> = { etcd: 1_700_000, raftkv: 8_388_609 };
 
@@ -137,14 +137,9 @@ export class MigrateRoute {
         isTrue: () => this.#foreign.size > 0,
         follow: overwrite,
       },
-      'source lacks most keys': {
-        said: /lacks most of the copied keys.* To delete \d+ keys? .*, run the same command with --overwrite$/m,
+      'source lacks copied keys': {
+        said: /no longer has .* run the same command with --delete-lost \d+$/m,
         isTrue: () => this.#mayLackCopies,
-        follow: overwrite,
-      },
-      'the flag came before the warning': {
-        said: /lacks most of the copied keys.* run the same command with --delete-lost \d+$/m,
-        isTrue: () => this.#mayLackCopies && this.#overwrite,
         follow: () => {
           this.#args = [...this.#args, '--delete-lost', String(this.#deleted.size)];
         },

@@ -46,8 +46,8 @@ class Migration {
       progress: SILENT,
       overwrite,
       deletesLost: this.deletesLost,
-      onDelete: deletion => {
-        if ('keys' in deletion) this.reported += deletion.keys.length;
+      onDelete: what => {
+        this.reported += Number.parseInt(what, 10);
       },
     }).then(() => 'done', messageOf);
   }
@@ -68,18 +68,6 @@ const copies =
   async migration => {
     const census = () => Promise.reject(new OperationFailed('the connection was closed'));
     assert.match(await migration.run(overwrite, { census }), 'connection was closed');
-  };
-
-const copiesOnly =
-  (count: number, overwrite: boolean): Step =>
-  async migration => {
-    let left = count;
-    const write: StoreEnd['write'] = async commands => {
-      await migration.target.write(commands.slice(0, left));
-      left -= commands.length;
-      if (left <= 0) throw new OperationFailed('the connection was closed');
-    };
-    assert.match(await migration.run(overwrite, {}, { write }), 'connection was closed');
   };
 
 /** A run that changes nothing, and keeps its checkpoint. */
@@ -127,174 +115,130 @@ const FLUSH_AFTER_LISTING: Step = async migration => {
   assert.is(await migration.copies(), 1000);
 };
 
-const warns = (count: number): Step =>
-  stops(PLAIN, new RegExp(`only copy of .* To delete ${count} keys? .* same command with --overwrite$`));
-const asksForCount = (overwrite: boolean, count: number): Step =>
-  stops(
-    overwrite,
-    new RegExp(`lacks, delete .*checkpoint.json.* To delete ${count} keys? .* --delete-lost ${count}$`),
-  );
+/** A run that keeps `count` lost keys and its checkpoint, and copies everything else. */
+const keeps =
+  (overwrite: boolean, count: number): Step =>
+  async migration => {
+    const before = await migration.copies();
+    await migration.source.write([['SET', 'fresh', String(migration.target.writes)]]);
+    assert.match(
+      await migration.run(overwrite),
+      new RegExp(`^from no longer has ${count} keys? .* only copy.* --delete-lost ${count}$`),
+    );
+    assert.equal(
+      [await migration.copies(), migration.reported, existsSync(migration.file)],
+      [before, 0, true],
+    );
+    assert.equal(
+      await migration.target.read([['GET', 'fresh']]),
+      await migration.source.read([['GET', 'fresh']]),
+    );
+  };
 const allows =
   (count: number): Step =>
   migration => {
     migration.deletesLost = count;
   };
-
-const OTHER_NAMES = names(0, 1000).map(name => `other ${name}`);
+const has =
+  (key: string, value: string): Step =>
+  async migration =>
+    assert.equal(await migration.target.read([['GET', key]]), [value]);
+const OLDER_VALUE = source(['SET', 'k007', 'older']);
 
 /** The source begins with `beat` and 1,000 other keys. */
 const SITUATIONS: Readonly<Record<string, readonly Step[]>> = {
-  'a few deletions are followed': [copies(PLAIN), loses(0, 10), ends(PLAIN, 990)],
-  'a few deletions are followed with the flag': [copies(OVERWRITE), loses(0, 10), ends(OVERWRITE, 990)],
-  'half of the keys are followed': [copies(PLAIN), loses(0, 500), ends(PLAIN, 500)],
-  'more than half need consent': [copies(PLAIN), loses(0, 501), warns(501), ends(OVERWRITE, 499)],
-  'a few deletions hit all keys of a short run': [copiesOnly(5, PLAIN), loses(0, 4), ends(PLAIN, 996)],
-  'the same with the flag': [copiesOnly(5, OVERWRITE), loses(0, 4), ends(OVERWRITE, 996)],
-  'many deletions hit all keys of a short run': [copiesOnly(101, PLAIN), loses(0, 100), warns(100)],
-  'many deletions hit all keys of a short run, and a small part of the source': [
-    source(...set(OTHER_NAMES, '1')),
-    copiesOnly(102, PLAIN),
-    loses(0, 101),
-    warns(101),
+  'a changed value is followed': [
+    copies(PLAIN),
+    source(['SET', 'k007', '2']),
+    ends(PLAIN, 1000),
+    has('k007', '2'),
   ],
-  'a flush and other keys follow a short run': [
-    copiesOnly(5, PLAIN),
-    FLUSH,
-    source(...set(names(1000, 2000), 'new')),
-    warns(4),
+  'one deletion needs the count': [copies(PLAIN), loses(0, 1), keeps(PLAIN, 1), allows(1), ends(PLAIN, 999)],
+  'no repetition and no --overwrite is consent': [
+    copies(PLAIN),
+    loses(0, 450),
+    keeps(PLAIN, 450),
+    keeps(PLAIN, 450),
+    keeps(OVERWRITE, 450),
+    keeps(OVERWRITE, 450),
+  ],
+  'a count that is too low deletes nothing': [
+    copies(OVERWRITE),
+    loses(0, 900),
+    allows(899),
+    keeps(OVERWRITE, 900),
+    allows(900),
+    ends(OVERWRITE, 100),
   ],
   'keys that have left both stores do not count': [
     copies(PLAIN),
     loses(0, 910),
     target(['DEL', ...names(0, 900)]),
-    ends(PLAIN, 90, 10),
+    keeps(PLAIN, 10),
   ],
-  'the source is empty': [copies(PLAIN), source(['FLUSHALL']), warns(1001), ends(OVERWRITE, 0, 1001)],
-  'the source was flushed': [copies(PLAIN), FLUSH, warns(1000), warns(1000), ends(OVERWRITE, 0)],
-  'a store without a run_id was flushed': [runsAs(undefined), copies(PLAIN), FLUSH, warns(1000)],
-  'a cache has evicted the keys': [
-    copies(PLAIN),
-    loses(4, 1000),
-    source(...set(names(1000, 4000), 'cached')),
-    warns(996),
-  ],
-  'each rerun loses less than half': [
-    copies(PLAIN),
-    loses(0, 400),
-    copies(PLAIN),
-    loses(400, 640),
-    warns(240),
-    ends(OVERWRITE, 360),
-  ],
-  'consent settles the deletions so far': [
-    copies(PLAIN),
-    loses(0, 800),
-    warns(800),
-    copies(OVERWRITE),
-    loses(800, 810),
-    ends(OVERWRITE, 190),
-  ],
-  'consent does not cover a later flush': [
-    copies(PLAIN),
-    loses(0, 800),
-    warns(800),
-    copies(OVERWRITE),
-    FLUSH,
-    asksForCount(OVERWRITE, 200),
-  ],
-  'consent covers only the number in the warning': [
-    copies(PLAIN),
-    loses(0, 600),
-    warns(600),
-    FLUSH,
-    asksForCount(OVERWRITE, 1000),
-  ],
-  'a flag before any warning is no consent': [
+  'the source is flushed during a rerun': [copies(PLAIN), FLUSH_AFTER_LISTING, keeps(OVERWRITE, 1001)],
+  'the user keeps the keys': [
     copies(PLAIN),
     FLUSH,
-    asksForCount(OVERWRITE, 1000),
-    asksForCount(OVERWRITE, 1000),
-    warns(1000),
-    ends(OVERWRITE, 0),
+    keeps(PLAIN, 1000),
+    DELETE_CHECKPOINT,
+    ends(OVERWRITE, 1000, 0),
   ],
-  'the source is flushed during a rerun': [copies(PLAIN), FLUSH_AFTER_LISTING, asksForCount(OVERWRITE, 1001)],
+  'a warning in a checkpoint of 0.14.0 is no consent': [
+    copies(PLAIN),
+    FLUSH,
+    ({ file }) =>
+      appendFileSync(
+        file,
+        '{"deleted":3}\n{"runId":"first","overwrite":false,"hasFollowed":true,"sample":["AAAAAAAAAAA="]}\n{"warned":1000}\n',
+      ),
+    keeps(OVERWRITE, 1000),
+    allows(1000),
+    ends(PLAIN, 0),
+  ],
   'the source has restarted with all data': [copies(PLAIN), RESTART, ends(PLAIN, 1000)],
-  'the source has restarted empty': [copies(PLAIN), RESTART, FLUSH, warns(1000), ends(OVERWRITE, 0)],
-  'a dump lacks one key': [copies(PLAIN), RESTART, loses(0, 1), warns(1), ends(OVERWRITE, 999)],
+  'the source has restarted empty': [
+    copies(PLAIN),
+    RESTART,
+    FLUSH,
+    keeps(PLAIN, 1000),
+    has('beat', '1'),
+    allows(1000),
+    ends(PLAIN, 0),
+    has('beat', '2'),
+  ],
   'a dump has an older value': [
     copies(PLAIN),
     RESTART,
-    source(['SET', 'k007', 'older']),
-    stops(PLAIN, /^from has restarted .* 1 key \("k007"\).* To delete 0 keys/),
+    OLDER_VALUE,
+    stops(PLAIN, /^from has restarted .* 1 key \("k007"\).* --overwrite$/),
+    stops(PLAIN, /^from has restarted/),
     ends(OVERWRITE, 1000),
+    has('k007', 'older'),
   ],
   'an earlier run has accepted the restart': [
     copies(PLAIN),
     RESTART,
     copies(PLAIN),
-    loses(0, 1),
-    ends(PLAIN, 999),
+    OLDER_VALUE,
+    ends(PLAIN, 1000),
   ],
-  'an earlier run with the flag has accepted the restart': [
-    copies(PLAIN),
-    RESTART,
-    copies(OVERWRITE),
-    loses(0, 1),
-    ends(OVERWRITE, 999),
-  ],
-  'a run of 0.12.0 has kept lost keys after a restart': [
-    copies(OVERWRITE),
-    RESTART,
-    loses(0, 1),
-    ({ file }) => appendFileSync(file, '{"runId":"second","overwrite":true,"sample":[]}\n'),
-    stops(OVERWRITE, /has restarted/),
-  ],
-  'the command always had the flag, and the user keeps the keys': [
-    copies(OVERWRITE),
-    CUTOVER,
-    FLUSH,
-    asksForCount(OVERWRITE, 1000),
-    asksForCount(PLAIN, 1000),
-    asksForCount(OVERWRITE, 1000),
-    DELETE_CHECKPOINT,
-    ends(OVERWRITE, 1000, 0),
-  ],
-  'the command always had the flag, and the user drops a drained queue': [
-    copies(OVERWRITE),
-    loses(0, 900),
-    asksForCount(OVERWRITE, 900),
-    allows(899),
-    asksForCount(OVERWRITE, 900),
-    allows(900),
-    ends(OVERWRITE, 100),
-  ],
-  'the command always had the flag, and a dump lacks one key': [
-    copies(OVERWRITE),
-    RESTART,
-    loses(0, 1),
-    asksForCount(OVERWRITE, 1),
-    target(['DEL', 'k000']),
-    ends(OVERWRITE, 999, 0),
-  ],
-  'a key of a client does not hide the loss': [
+  'the count gives no right to the key of a client': [
     copies(PLAIN),
     CUTOVER,
-    FLUSH,
-    stops(PLAIN, /only copy of 1000 keys .* also has 1 key \("order"\).* To delete 1000 keys/),
-  ],
-  'a key of a client does not hide a few deletions': [
-    copies(PLAIN),
-    CUTOVER,
-    stops(PLAIN, /has not written.* delete no key, run the same command with --overwrite$/),
     loses(0, 7),
-    stops(PLAIN, /has not written.* delete 7 keys .* --overwrite$/),
+    allows(7),
+    stops(PLAIN, /has not written.* delete no key, run the same command with --overwrite$/),
     ends(OVERWRITE, 993),
+    has('order', '1'),
   ],
-  'clients have changed most copies before a flush': [
+  'copies that clients have changed are never deleted': [
     copies(OVERWRITE),
     target(...set(names(0, 990), 'of a client')),
     loses(20, 1000),
-    stops(OVERWRITE, /only copy of 980 keys .* To delete 10 keys/),
+    keeps(OVERWRITE, 10),
+    allows(1000),
+    ends(OVERWRITE, 990),
   ],
 };
 

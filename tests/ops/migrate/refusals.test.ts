@@ -87,7 +87,10 @@ withRedis('a target without functions is refused before a key is written', async
     ['SET', 'a', '1'],
     ['FUNCTION', 'LOAD', LIBRARY],
   ]);
-  assert.match(await run(from, to), /^to does not support functions, but .*: shop\. .* --skip-functions$/);
+  assert.match(
+    await run(from, to),
+    /has function libraries, which to does not support: shop\. .* --skip-functions$/,
+  );
   assert.is(to.writes, 0);
 });
 

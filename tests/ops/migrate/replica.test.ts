@@ -51,7 +51,7 @@ async function run(changes: Partial<StoreEnd> = {}): Promise<string> {
     .finally(() => from.close());
 }
 
-/** The master has four keys, and its dump lacks the key `late`. A first run has copied them, and has kept its checkpoint. */
+/** The master has four keys, and its dump lacks the key `late` and the value of `c`. A first run has copied them, and has kept its checkpoint. */
 test.before.each(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raftkv-replica-'));
   target = new MemoryStore('to');
@@ -62,7 +62,7 @@ test.before.each(async () => {
   await replica.call(['REPLICAOF', HOST, String(masterPort)]);
   await replicated(3);
   await master.call(['SAVE']);
-  await master.call(['SET', 'late', '4']);
+  await master.call(['MSET', 'late', '4', 'c', 'newer']);
   await replicated(4);
   const census = () => Promise.reject(new OperationFailed('the connection was closed'));
   assert.match(await run({ census }), 'connection was closed');
@@ -72,41 +72,42 @@ test.after.each(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const lateKeyInTarget = async (): Promise<unknown> => (await target.read([['EXISTS', 'late']]))[0];
+const inTarget = async (key: string): Promise<unknown> => (await target.read([['GET', key]]))[0];
 
-async function deleteLateKey(): Promise<void> {
-  await master.call(['DEL', 'late']);
-  await replicated(3);
+async function changeValue(): Promise<void> {
+  await master.call(['MSET', 'a', 'new', 'more', '5']);
+  await replicated(5);
 }
 
-withRedis('a rerun follows a deletion', async () => {
-  await deleteLateKey();
-  assert.equal([await run(), await lateKeyInTarget()], ['done', 0]);
-});
-
-withRedis('a rerun follows a deletion after the promotion of the replica', async () => {
-  await deleteLateKey();
+withRedis('a rerun follows a change after the promotion of the replica', async () => {
+  await changeValue();
   await replica.call(['REPLICAOF', 'NO', 'ONE']);
-  assert.equal([await run(), await lateKeyInTarget()], ['done', 0]);
+  assert.equal([await run(), await inTarget('a')], ['done', 'new']);
 });
 
-withRedis('a rerun follows a deletion with a checkpoint of 0.13.0, which has only the run_id', async () => {
+withRedis('a rerun follows a change with a checkpoint of 0.13.0, which has only the run_id', async () => {
   const lines = readFileSync(checkpointFile(), 'utf8');
   const older = lines.replace(/("runId":"\w+) \w+/, '$1');
   assert.is.not(older, lines);
   writeFileSync(checkpointFile(), older);
-  await deleteLateKey();
-  assert.equal([await run(), await lateKeyInTarget()], ['done', 0]);
+  await changeValue();
+  assert.equal([await run(), await inTarget('a')], ['done', 'new']);
 });
 
-withRedis('a rerun keeps a key that a restart of the master has lost, also after a promotion', async () => {
+withRedis('a rerun keeps what a restart of the master has lost, also after a promotion', async () => {
   await master.stop();
   master = await startRedis(masterPort, 'master.rdb');
   await replicated(3);
-  assert.match(await run(), /or its master has restarted .* only copy of 1 key \("late"\)/);
+  await eventually('the link', async () =>
+    /link_status:up/.test(String(await replica.call(['INFO']))) ? true : undefined,
+  );
+  assert.match(await run(), /no longer has 1 key \("late"\), and has a master that has restarted/);
   await replica.call(['REPLICAOF', 'NO', 'ONE']);
-  assert.match(await run(), /has restarted .* only copy of 1 key \("late"\)/);
-  assert.is(await lateKeyInTarget(), 1);
+  assert.match(
+    await run(),
+    /no longer has 1 key \("late"\), and has restarted with other values in 1 key \("c"\)/,
+  );
+  assert.equal([await inTarget('late'), await inTarget('c')], ['4', 'newer']);
 });
 
 test.run();

@@ -44,6 +44,7 @@ const endOf = (store: MemoryStore, changes: Partial<StoreEnd>): StoreEnd => ({
 const run = (
   ends: { from?: Partial<StoreEnd>; to?: Partial<StoreEnd> } = {},
   overwrite = false,
+  deletesLost?: number,
 ): Promise<string> =>
   migrate({
     from: endOf(from, ends.from ?? {}),
@@ -51,6 +52,7 @@ const run = (
     checkpoint: new MigrationCheckpoint(file, 'from', 'to'),
     progress: SILENT,
     overwrite,
+    deletesLost,
   }).then(() => 'done', messageOf);
 
 /** Runs a migration whose connection ends after `count` commands. */
@@ -79,12 +81,12 @@ const LARGE_VALUES: Readonly<Record<string, readonly CommandWords[]>> = {
 
 for (const [type, commands] of Object.entries(LARGE_VALUES)) {
   for (const count of [2, 3, 4]) {
-    test(`a ${type} that was written with ${count} commands is removed when the source has deleted it`, async () => {
+    test(`a ${type} that was written with ${count} commands counts as a copy when the source has deleted it`, async () => {
       await from.write([...commands, ['MSET', 'a', '1', 'z', '1']]);
       await interruptAfter(1 + count);
       assert.equal(await to.read([['KEYS', '[kz]']]), [['k']]);
       await from.write([['DEL', 'k']]);
-      assert.is(await run(), 'done');
+      assert.is(await run({}, false, 1), 'done');
       assert.equal(await to.read([['KEYS', '[kz]']]), [['z']]);
     });
   }
@@ -151,7 +153,7 @@ function writeOlder(lastKey: string, copied: number, gone?: readonly string[]): 
   writeFileSync(file, `${JSON.stringify(saved)}\n`);
 }
 
-test('a checkpoint of 0.10.0 continues with a half-written key, and deletes the keys that it lists', async () => {
+test('a checkpoint of 0.10.0 continues with a half-written key, and knows the keys that it lists as copies', async () => {
   await from.write([
     ['MSET', 'a', '1', 'z', '2'],
     ['RPUSH', 'k', ...numbers(600)],
@@ -161,7 +163,8 @@ test('a checkpoint of 0.10.0 continues with a half-written key, and deletes the 
     ['RPUSH', 'k', ...numbers(512)],
   ]);
   writeOlder('a', 1, ['deleted']);
-  assert.is(await run(), 'done');
+  assert.match(await run(), /no longer has 1 key \("deleted"\)/);
+  assert.is(await run({}, false, 1), 'done');
   assert.equal(await to.read([['DBSIZE'], ['LLEN', 'k'], ['GET', 'z']]), [3, 600, '2']);
 });
 

@@ -130,8 +130,8 @@ for (const { name, version, masters } of casesOf(SERVERS, 2)) {
               from.close();
               to.close();
             });
-            // The result names the other database, which needs a command of its own.
-            if (result.notMoved.includes(3) || masters > 1) await call(target, 'select 3', 'set app:far v');
+            // A Redis Cluster has no other database.
+            if (masters > 1) await call(target, 'select 3', 'set app:far v');
             return [...result.warnings, ...(result.librariesLeft === null ? [] : [result.librariesLeft])];
           },
           'develop/real-redis.md': async (): Promise<readonly string[]> => {
