@@ -86,19 +86,24 @@ const SETTINGS = {
   target: ['chrome111', 'firefox113', 'safari16.4'],
   charset: 'ascii',
   logLevel: 'warning',
+  // Only code that reads files uses it, and the page calls none.
+  define: { 'import.meta.url': '""' },
   plugins: [withoutNode],
 };
 
 const hashOf = text => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-/** Returns the example scripts as JSON for the page. The text must not contain anything that ends the script element. */
+/** A simulated cluster cannot change the speed of its time, and a page has no files. */
+const NEEDS_MORE = /^\s*(?:at \S+ )?(?:speed|step|upload)\b/m;
+
+/** Returns the example scripts that the page can play, as JSON. The text must not contain anything that ends the script element. */
 function examples() {
   const names = readdirSync('examples').filter(name => name.endsWith('.chaos'));
   const scripts = names.sort().map(name => ({
     name: name.replace(/\.chaos$/, ''),
     text: readFileSync(join('examples', name), 'utf8').replaceAll('\r\n', '\n'),
   }));
-  return JSON.stringify(scripts).replaceAll('<', '\\u003c');
+  return JSON.stringify(scripts.filter(({ text }) => !NEEDS_MORE.test(text))).replaceAll('<', '\\u003c');
 }
 
 /** Libraries that only the page needs. */

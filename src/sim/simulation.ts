@@ -49,6 +49,8 @@ const UNCAUGHT = ['uncaughtException', 'unhandledRejection'];
 export class Simulation {
   readonly machine: Machine;
   readonly load: PlannedLoad;
+  /** Resolves when the nodes have started. The first phase sets it. */
+  started: Promise<unknown> = Promise.resolve();
   readonly #observers: Observers;
   readonly #faults: FaultRunner;
   readonly #trace: TraceRecorder;
@@ -105,7 +107,7 @@ export class Simulation {
   /** Runs all phases. The caller must be in virtual time. @throws Violation */
   *phases(): Phases {
     const { plan, runtime, time, failWith } = this.machine;
-    runtime.start().catch(failWith);
+    this.started = runtime.start().catch(failWith);
     this.load.start();
     this.#observers.start();
     this.#faults.schedule();

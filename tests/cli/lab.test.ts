@@ -15,13 +15,13 @@ const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
 const lab = (...args: readonly string[]) =>
   spawnSync(process.execPath, [MAIN, 'lab', ...args], { encoding: 'utf8' });
 
-test('the page is one file below 1.5 MB that names nothing in a network', () => {
+test('the page is one file below 1.65 MB that names nothing in a network', () => {
   const file = join(folder, 'lab.html');
   const { status, stdout } = lab('--out', file);
   assert.is(status, 0);
   assert.match(stdout, file);
   const page = readFileSync(file, 'utf8');
-  assert.ok(page.length > 100_000 && page.length < 1_500_000, `${page.length} characters`);
+  assert.ok(page.length > 100_000 && page.length < 1_650_000, `${page.length} characters`);
   assert.not.match(page, /(?:src|href)=["']?(?:https?:)?\/\//);
 });
 

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { BugWatch } from '../../base/text/bug-log.js';
 import { bugText } from '../../base/text/bug-text.js';
@@ -20,11 +19,11 @@ import {
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
 import type { ScriptReply } from '../../cluster/chaos/script/script-clients.js';
 import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import { type ClusterOptions, LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
+import type { ClusterOptions } from '../../cluster/library/cluster-options.js';
 import type { Measurements } from '../../harness/load/measure.js';
 import { Observer, type Timeline } from '../../harness/observer.js';
 import { pause } from '../../harness/pause.js';
-import { SIMULATED_FIELDS } from '../../sim/cluster/series-model.js';
+import { ignoredConfigNotes, overrulingOf } from '../../sim/cluster/simulated-script.js';
 import { loadStart } from '../serve/served-nodes.js';
 import { scriptLoad } from './script-load.js';
 import { ScriptTrace } from './script-trace.js';
@@ -102,16 +101,8 @@ async function onSimulatedCluster(file: ScriptFile, settings: RunSettings): Prom
   return withSimulatedCluster(spec, async ({ handle, machine }) => {
     const ran = await runOn(handle, file, settings);
     const run = { ...ran, notes: [...ran.notes, ...ignoredConfigNotes(file)] };
-    if (run.outcome.notes.some(({ kind }) => kind === 'bug')) return run;
-    const { violation } = machine;
-    // A script may cause these two on purpose, with a disk fault or with `remove … force`.
-    if (violation !== null && violation.kind !== 'alarm' && violation.kind !== 'majority-removed')
-      return overruled(run, 'FAIL', `the nodes broke an invariant, ${violation.kind}: ${violation.message}`);
-    const result = run.outcome.failure?.result;
-    const isUnsupported = result?.kind === 'failed' && result.code === 'unsupported';
-    return isUnsupported
-      ? overruled(run, 'UNDECIDED', 'this script cannot be simulated: run it without --simulated')
-      : run;
+    const overruling = overrulingOf(run.outcome, machine);
+    return overruling === null ? run : overruled(run, overruling.verdict, overruling.why);
   });
 }
 
@@ -120,20 +111,6 @@ const overruled = (run: ScriptRun, verdict: 'FAIL' | 'UNDECIDED', why: string): 
   outcome: { ...run.outcome, ok: false, verdict },
   notes: [why, ...run.notes],
 });
-
-function ignoredConfigNotes({ config }: ScriptFile): readonly string[] {
-  const ignored = CONFIG_KEYS.filter(key => {
-    const field = fieldOfKey(key);
-    return (
-      field !== 'nodesPerServer' &&
-      !SIMULATED_FIELDS.has(field) &&
-      String(config[field]) !== String(LOCAL_CONFIG[field])
-    );
-  });
-  return ignored.length === 0
-    ? []
-    : [`the simulation ignores these keys of the config: ${ignored.join(', ')}`];
-}
 
 async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
   const { seed, keeps, onStep, signal } = settings;

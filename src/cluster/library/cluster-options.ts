@@ -117,8 +117,6 @@ export interface ClusterOptions {
   readonly testNodeEntry?: URL;
 }
 
-const NODE_ENTRY = threadEntry('node');
-
 /** Timings for nodes that run as threads of one machine. */
 export const LOCAL_CONFIG: ClusterConfig = {
   ...DEFAULT_CONFIG,
@@ -182,7 +180,7 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
       options.maxHeapMb === undefined
         ? memory
         : { ...memory, heapMb: options.maxHeapMb * nodesOfHeap, spareHeapMb: 0 },
-    nodeEntry: (options.testNodeEntry ?? NODE_ENTRY).href,
+    nodeEntry: (options.testNodeEntry ?? threadEntry('node')).href,
     threads,
     hosts,
     ...(canGrow ? { growth: growthOf(options) } : {}),

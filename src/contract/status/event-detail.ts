@@ -127,11 +127,6 @@ type ClusterDetail =
 type LabDetail =
   | { readonly code: 'caption'; readonly caption: string }
   | { readonly code: 'expectation'; readonly isMet: boolean; readonly line: string; readonly seen: string }
-  | { readonly code: 'script-passed'; readonly expectations: number }
-  | {
-      readonly code: 'script-failed';
-      readonly step: { readonly line: number; readonly command: string; readonly answer: string } | null;
-    }
   | { readonly code: 'message-dropped'; readonly message: string; readonly to: number };
 
 /** Events that only a replay derives from the trace of a node. */

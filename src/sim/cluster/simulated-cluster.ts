@@ -13,6 +13,7 @@ import { ScriptWorkload } from '../../harness/script-workload.js';
 import type { CellCluster } from '../../harness/series/cell-run.js';
 import { Machine, type MachineOptions } from '../machine/machine.js';
 import type { Plan } from '../plan/plan.js';
+import { electFirstLeader } from './simulated-script.js';
 
 export interface SimulatedSpec extends Pick<MachineOptions, 'traceFile' | 'checksEntries'> {
   readonly plan: Plan;
@@ -26,14 +27,6 @@ interface SimulatedCluster {
 
 const connectInThread: ConnectInThread = (address, timeoutMs) =>
   connect({ ...address, timeoutMs }).catch(() => null);
-
-/** Nodes that start together with equal timeouts may split their votes forever. One of them then gets a head start. */
-async function electFirstLeader({ underTest: { controls }, machine }: SimulatedCluster): Promise<void> {
-  const wait = `wait until leader within ${20 * machine.runtime.spec.config.electionTimeoutMaxMs}ms`;
-  if ((await controls.execute(wait)).ok) return;
-  await controls.execute('timeout random');
-  await controls.execute(wait);
-}
 
 /**
  * Starts a cluster, waits for its leader, and runs `work`. Until `work` ends, all timers, clocks and sockets of this thread are virtual. So `work`
@@ -74,7 +67,7 @@ export function withSimulatedCluster<Result>(
   const run = async (): Promise<Result> => {
     try {
       await runtime.start();
-      await electFirstLeader(cluster);
+      await electFirstLeader(handle, machine);
       return await work(cluster);
     } finally {
       await interpreter.close();

@@ -62,7 +62,7 @@ test('a fault of clients strikes, and a connection ends with its node', async ()
   await session.act('kill 0');
   await session.runUntil(session.nowMs + 100);
   assert.match((await pending.answer).text, /may have been executed/);
-  assert.match(await ask(session, 'n0> GET x'), /does not listen/);
+  assert.match(await ask(session, 'n0> GET x'), /node 0 is down/);
 });
 
 test('outside of its events a session leaves the clock alone', async () => {

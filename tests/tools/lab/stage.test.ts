@@ -5,44 +5,12 @@ import { CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters
 import { codeOf, momentOf } from '../../../tools/lab/experiment/link.js';
 import { KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.js';
 import { experimentWithout, RULES } from '../../../tools/lab/rules/rules.js';
-import { type Request, Stage, type StageReply } from '../../../tools/lab/session/stage.js';
+import type { Request } from '../../../tools/lab/session/stage.js';
 import { casesOf } from '../../helpers/long-form.js';
-import { experimentOf, nextRound } from './sessions.js';
+import { experimentOf } from './sessions.js';
+import { type Shown, Tab } from './tab.js';
 
 const test = suite('lab stage');
-
-type Shown = StageReply & { readonly kind: 'frame' };
-
-/** A stage with the frames that it has sent. */
-class Tab {
-  readonly frames: Shown[] = [];
-  readonly #stage = new Stage(answer => {
-    if (answer.kind === 'failed') this.#failure = answer.message;
-    if (answer.kind === 'frame') this.frames.push(answer);
-  }, nextRound);
-  #failure: string | null = null;
-
-  /** Sends all requests at once, and returns the last frame. */
-  async ask(...requests: readonly Request[]): Promise<Shown> {
-    await Promise.all(requests.map(request => this.#stage.receive(request)));
-    assert.is(this.#failure, null);
-    return this.frames.at(-1) as Shown;
-  }
-
-  get card(): unknown {
-    const stop = this.frames.findLast(({ stop }) => stop !== null)?.stop;
-    return stop?.kind === 'clients'
-      ? stop.blame.sentence
-      : stop?.kind === 'promise'
-        ? stop.violation.kind
-        : null;
-  }
-
-  /** Turns the rule on again. */
-  close(): Promise<void> {
-    return this.#stage.receive({ kind: 'open', experiment: experimentOf(), atMs: 0 });
-  }
-}
 
 const VIOLATIONS: readonly (readonly [string, Request])[] = [
   ...casesOf(RULES, 4).map(

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { parseScript, type Script } from '../../../src/cluster/chaos/script/script.js';
 import type { PaperOptions } from '../../../src/sim/paper-raft.js';
 import { drawPlan, type PlanOptions } from '../../../src/sim/plan/draw-plan.js';
 import type { Plan } from '../../../src/sim/plan/plan.js';
@@ -36,6 +35,7 @@ export interface Setting extends PaperOptions {
 }
 
 export interface Experiment {
+  /** The lines `seed` and `nodes` of a script replace these two. */
   readonly seed: number;
   readonly nodes: number;
   /** Name of the simulator's mutant whose rule the nodes break. Null: the nodes follow all rules. */
@@ -70,7 +70,7 @@ export const DEFAULT_EXPERIMENT: Experiment = {
  * Messages are slow enough to be followed by eye. The election timeout is longer in proportion, so an election needs a realistic number of messages.
  */
 const LIVE_NETWORK = { minMs: 12, meanMs: 6 };
-const SCRIPT_NETWORK = { minMs: 2, meanMs: 1 };
+const SCENE_NETWORK = { minMs: 2, meanMs: 1 };
 const TICK_MS = 50;
 const ELECTION_TICKS = 8;
 /** Number of nodes that can be added. */
@@ -80,14 +80,13 @@ const SPARES = 2;
 export const isDirected = ({ plan }: Experiment): boolean =>
   plan !== null && ('directed' in plan || 'story' in plan);
 
-/** @param setting that of the experiment's story, if it has one */
+/** Not for a script, whose plan is that of `raftkv run --simulated`. @param setting that of the experiment's story, if it has one */
 export function planOf(experiment: Experiment, setting: Setting | null): Plan {
-  const { seed, nodes, plan, script, scene } = experiment;
+  const { seed, nodes, plan, scene } = experiment;
   if (plan !== null && 'story' in plan) return storyPlan(setting ?? { nodes }, experiment);
   if (plan !== null && 'directed' in plan) return directedPlan(plan.directed, experiment);
   if (plan !== null) return 'drawn' in plan ? drawPlan(seed, plan.drawn) : plan;
-  if (scene !== null) return planOfScript(parseScript('', { nodes }), experiment);
-  if (script !== null) return planOfScript(parseScript(script, { nodes }), experiment);
+  if (scene !== null) return scenePlan(experiment);
   return faultlessPlan({
     seed,
     nodes,
@@ -133,26 +132,20 @@ function storyPlan(
   return { ...plan, nodes, spares, syncMs, ...timers };
 }
 
-/** A script has no clients other than its own commands. Its `config` settings are applied as far as the simulator supports them. */
-function planOfScript(script: Script, { seed, nodes }: Experiment): Plan {
-  const setting = (name: string): number | null => {
-    const value = Number(script.settings.find(({ key }) => key === name)?.value ?? Number.NaN);
-    return Number.isFinite(value) ? value : null;
-  };
-  const electionMs = (setting('election_timeout_start') ?? (TICK_MS * ELECTION_TICKS) / 1_000) * 1_000;
+/** A scene has no clients other than its own commands. */
+function scenePlan({ seed, nodes }: Experiment): Plan {
   return faultlessPlan({
     seed,
-    nodes: script.nodes ?? nodes,
+    nodes,
     spares: SPARES,
     tickMs: TICK_MS,
-    electionTicks: Math.max(3, Math.round(electionMs / TICK_MS)),
+    electionTicks: ELECTION_TICKS,
     safetyMs: Number.POSITIVE_INFINITY,
     syncMs: 1,
-    snapshotEntries: setting('snapshot_entries') ?? 100_000,
+    snapshotEntries: 100_000,
     tailEntries: 20,
-    messageBytes: setting('message_bytes') ?? 1024 * 1024,
     driverSettings: { limits: { largeBatchBytes: DEFAULT_DRIVER_LIMITS.largeBatchBytes } },
-    network: SCRIPT_NETWORK,
+    network: SCENE_NETWORK,
     workload: { clients: 0, operationsPerSecond: 1, registers: 0, timeoutMs: 1_500 },
   });
 }

@@ -6,12 +6,15 @@
 import type { RoleChange } from '../../../src/explain/page/recording/recording.js';
 import { Timeline } from '../../../src/explain/page/viewer/timeline.js';
 import type { Act } from '../experiment/experiment.js';
+import type { LabView } from '../session/lab-view.js';
 
 const SHORTEST_MS = 3_000;
 
 export class LiveLanes {
   readonly timeline: Timeline;
   #changes: RoleChange[] = [];
+  /** Number of changes up to the current time. The others are those of the recorded future. */
+  #past = 0;
   #marksMs: readonly number[] = [];
   /** The latest time that was shown. The user can go back, and then forward again up to this time. */
   #seenMs = 0;
@@ -22,21 +25,19 @@ export class LiveLanes {
 
   /** Removes everything after this time, because the run takes another course from here. */
   branch(atMs: number): void {
-    this.#changes = this.#changes.filter(change => change.atMs <= atMs);
+    this.#changes = this.#changes.slice(0, this.#past);
     this.#seenMs = atMs;
   }
 
   clear(): void {
-    this.branch(-1);
-    this.#seenMs = 0;
+    this.#past = 0;
+    this.branch(0);
   }
 
-  show(nowMs: number, nodes: number, changes: readonly RoleChange[], acts: readonly Act[]): void {
-    // After going back and forth, the session reports the same changes again. Only new ones are added.
-    const lastMs = this.#changes.at(-1)?.atMs ?? -1;
-    this.#changes.push(
-      ...changes.filter(({ atMs }) => atMs > lastMs || (atMs === lastMs && nowMs > this.#seenMs)),
-    );
+  show(nowMs: number, nodes: number, { before, changes }: LabView['lanes'], acts: readonly Act[]): void {
+    // After going back, the session reports the same changes again.
+    for (const [at, change] of changes.entries()) this.#changes[before + at] = change;
+    this.#past = before + changes.length;
     this.#seenMs = Math.max(this.#seenMs, nowMs);
     if (acts.length > 0 || nowMs >= this.#seenMs) this.#marksMs = acts.map(({ atMs }) => atMs);
     const times = { nowMs, endMs: this.#seenMs, lengthMs: Math.max(SHORTEST_MS, this.#seenMs) };

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { replyOnScreen } from '../../../src/explain/texts/reply-on-screen.js';
 import { DEFAULT_EXPERIMENT, type Experiment, isDirected } from '../experiment/experiment.js';
 import type { LabView } from '../session/lab-view.js';
 import type { Request, StageReply } from '../session/stage.js';
@@ -215,10 +214,8 @@ export class RunControl {
     awaited.onReached(frame);
   }
 
-  #receiveReply({ line, result, isListed }: StageReply & { readonly kind: 'said' }): void {
-    const kind = result.kind === 'done' ? 'answer' : 'refusal';
-    const text = `${line} → ${replyOnScreen(result) || 'done'}`;
-    if (!isListed) this.screen.addLine({ atMs: this.#frame?.view.atMs ?? 0, kind, node: null, text });
-    say(text);
+  #receiveReply({ reply, isListed }: StageReply & { readonly kind: 'said' }): void {
+    if (!isListed) this.screen.addLine({ atMs: this.#frame?.view.atMs ?? 0, ...reply });
+    say(reply.text);
   }
 }

@@ -15,6 +15,7 @@ const ASIDE: ReadonlySet<Request['kind']> = new Set([
   'explain-message',
   'explain-node',
   'complete',
+  'read-script',
   'mutants',
   'scenes',
 ] as const);

@@ -9,8 +9,14 @@ import type { LabView } from '../session/lab-view.js';
 const counted = (amount: number, one: string, many: string): string =>
   `${amount.toLocaleString('en-US')} ${amount === 1 ? one : many}`;
 
+const BROKEN = {
+  clients: 'not linearizable',
+  promise: 'a rule of Raft is broken',
+  bug: 'raftkv has a bug',
+};
+
 function textOf({ broken, operations, unjudged }: LabView): string {
-  if (broken !== null) return broken === 'clients' ? 'not linearizable' : 'a rule of Raft is broken';
+  if (broken !== null) return BROKEN[broken];
   if (unjudged === 'all') return 'replies are no longer judged';
   if (operations === 0) return 'no replies to check yet';
   const [first] = unjudged;

@@ -11,17 +11,20 @@ import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/stat
 import { faultOf } from '../../../src/explain/page/recorder/recorder.js';
 import type { RoleChange } from '../../../src/explain/page/recording/recording.js';
 import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.js';
+import { replyOnScreen } from '../../../src/explain/texts/reply-on-screen.js';
 import type { Violation } from '../../../src/harness/check.js';
 import type { EntryId } from '../../../src/sim/checks/violation.js';
 import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.js';
 import { isDirected } from '../experiment/experiment.js';
 import { type ClientCall, nanosecondsOf, utf8Of } from './logs/call-log.js';
+import type { EntryText } from './logs/entry-log.js';
 import type { LoggedFlight } from './logs/flight-log.js';
+import { roleOf } from './logs/lane-log.js';
 import type { LoadCall } from './logs/load-log.js';
-import { type EntryText, entriesOf, valueAt } from './logs/node-data.js';
 import type { SessionViolation } from './plan-runner.js';
 import type { SceneCard } from './scene-play.js';
-import type { LabSession } from './session.js';
+import type { ScriptEnd } from './script-play.js';
+import type { LabSession, Remark } from './session.js';
 import { storyOf } from './story/find-story.js';
 import type { ExerciseState } from './story/referee.js';
 import type { Blame } from './verdict/blame.js';
@@ -79,6 +82,9 @@ export interface Line {
 export type Stop =
   /** A guarantee between nodes was broken. */
   | { readonly kind: 'promise'; readonly violation: SessionViolation }
+  /** Every rule is on, and the nodes have broken a guarantee all the same, or have crashed. */
+  | { readonly kind: 'bug'; readonly violation: SessionViolation }
+  | ({ readonly kind: 'script' } & ScriptEnd)
   /** Clients received contradictory replies. */
   | { readonly kind: 'clients'; readonly violation: Violation; readonly blame: Blame }
   /** The scene has something to read. */
@@ -92,7 +98,8 @@ export interface LabView {
   /** Messages sent since the previous frame. */
   readonly flights: readonly LoggedFlight[];
   readonly lines: readonly Line[];
-  readonly lanes: readonly RoleChange[];
+  /** The changes of role since the previous frame, and the number of earlier ones. */
+  readonly lanes: { readonly before: number; readonly changes: readonly RoleChange[] };
   readonly operations: number;
   /** The keys that the checker has stopped judging. */
   readonly unjudged: KeySet;
@@ -108,7 +115,7 @@ export interface LabView {
   readonly exercise: ExerciseState | null;
   readonly traceHash: string;
   /** The worst damage so far. It depends only on the run and the time, so sender and reader of a link see the same verdict. */
-  readonly broken: 'clients' | 'promise' | null;
+  readonly broken: 'clients' | 'promise' | 'bug' | null;
   /** Differs between two runs whose events or verdicts differ. */
   readonly fingerprint: string;
   /** Numbers of the messages that the user has dropped. */
@@ -141,6 +148,7 @@ const NOTHING: Known = {
 };
 const TIMER_STEPS = 6;
 const MAX_CALLS = 12;
+const MAX_VALUE = 12;
 
 /** Returns whether the second word of a command is the key of a string. */
 const isKeyCommand = ([name = '', key]: readonly string[]): boolean =>
@@ -148,9 +156,6 @@ const isKeyCommand = ([name = '', key]: readonly string[]): boolean =>
 
 export class Projector {
   readonly #session: LabSession;
-  /** The last known state of each node, shown while the node is down. */
-  readonly #known = new Map<number, Known>();
-  readonly #entries = new Map<number, readonly EntryText[]>();
   /** The calls whose reply is already in the list of events. */
   readonly #listed = new WeakSet<ClientCall>();
   readonly #isPaperRaft: boolean;
@@ -160,6 +165,8 @@ export class Projector {
   #lastFlight = 0;
   #lastLine = 0;
   #exclusionsListed = 0;
+  #remarksListed = 0;
+  #changesShown = 0;
 
   constructor(session: LabSession) {
     this.#session = session;
@@ -168,18 +175,15 @@ export class Projector {
     this.#isScene = experiment.scene !== null;
     this.#isPaperRaft = story !== null;
     this.#hasTimers = !isDirected(experiment) || story?.setting.hasTimers === true;
-    // A node that is down is shown with its last state, which may be newer than the last frame.
-    session.onCrash = node => void this.#nodeOf(node, null, []);
   }
 
   frame(): LabView {
-    const { simulation, flights, verdict, leaders } = this.#session;
+    const { simulation, flights, verdict, leaders, lanes, broken } = this.#session;
     const since = this.#lastFlight;
     this.#lastFlight = flights.count;
     const view = this.view();
-    for (const { node, role, term } of view.nodes) this.#session.lanes.note(view.atMs, node, role, term);
-    const broken =
-      verdict.violation !== null ? 'clients' : this.#session.violation !== null ? 'promise' : null;
+    const before = this.#changesShown;
+    this.#changesShown = lanes.changes.length;
     return {
       view,
       broken,
@@ -189,7 +193,7 @@ export class Projector {
         .since(since)
         .filter(({ kind, isLost }) => !this.#isScene || kind !== 'PreVote' || !isLost),
       lines: this.#lines(),
-      lanes: this.#session.lanes.take(),
+      lanes: { before, changes: lanes.changes.slice(before) },
       operations: verdict.operations,
       unjudged: verdict.unjudged === 'all' ? 'all' : verdict.unjudged.map(utf8Of),
       checks: simulation.machine.checks,
@@ -237,7 +241,8 @@ export class Projector {
 
   /** A directed scene marks nothing until a client is misled, because its captions explain the way there. */
   #violatedEntries(): readonly EntryId[] {
-    const violatedEntries = this.#session.machine.violation?.entries ?? [];
+    const violatedEntries =
+      this.#session.violation === null ? [] : (this.#session.machine.violation?.entries ?? []);
     return violatedEntries.length > 0 && isDirected(this.#session.experiment) ? [] : violatedEntries;
   }
 
@@ -252,13 +257,10 @@ export class Projector {
   }
 
   #nodeOf(node: SimulatedNode, key: string | null, progress: RaftStatus['progress']): LiveNode {
-    const { index, life, driver } = node;
+    const { index, driver, running } = node;
     const raft = driver?.status().raft ?? null;
-    if (raft !== null) this.#known.set(index, raft);
-    if (raft !== null && driver !== null)
-      this.#entries.set(index, entriesOf(driver, raft.lastIndex, raft.tailTerms));
     const followed = raft?.role === 'leader' ? undefined : progress.find(follower => follower.node === index);
-    const known = this.#known.get(index) ?? NOTHING;
+    const known = raft ?? running?.status().raft ?? this.#session.lastStates.get(index) ?? NOTHING;
     const { lastIndex, tailTerms } = known;
     const shape = tailTerms.flatMap((term, at) =>
       at > 0 && tailTerms[at - 1] === term ? [] : [lastIndex - tailTerms.length + 1 + at, term],
@@ -268,14 +270,7 @@ export class Projector {
     const timeoutLeft = isWaiting ? Math.max(0, 1 - raft.electionElapsedMs / raft.electionTimeoutMs) : null;
     return {
       node: index,
-      role:
-        life === 'up'
-          ? (raft?.role ?? 'starting')
-          : life === 'paused'
-            ? 'paused'
-            : life === 'lost'
-              ? 'faulty'
-              : 'down',
+      role: roleOf(node),
       term: known.term,
       vote: known.vote,
       first: Math.max(known.firstIndex, lastIndex - tailTerms.length + 1),
@@ -296,7 +291,7 @@ export class Projector {
         node: index,
         state: this.#session.machine.runtime.supervisor.describe(index).state,
       }),
-      entries: this.#entries.get(index) ?? [],
+      entries: this.#session.entries.newest(index, lastIndex, tailTerms),
       value: key === null ? null : valueAt(node, key),
       progress: followed === undefined ? null : { match: followed.match, next: this.#nextOf(followed) },
     };
@@ -357,7 +352,9 @@ export class Projector {
       .flatMap(event => lineOf(event, event.atMs - startedAtMs) ?? []);
     const exclusions = this.#session.exclusions.slice(this.#exclusionsListed);
     this.#exclusionsListed += exclusions.length;
-    return [...events, ...exclusions.map(exclusionLine), ...this.#replies()].sort(
+    const remarks = this.#session.remarks.slice(this.#remarksListed);
+    this.#remarksListed += remarks.length;
+    return [...events, ...exclusions.map(exclusionLine), ...remarks.map(remarkLine), ...this.#replies()].sort(
       (one, other) => one.atMs - other.atMs,
     );
   }
@@ -391,6 +388,40 @@ function withFaultsFirst(events: readonly ClusterEvent[]): readonly ClusterEvent
     }
   }
   return ordered;
+}
+
+/** Returns the value in the node's own state machine as a short text, or null if the node cannot tell now. */
+function valueAt({ machine }: SimulatedNode, key: string): string | null {
+  if (machine === null || machine.isWithinEntry) return null;
+  // A `GET` would count as a hit, and change the next random reply of the node.
+  const value = machine.inspect(0).peek(key)?.value;
+  if (value === undefined) return '–';
+  if (typeof value !== 'string') return '(no string)';
+  const text = utf8Of(value.slice(0, 4 * MAX_VALUE));
+  return text.length <= MAX_VALUE ? text : `${text.slice(0, MAX_VALUE - 1)}…`;
+}
+
+function remarkLine(remark: Remark): Line {
+  const { atMs } = remark;
+  switch (remark.kind) {
+    case 'reply':
+      return { atMs, ...replyLine(remark) };
+    case 'script': {
+      const text = [remark.heading, ...remark.lines].join(' ');
+      return { atMs, kind: remark.verdict === 'PASS' ? 'leader' : 'alarm', node: null, text };
+    }
+    case 'resent': {
+      const { node, commands, deleted, applied } = remark;
+      const write = commands.map(([name = '', ...words]) => [name.toUpperCase(), ...words].join(' '));
+      const text = `sent ${utf8Of(write.join(', '))} again, to the new leader. The first entry of this write, ${deleted.index} of term ${deleted.term}, was deleted. The write took effect as entry ${applied.index} of term ${applied.term}.`;
+      return { atMs, kind: 'resent', node, text };
+    }
+  }
+}
+
+export function replyLine({ line, result }: Pick<Remark & { kind: 'reply' }, 'line' | 'result'>) {
+  const text = `${line} → ${replyOnScreen(result) || 'done'}`;
+  return { kind: result.kind === 'done' ? 'answer' : 'refusal', node: null, text };
 }
 
 function exclusionLine({ atMs, keys, command }: Exclusion): Line {

@@ -58,6 +58,8 @@ export class RedisConsole {
       node === null
         ? (group.leader() ?? group.nodes.find(({ driver }) => driver !== null))
         : group.nodes[node];
+    if (node === null && target === undefined)
+      return Promise.resolve({ kind: 'failed', code: 'node-down', text: 'no node is running' });
     if (target === undefined || target.life === 'idle')
       return Promise.resolve({ kind: 'failed', code: 'bad-node', text: `there is no node ${node}` });
     const line = this.#lines.get(target.index) ?? this.#open(target.index);
@@ -65,7 +67,7 @@ export class RedisConsole {
       return Promise.resolve({
         kind: 'failed',
         code: 'node-down',
-        text: `node ${target.index} does not listen`,
+        text: `node ${target.index} is ${target.life === 'paused' ? 'paused' : 'down'}`,
       });
     return new Promise(resolve => {
       const record = this.#calls.begin(target.index, words);

@@ -1,46 +1,67 @@
 /**
- * Runs a chaos script in virtual time. Waiting takes no real time, and the same seed produces the same run.
+ * Plays a chaos script as `raftkv run --simulated` does, and notes its captions and expectations for the page.
  *
  * @module
  */
-import type { Interpreter } from '../../../src/cluster/chaos/interpreter.js';
+import { plainCount } from '../../../src/base/text/count.js';
 import { commentsOf } from '../../../src/cluster/chaos/script/comments.js';
-import { runScript, type ScriptReport } from '../../../src/cluster/chaos/script/run-script.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import type { EventDetail } from '../../../src/contract/status/event-detail.js';
-import type { VirtualTime } from '../../../src/sim/machine/virtual-time.js';
+import { failureLines, noteText } from '../../../src/cluster/chaos/script/outcome-text.js';
+import {
+  runOnCluster,
+  type ScriptCluster,
+  type ScriptOutcome,
+} from '../../../src/cluster/chaos/script/run-on-cluster.js';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
+import {
+  electFirstLeader,
+  ignoredConfigNotes,
+  overrulingOf,
+} from '../../../src/sim/cluster/simulated-script.js';
+import type { Machine } from '../../../src/sim/machine/machine.js';
 
-export interface ScriptEvents {
-  /** Gets the captions, the results of expectations, and the result of the script. */
-  readonly emit: (detail: EventDetail) => void;
+export interface ScriptEnd extends Pick<ScriptOutcome, 'verdict' | 'elapsedMs'> {
+  readonly heading: string;
+  /** The line that failed with its answer, and the notes on the verdict. */
+  readonly lines: readonly string[];
 }
 
 /** Resolves when the script has ended or failed. The caller must run events in the meantime. */
 export async function playScript(
-  text: string,
-  nodes: number,
-  interpreter: Interpreter,
-  time: VirtualTime,
-  { emit }: ScriptEvents,
-): Promise<ScriptReport> {
-  const comments = commentsOf(text);
-  if (comments.head !== '') emit({ code: 'caption', caption: comments.head });
-  const report = await runScript(parseScript(text, { nodes }), {
-    execute: line => interpreter.execute(line, 'script'),
-    sleep: time.sleep,
-    now: time.now,
+  file: ScriptFile,
+  cluster: ScriptCluster,
+  machine: Machine,
+): Promise<ScriptEnd> {
+  const { control, plan } = machine;
+  const comments = commentsOf(file.text);
+  if (comments.head !== '') control.note({ code: 'caption', caption: comments.head });
+  await electFirstLeader(cluster, machine);
+  const outcome = await runOnCluster(cluster, file, {
+    seed: plan.seed,
+    // A page has no files, so the interpreter itself answers `upload` and `record`.
+    execute: cluster.execute,
     onBegin: line => {
       const caption = comments.byLine.get(line);
-      if (caption !== undefined) emit({ code: 'caption', caption });
+      if (caption !== undefined) control.note({ code: 'caption', caption });
     },
-    onStep: step => {
-      const { action, result, command } = step;
+    onStep: ({ action, result, command }) => {
       const isMet = result.kind === 'done' && result.hasFailed !== true;
-      if (action.kind === 'expect') emit({ code: 'expectation', isMet, line: command, seen: result.text });
+      if (action.kind === 'expect')
+        control.note({ code: 'expectation', isMet, line: command, seen: result.text });
     },
   });
-  const { ok, expectations, failure } = report;
-  const step = failure && { line: failure.line, command: failure.command, answer: failure.result.text };
-  emit(ok ? { code: 'script-passed', expectations } : { code: 'script-failed', step });
-  return report;
+  const { failure, notes, expectations, elapsedMs } = outcome;
+  const overruling = overrulingOf(outcome, machine);
+  const { verdict } = overruling ?? outcome;
+  const headings = {
+    PASS: `The script holds: ${plainCount(expectations, 'expectation')}.`,
+    FAIL: 'The script failed.',
+    UNDECIDED: 'The script is undecided.',
+  };
+  const lines = [
+    ...(failure === null ? [] : failureLines(failure)),
+    ...(overruling === null ? [] : [overruling.why]),
+    ...notes.map(noteText),
+    ...ignoredConfigNotes(file),
+  ];
+  return { verdict, elapsedMs, heading: headings[verdict], lines };
 }

@@ -7,13 +7,13 @@
  */
 
 import { createInterpreter, type Interpreter } from '../../../src/cluster/chaos/interpreter.js';
-import type { ScriptReport } from '../../../src/cluster/chaos/script/run-script.js';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
 import type { ClusterControl } from '../../../src/cluster/control/cluster-control.js';
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import type { EventDetail } from '../../../src/contract/status/event-detail.js';
+import type { RaftStatus } from '../../../src/contract/status/status.js';
+import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
 import { trueUnixMs } from '../../../src/sim/event-queue.js';
 import type { Machine } from '../../../src/sim/machine/machine.js';
-import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.js';
 import type { NextRound, VirtualTime } from '../../../src/sim/machine/virtual-time.js';
 import { Patches } from '../../../src/sim/mutants/mutant.js';
 import { installPaperRaft } from '../../../src/sim/paper-raft.js';
@@ -22,11 +22,12 @@ import type { TraceEvent } from '../../../src/store/node/trace/trace.js';
 import type { Facts } from '../essay/story.js';
 import { exerciseOf } from '../exercises/exercises.js';
 import { type Act, type Experiment, isDirected, planOf } from '../experiment/experiment.js';
-import { actionOf, droppedMessage } from './act-kinds.js';
+import { actionOf, droppedMessage, isLoggedFault } from './act-kinds.js';
 import { BackgroundLoad } from './background-load.js';
 import { watchLogDamage } from './damage/log-damage.js';
 import { labControl } from './lab-control.js';
 import { CallLog } from './logs/call-log.js';
+import { EntryLog, type ResentWrite } from './logs/entry-log.js';
 import { FlightLog } from './logs/flight-log.js';
 import { LaneLog } from './logs/lane-log.js';
 import { LoadLog } from './logs/load-log.js';
@@ -34,7 +35,8 @@ import { PlanRunner, type SessionViolation } from './plan-runner.js';
 import { RedisConsole } from './redis-console.js';
 import { redisLineOf } from './redis-line.js';
 import { mustBeRead, playScene, type Scene, type SceneCard, sceneOf } from './scene-play.js';
-import { playScript } from './script-play.js';
+import { readScriptText } from './script-file.js';
+import { playScript, type ScriptEnd } from './script-play.js';
 import { SimulatedWorkload } from './simulated-workload.js';
 import { Director } from './story/director.js';
 import { factsOf } from './story/facts.js';
@@ -46,6 +48,13 @@ import { TypedCalls } from './verdict/typed-calls.js';
 
 /** Number of time steps per millisecond for actions. Rounded times keep links short and replays exact. */
 const TIME_PARTS = 10;
+
+/** What the list of events has beside the events of the cluster and the replies to Redis commands. */
+export type Remark = { readonly atMs: number } & (
+  | { readonly kind: 'reply'; readonly line: string; readonly result: CommandResult }
+  | ({ readonly kind: 'resent' } & ResentWrite)
+  | ({ readonly kind: 'script' } & ScriptEnd)
+);
 
 export interface SessionOptions {
   readonly nextRound: NextRound;
@@ -61,14 +70,16 @@ export class LabSession {
   readonly calls: CallLog;
   readonly load: LoadLog;
   readonly lanes = new LaneLog();
+  readonly entries: EntryLog;
+  readonly remarks: Remark[] = [];
+  /** The state of each node when it last went down. */
+  readonly lastStates = new Map<number, RaftStatus>();
   readonly control: ClusterControl;
   readonly time: VirtualTime;
   /** Null unless the experiment has a story. */
   readonly director: Director | null;
   /** Null unless the experiment is an exercise. */
   readonly referee: Referee | null;
-  /** Called just before a node crashes. */
-  onCrash: ((node: SimulatedNode) => void) | null = null;
   readonly #experiment: Experiment;
   readonly #acts: Act[] = [];
   readonly #patches = new Patches();
@@ -81,7 +92,7 @@ export class LabSession {
   readonly #happened = new Set<string>();
   #leaders = 0;
   #kills = 0;
-  #report: ScriptReport | null = null;
+  #report: ScriptEnd | null = null;
   #card: SceneCard | null = null;
   #cardsToRead = 0;
 
@@ -90,10 +101,14 @@ export class LabSession {
     this.#experiment = experiment;
     const story = storyOf(experiment);
     const scene = experiment.scene === null ? null : sceneOf(experiment.scene);
+    const file = experiment.script === null ? null : readScriptText(experiment.script, experiment.nodes);
     const mutant = mutantOf(experiment);
     if (story !== null) installPaperRaft(this.#patches, story.setting);
     if (mutant) this.#patches.installMutant(mutant);
-    const plan = planOf(experiment, story?.setting ?? null);
+    const plan =
+      file === null
+        ? planOf(experiment, story?.setting ?? null)
+        : { ...scriptPlan(file, file.script.seed ?? experiment.seed), safetyMs: Number.POSITIVE_INFINITY };
     const showsDamage = mutant !== null || story !== null;
     const simulation = new Simulation(plan, {
       judgesSteps: !showsDamage,
@@ -112,16 +127,14 @@ export class LabSession {
         this.#observe(index, event);
         options.onTrace?.(index, event);
       },
-      turned: ({ index, driver }) => {
-        if (driver?.role === 'candidate') this.lanes.note(this.nowMs, index, 'candidate');
-      },
-      ending: node => {
-        if (node.life === 'removed') return;
-        this.onCrash?.(node);
-        this.#kills += 1;
-        this.lanes.note(this.nowMs, node.index, 'down');
+      ending: ({ index, life, running }) => {
+        if (running !== null) this.lastStates.set(index, running.status().raft);
+        if (life !== 'removed') this.#kills += 1;
       },
     });
+    this.entries = new EntryLog(machine, write =>
+      this.remarks.push({ kind: 'resent', atMs: this.nowMs, ...write }),
+    );
     const isPlanned = experiment.plan !== null && !isDirected(experiment);
     const isScripted = experiment.script !== null || experiment.scene !== null;
     this.#checker = new LiveChecker(time.now);
@@ -130,13 +143,16 @@ export class LabSession {
     this.#console = new RedisConsole(machine, this.calls, this.#typed, message =>
       this.control.note({ code: 'unrequested-reply', message }),
     );
-    this.load = new LoadLog(machine, this.#checker);
+    this.load = new LoadLog(machine, this.#checker, this.entries);
     simulation.load.listener = this.load;
     const load = experiment.rule === null ? 'registers' : 'mixed';
     this.background =
       experiment.plan === null && !isScripted ? new BackgroundLoad(machine, load, this.load) : null;
     this.flights = new FlightLog(machine);
-    this.control = labControl(machine, { time, flights: this.flights, terms: this.#terms });
+    this.control =
+      file !== null
+        ? machine.control
+        : labControl(machine, { time, flights: this.flights, terms: this.#terms });
     const workload = new SimulatedWorkload(machine);
     this.#interpreter = createInterpreter(this.control, {
       seed: plan.seed,
@@ -144,16 +160,14 @@ export class LabSession {
       sleep: time.sleep,
       openWorkload: async () => workload,
     });
-    this.#runner = new PlanRunner(simulation, () => this.#acts.length === 0);
+    this.#runner = new PlanRunner(simulation, () => isPlanned && this.#acts.length === 0);
     const exercise = exerciseOf(experiment);
     const facts = (): Facts => this.facts;
     this.director = story && new Director(story, { queue, facts, execute: line => void this.#run(line) });
     this.referee = exercise === undefined ? null : new Referee(exercise, queue, facts);
     // The nodes start first.
-    queue.after(0, () => {
-      if (experiment.script !== null) this.#playScript(experiment.script, plan.nodes);
-      if (scene !== null) this.#playScene(scene);
-    });
+    if (scene !== null) queue.after(0, () => this.#playScene(scene));
+    if (file !== null) queue.after(0, () => void this.#playScript(file).catch(machine.failWith));
   }
 
   #playScene(scene: Scene): void {
@@ -178,15 +192,18 @@ export class LabSession {
     return this.#cardsToRead;
   }
 
-  #playScript(text: string, nodes: number): void {
-    const emit = (detail: EventDetail): void => this.control.note(detail);
-    void playScript(text, nodes, this.#interpreter, this.time, { emit }).then(report => {
-      this.#report = report;
-    });
+  async #playScript(file: ScriptFile): Promise<void> {
+    await this.simulation.started;
+    const cluster = {
+      execute: this.#interpreter.execute.bind(this.#interpreter),
+      status: async () => this.control.status(),
+    };
+    this.#report = await playScript(file, cluster, this.machine);
+    this.remarks.push({ kind: 'script', atMs: this.nowMs, ...this.#report });
   }
 
   /** Result of the experiment's script. Null if there is no script, or if it is still running. */
-  get report(): ScriptReport | null {
+  get report(): ScriptEnd | null {
     return this.#report;
   }
 
@@ -206,6 +223,13 @@ export class LabSession {
 
   get violation(): SessionViolation | null {
     return this.#runner.violation;
+  }
+
+  /** The worst damage so far. If every rule is on, only a bug of raftkv can break a guarantee between nodes. */
+  get broken(): 'clients' | 'promise' | 'bug' | null {
+    if (this.verdict.violation !== null) return 'clients';
+    if (this.violation === null) return null;
+    return this.#experiment.rule === null ? 'bug' : 'promise';
   }
 
   get verdict(): LiveVerdict {
@@ -256,7 +280,14 @@ export class LabSession {
 
   /** Runs events up to a time. Stops early when `isEnough`, which is called after each event, returns true. */
   runUntil(untilMs: number, isEnough: () => boolean = () => false): Promise<void> {
-    return this.#runner.runUntil(untilMs, isEnough);
+    return this.#runner.runUntil(untilMs, () => {
+      this.#noteRoles();
+      return isEnough();
+    });
+  }
+
+  #noteRoles(): void {
+    this.lanes.note(this.nowMs, this.machine.group.nodes, this.#terms);
   }
 
   /** Repeats recorded actions up to a time, and stops there. */
@@ -271,18 +302,21 @@ export class LabSession {
       if (isEnough?.() === true) return;
       void this.#execute(act);
       await this.time.settle();
+      this.#noteRoles();
     }
     await this.runUntil(untilMs, isEnough);
   }
 
-  /** Executes a command now. The reply may need time to pass: for example, a write must first be acknowledged. */
+  /** Executes a command now, unless an exercise does not allow it. The reply may need time to pass: for example, a write must first be acknowledged. */
   act(typed: string): Promise<{ readonly answer: Promise<CommandResult> }> {
     const line = this.referee === null ? typed : asMove(typed);
     return this.time.within(async () => {
-      const atMs = Math.ceil(this.nowMs * TIME_PARTS) / TIME_PARTS;
+      const parts = Math.round(this.nowMs * TIME_PARTS);
+      const atMs = (parts / TIME_PARTS < this.nowMs ? parts + 1 : parts) / TIME_PARTS;
       await this.runUntil(atMs);
       const answer = this.#refused({ atMs, line }) ?? this.#execute({ atMs, line });
       await this.time.settle();
+      this.#noteRoles();
       return { answer };
     });
   }
@@ -302,7 +336,15 @@ export class LabSession {
     }
     this.referee?.count(act);
     this.director?.stop();
-    return this.#run(act.line);
+    const { line } = act;
+    const callsBefore = this.calls.calls.length;
+    const answer = this.#run(line);
+    const isCall = this.calls.calls.length > callsBefore;
+    void answer.then(result => {
+      const isListed = isCall || (result.kind !== 'invalid' && isLoggedFault(line));
+      if (!isListed) this.remarks.push({ kind: 'reply', atMs: this.nowMs, line, result });
+    });
+    return answer;
   }
 
   #run(line: string): Promise<CommandResult> {
@@ -341,7 +383,6 @@ export class LabSession {
 
   #observe(node: number, event: TraceEvent): void {
     this.#happened.add(event.ev);
-    this.lanes.observe(this.nowMs, node, event);
     if (event.ev === 'leader') this.#leaders += 1;
     if (event.ev === 'term' || event.ev === 'start') this.#terms.set(node, event.term);
   }

@@ -4,10 +4,10 @@
  * @module
  */
 
+import { isBug } from '../../../src/base/text/bug.js';
 import { messageOf } from '../../../src/base/text/errors.js';
 import { InvalidValue } from '../../../src/base/text/invalid-value.js';
 import { type Completion, complete } from '../../../src/cluster/chaos/language/complete.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import { SCENES } from '../../../src/explain/tour/scenes.js';
 import type { NextRound } from '../../../src/sim/machine/virtual-time.js';
 import { MUTANTS } from '../../../src/sim/mutants/mutants.js';
@@ -16,13 +16,13 @@ import { exerciseOf } from '../exercises/exercises.js';
 import { type Act, type Experiment, isDirected } from '../experiment/experiment.js';
 import { KNOWN_SEEDS } from '../rules/known-seeds.js';
 import { experimentWithMutant } from '../rules/mutant-experiment.js';
-import { isLoggedFault } from './act-kinds.js';
 import { type Checked, checkText } from './check-text.js';
 import { explainFlight, explainOne } from './explain.js';
-import { type LabView, Projector, type Stop } from './lab-view.js';
+import { type LabView, type Line, Projector, replyLine, type Stop } from './lab-view.js';
 import { isQuiet } from './logs/flight-log.js';
 import { type Playback, recordPlayback } from './playback.js';
 import { redisLineOf, redisNames } from './redis-line.js';
+import { readScriptText } from './script-file.js';
 import { LabSession } from './session.js';
 import { asMove } from './story/referee.js';
 
@@ -43,11 +43,13 @@ export type Request =
   /** `card` is the next caption of a scene. */
   | { readonly kind: 'step'; readonly to: 'message' | 'election' | 'card' }
   | { readonly kind: 'back'; readonly to: 'message' | 'election' }
-  /** `node` receives the line if it is a Redis command. Default: the leader. */
+  /** `node` receives the line if it is a Redis command, and if that node is running. Default: the leader. */
   | { readonly kind: 'act'; readonly line: string; readonly node?: number }
   | { readonly kind: 'explain-message'; readonly id: number }
   | { readonly kind: 'explain-node'; readonly node: number }
   | { readonly kind: 'complete'; readonly line: string }
+  /** Looks for mistakes in a script. The open experiment goes on. */
+  | { readonly kind: 'read-script'; readonly text: string }
   /** Checks a history that does not belong to the session. */
   | { readonly kind: 'check'; readonly text: string; readonly initial: string | null };
 
@@ -78,13 +80,9 @@ export type StageReply =
       /** Progress (0–1) of a longer replay. */
       readonly progress: number;
     }
-  /** `isListed`: the list of events of the frames contains this reply, or the fault that the line has caused. */
-  | {
-      readonly kind: 'said';
-      readonly line: string;
-      readonly result: CommandResult;
-      readonly isListed: boolean;
-    }
+  /** The reply to an action. `isListed`: the frames contain this reply, or the fault that the action has caused. */
+  | { readonly kind: 'said'; readonly reply: Omit<Line, 'atMs'>; readonly isListed: boolean }
+  | { readonly kind: 'script-read'; readonly text: string; readonly mistakes: string | null }
   | { readonly kind: 'film'; readonly chapter: string; readonly on: Playback; readonly off: Playback | null }
   /** Describes the event at which a step stopped. */
   | { readonly kind: 'told'; readonly text: string }
@@ -114,9 +112,24 @@ const otherRules = (): readonly OtherRule[] =>
     source,
   }));
 
-/** Adds the selected node to a Redis command that names no node. */
-const placed = (line: string, node: number | undefined): string =>
-  node !== undefined && redisLineOf(line)?.node === null ? `n${node}> ${line}` : line;
+/** Adds the selected node to a Redis command that names no node, unless that node is down or paused. */
+const placed = (line: string, node: number | undefined, { machine }: LabSession): string =>
+  node !== undefined && machine.group.nodes[node]?.life === 'up' && redisLineOf(line)?.node === null
+    ? `n${node}> ${line}`
+    : line;
+
+/** It does not record a bug, because the simulated machine would then count it as a crash of a node. */
+const failureText = (error: unknown): string =>
+  `${isBug(error, 'unexpected') ? 'raftkv has a bug: ' : ''}${messageOf(error)}`;
+
+function mistakesIn(script: string): string | null {
+  try {
+    readScriptText(script);
+    return null;
+  } catch (error) {
+    return failureText(error);
+  }
+}
 
 export class Stage {
   readonly #post: (answer: StageReply) => void;
@@ -147,7 +160,7 @@ export class Stage {
       try {
         await this.#handle(request);
       } catch (error) {
-        this.#post({ kind: 'failed', message: messageOf(error) });
+        this.#post({ kind: 'failed', message: failureText(error) });
       }
     });
     return this.#last;
@@ -188,7 +201,7 @@ export class Stage {
         return;
       case 'act':
         await this.#act(
-          placed(this.#open.referee === null ? request.line : asMove(request.line), request.node),
+          placed(this.#open.referee === null ? request.line : asMove(request.line), request.node, this.#open),
         );
         return;
       case 'explain-message':
@@ -205,13 +218,16 @@ export class Stage {
         this.#post({ kind: 'completed', line, completion: { start, words: [...words, ...more] } });
         return;
       }
+      case 'read-script':
+        this.#post({ kind: 'script-read', text: request.text, mistakes: mistakesIn(request.text) });
+        return;
       case 'check':
         this.#post({ kind: 'checked', checked: checkText(request.text, request.initial) });
     }
   }
 
   get #open(): LabSession {
-    if (this.#session === null) throw new Error('no experiment is open');
+    if (this.#session === null) throw new InvalidValue('no experiment is open');
     return this.#session;
   }
 
@@ -354,13 +370,10 @@ export class Stage {
     const session = this.#open;
     // A new action changes the course of the run, so the recorded later actions are discarded.
     this.#future = [];
-    const before = session.calls.calls.length;
+    const before = session.actCount;
     const { answer } = await session.act(line);
-    const isCall = session.calls.calls.length > before;
-    void answer.then(result => {
-      const isListed = isCall || (result.kind !== 'invalid' && isLoggedFault(line));
-      this.#post({ kind: 'said', line, result, isListed });
-    });
+    const isListed = session.actCount > before;
+    void answer.then(result => this.#post({ kind: 'said', reply: replyLine({ line, result }), isListed }));
     // Runs the events that the action causes at once. The replay of a link to this moment runs them as well.
     await this.#replay(session.nowMs);
     this.#show(false, 1);
@@ -368,15 +381,17 @@ export class Stage {
 
   /** Returns the reason to stop, if there is a new one. Each kind is reported only once, so that the user can continue. */
   #newStop(): Stop | null {
-    const { violation, verdict, blame, hasEnded, cardsToRead, referee } = this.#open;
+    const { violation, verdict, blame, hasEnded, cardsToRead, referee, broken, report } = this.#open;
+    if (violation !== null && broken === 'bug' && !this.#shown.has('bug')) return { kind: 'bug', violation };
     // The card of an exercise explains its goal, which is often a damage.
     if (referee !== null && referee.state.result !== 'open' && !this.#shown.has('goal'))
       return { kind: 'goal' };
     if (verdict.violation !== null && blame !== null && !this.#shown.has('clients'))
       return { kind: 'clients', violation: verdict.violation, blame };
     // Misled clients are the worse damage, so a broken promise does not replace their card.
-    if (violation !== null && blame === null && !this.#shown.has('promise'))
+    if (violation !== null && broken === 'promise' && !this.#shown.has('promise'))
       return { kind: 'promise', violation };
+    if (report !== null && !this.#shown.has('script')) return { kind: 'script', ...report };
     if (hasEnded && !this.#shown.has('end')) return { kind: 'end' };
     return cardsToRead > this.#cardsShown ? { kind: 'card' } : null;
   }

@@ -54,7 +54,9 @@ export function readScripts(paths: readonly string[], options: ReadOptions): rea
   const mistakes: string[] = [];
   for (const path of paths.map(scriptFileOf).flatMap(scriptsAt)) {
     try {
-      files.push(readScript(path, options));
+      const file = scriptOfText(path, readText(path), options);
+      checkMatrices(file.script.statements, path, file.nodes);
+      files.push(file);
     } catch (error) {
       if (!(error instanceof UnusableFile)) throw error;
       mistakes.push(error.message);
@@ -74,13 +76,12 @@ const scriptsAt = (path: string): readonly string[] => {
   return scripts.sort().map(name => join(path, name));
 };
 
-const readScript = (path: string, options: ReadOptions): ScriptFile => {
-  const text = readText(path);
+/** Reads no file. @throws UnusableFile with all mistakes, ConfigError with the line in the script */
+export const scriptOfText = (path: string, text: string, options: ReadOptions): ScriptFile => {
   try {
     const nodes = nodesOf(path, text, options);
     const script = parseScript(text, { nodes, anyMessage: options.anyMessage ?? false });
     if (!hasCommands(script)) throw new UnusableFile(`${nameOfFile(path)}: the file contains no commands`);
-    checkMatrices(script.statements, path, nodes);
     return {
       path,
       text,

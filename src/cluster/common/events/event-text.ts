@@ -189,12 +189,6 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     ({ isMet }) => (isMet ? 'command' : 'alarm'),
     ({ isMet, line, seen }) => `${isMet ? '✓' : '✗'} ${line}: ${seen}`,
   ],
-  'script-passed': ['leader', ({ expectations }) => `The script holds: ${expectations} expectations.`],
-  'script-failed': [
-    'alarm',
-    ({ step }) =>
-      `The script failed${step === null ? '' : `: line ${step.line}, ${step.command}: ${step.answer}`}`,
-  ],
   'message-dropped': ['fault', ({ message: kind, to }) => `loses its ${kind} to n${to}`],
   'unrequested-reply': ['kv', message],
 

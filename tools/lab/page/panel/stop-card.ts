@@ -1,5 +1,5 @@
 /**
- * Explains why time has stopped: a guarantee was broken, or a plan has ended.
+ * Explains why time has stopped: a guarantee was broken, or a plan or a script has ended.
  *
  * @module
  */
@@ -51,6 +51,23 @@ export function stopCard(
         goOn,
         html('h2', {}, `Broken: ${PROMISES[stop.violation.kind] ?? 'a promise between nodes'}`),
         html('p', {}, foreignText(stop.violation.message.split('\n', 1)[0] ?? '')),
+      );
+    case 'bug':
+      return html(
+        'div',
+        { class: 'card bad', role: 'alert' },
+        goOn,
+        html('h2', {}, 'raftkv has a bug'),
+        html('p', {}, 'Every rule is on, so this must not happen. Share makes a link for a bug report.'),
+        html('p', {}, foreignText(stop.violation.message.split('\n', 1)[0] ?? '')),
+      );
+    case 'script':
+      return html(
+        'div',
+        { class: stop.verdict === 'FAIL' ? 'card bad' : 'card', role: 'status' },
+        goOn,
+        html('h2', {}, stop.heading),
+        ...stop.lines.map(line => html('p', {}, foreignText(line))),
       );
     case 'end':
       return html('div', { class: 'card', role: 'status' }, html('p', {}, 'This run has come to its end.'));

@@ -65,8 +65,21 @@ export class FlightLog {
       const shown = this.#delayed.get(tag)?.shift();
       if (this.#delayed.get(tag)?.length === 0) this.#delayed.delete(tag);
       if (shown === undefined) this.#add(flight);
+      else if (shown.arrivesMs !== null) this.#correct(shown, flight.arrivesMs);
       return shown ?? flight;
     };
+  }
+
+  /** Gives a delayed message the time of arrival that the network has drawn. Its earlier time was an estimate, which must not change the run. */
+  #correct(wired: Flight, arrivesMs: number | null): void {
+    wired.arrivesMs = arrivesMs;
+    const at = this.#flights.findLastIndex(flight => this.#wired.get(flight) === wired);
+    const flight = this.#flights[at];
+    if (flight === undefined) return;
+    const corrected = { ...flight, arrivesMs: arrivesMs ?? flight.arrivesMs, isLost: arrivesMs === null };
+    this.#flights[at] = corrected;
+    this.#wired.set(corrected, wired);
+    if (flight.arrivesMs === this.#nextArrivalMs) this.waitForNext(this.#machine.time.now());
   }
 
   /** Passes one message to a link with faults, and records it if the router drops or delays it. */

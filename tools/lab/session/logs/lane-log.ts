@@ -5,38 +5,28 @@
  */
 
 import type { PageRole, RoleChange } from '../../../../src/explain/page/recording/recording.js';
-import type { TraceEvent } from '../../../../src/store/node/trace/trace.js';
+import type { SimulatedNode } from '../../../../src/sim/machine/simulated-node.js';
+
+export function roleOf({ life, driver }: SimulatedNode): PageRole {
+  if (life === 'up') return driver?.role ?? 'starting';
+  return life === 'paused' ? 'paused' : life === 'lost' ? 'faulty' : 'down';
+}
 
 export class LaneLog {
+  readonly changes: RoleChange[] = [];
   readonly #now = new Map<number, RoleChange>();
-  #news: RoleChange[] = [];
 
-  note(atMs: number, node: number, role: PageRole, term = this.#now.get(node)?.term ?? 0): void {
-    const last = this.#now.get(node);
-    if (last?.role === role && last.term === term) return;
-    const change = { atMs, node, role, term };
-    this.#now.set(node, change);
-    this.#news.push(change);
-  }
-
-  observe(atMs: number, node: number, event: TraceEvent): void {
-    switch (event.ev) {
-      case 'start':
-      case 'term':
-      case 'step-down':
-        this.note(atMs, node, 'follower', event.term);
-        return;
-      case 'leader':
-        this.note(atMs, node, 'leader', event.term);
-        return;
-      default:
+  /** Must be called after each event. @param terms the current term of each node that has started */
+  note(atMs: number, nodes: readonly SimulatedNode[], terms: ReadonlyMap<number, number>): void {
+    for (const node of nodes) {
+      const term = terms.get(node.index);
+      if (term === undefined) continue;
+      const role = roleOf(node);
+      const last = this.#now.get(node.index);
+      if (last?.role === role && last.term === term) continue;
+      const change = { atMs, node: node.index, role, term };
+      this.#now.set(node.index, change);
+      this.changes.push(change);
     }
-  }
-
-  /** Returns the changes since the last call. */
-  take(): readonly RoleChange[] {
-    const news = this.#news;
-    this.#news = [];
-    return news;
   }
 }

@@ -9,7 +9,7 @@ import type { EntryId } from '../../../../src/sim/checks/violation.js';
 import type { Machine } from '../../../../src/sim/machine/machine.js';
 import type { CallListener, Invocation } from '../../../../src/sim/planned-load.js';
 import { loadClientName } from './client-names.js';
-import { entriesOf } from './node-data.js';
+import type { EntryLog } from './entry-log.js';
 
 export interface LoadCall {
   readonly client: number;
@@ -52,12 +52,14 @@ export class LoadLog implements CallListener {
   firstKey: string | undefined;
   readonly #machine: Machine;
   readonly #checker: CallJudge;
+  readonly #entries: EntryLog;
   readonly #calls = new Map<string, LoggedCall>();
   /** The latest call of each client, oldest first. */
   readonly #latest = new Map<number, LoggedCall>();
 
   /** @param checker gets every call */
-  constructor(machine: Machine, checker: CallJudge) {
+  constructor(machine: Machine, checker: CallJudge, entries: EntryLog) {
+    this.#entries = entries;
     this.#machine = machine;
     this.#checker = checker;
   }
@@ -76,10 +78,12 @@ export class LoadLog implements CallListener {
     if (driver == null) return null;
     const { lastIndex, tailTerms, applied } = driver.status().raft;
     const wanted = wordsOf(call).join(' ').toLowerCase();
-    const found = entriesOf(driver, lastIndex, tailTerms).findLast(
-      ({ index, commands }) =>
-        index <= applied && commands.some(words => words.join(' ').toLowerCase() === wanted),
-    );
+    const found = this.#entries
+      .newest(node, lastIndex, tailTerms)
+      .findLast(
+        ({ index, commands }) =>
+          index <= applied && commands.some(words => words.join(' ').toLowerCase() === wanted),
+      );
     return found === undefined
       ? null
       : { index: found.index, term: tailTerms.at(found.index - lastIndex - 1) ?? 0 };

@@ -1,0 +1,11 @@
+/**
+ * Reads the script of an experiment as `raftkv run` reads a file.
+ *
+ * @module
+ */
+import { type ScriptFile, scriptOfText } from '../../../src/cluster/chaos/script/script-files.js';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
+
+/** @param nodes for a script that does not set their number @throws UnusableFile or ConfigError with the line of each mistake */
+export const readScriptText = (text: string, nodes?: number): ScriptFile =>
+  scriptOfText('script', text, { config: LOCAL_CONFIG, nodes });
