@@ -106,8 +106,8 @@ class ProgramControl extends ProcessControl {
     kv: ({ node, args }) => this.#runtime.kv(node ?? this.anyNode(), args),
   };
 
-  awaitFirstElection(need: 'leader' | 'answers'): Promise<void> | null {
-    return this.#runtime.calls.awaitFirstElection(need);
+  awaitFirstElection(): Promise<void> | null {
+    return this.#runtime.calls.awaitFirstElection();
   }
 
   #debug(variable: string, node: number): unknown {

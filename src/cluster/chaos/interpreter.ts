@@ -35,6 +35,7 @@ import {
   type Recording,
 } from './language/execution/execution-context.js';
 import { NotLogged, VacantRole } from './language/execution/resolve-nodes.js';
+import { SentTooEarly } from './language/execution/early-call.js';
 import { SenderEnd, SenderGone } from './language/execution/sender-end.js';
 import type { Caller, SessionClients } from './language/execution/session-clients.js';
 import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.js';
@@ -287,7 +288,7 @@ async function runAfterElection(action: PlainAction, caller: LineCaller): Promis
     return await runWithFaultNotes(action, context, caller);
   } catch (error) {
     const needsLeader = caller.isScript && error instanceof VacantRole && error.code === 'no-leader';
-    const election = needsLeader ? context.control.awaitFirstElection?.('leader') : null;
+    const election = needsLeader ? context.control.awaitFirstElection?.() : null;
     if (election == null) throw error;
     await election;
     return runWithFaultNotes(action, context, caller);
@@ -321,6 +322,7 @@ function failureOf(error: unknown): CommandResult {
     error instanceof TimeStandsStill ||
     error instanceof SenderGone ||
     error instanceof NotLogged ||
+    error instanceof SentTooEarly ||
     (error instanceof ExpectationFailure && error.isUndecided);
   return { kind: 'failed', text: (error as Error).message, code, ...(isUndecided && { isUndecided }) };
 }

@@ -22,12 +22,8 @@ export interface ClusterControl {
   appliedIndex?(timeoutMs?: number): Promise<number>;
   /** Returns the node that would get a key command without `via` now. Absent or null: only the reply names it. @throws ControlError */
   defaultNode?(): number | null;
-  /**
-   * Waits a limited time for the first leader. Absent or null if there is nothing to wait for.
-   *
-   * @param need `answers`: the wait also ends when a node executes requests, because a program may have no leader
-   */
-  awaitFirstElection?(need: 'leader' | 'answers'): Promise<void> | null;
+  /** Waits a limited time for the first leader. Absent or null if there is nothing to wait for. */
+  awaitFirstElection?(): Promise<void> | null;
   /** Returns the drop probabilities of all links. */
   matrix(): Matrix;
   /** Either succeeds completely, or throws a `ControlError` and changes nothing. */

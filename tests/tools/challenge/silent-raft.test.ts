@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runOnCluster, type ScriptOutcome } from '../../../src/cluster/chaos/script/run-on-cluster.js';
@@ -66,11 +67,35 @@ run('a failover script passes on a Raft that neither logs its state nor forwards
   }),
 );
 
-run('a first line that names the leader waits for the election', () =>
-  withNodes(
-    writeRaft(folder, 'silent', 'plain'),
-    async cluster => void (await passes(cluster, 'kill leader')),
-  ),
+run('a first line that names a role, a node or a client waits for the election', async () => {
+  const silent = writeRaft(folder, 'silent', 'plain');
+  for (const line of ['kill leader', 'via 1 put a 1'])
+    await withNodes(silent, async cluster => void (await passes(cluster, line)));
+  await withNodes(silent, async cluster => {
+    const { status } = await passes(cluster, 'pause follower');
+    assert.is(status.leaderSource, 'inferred');
+  });
+  const onlyLast = ['ELECTION = (0.5, 1.0)', 'ELECTION = (1, 2)'] as const;
+  const lastLeads = [
+    '    def campaign(self):\n',
+    '    def campaign(self):\n        if self.me != "n2":\n            return self.wait()\n',
+  ] as const;
+  await withNodes(
+    writeRaft(folder, 'last leads', 'plain', [NO_FORWARDING, onlyLast, lastLeads]),
+    async cluster => void (await passes(cluster, 'as ann put a 1')),
+  );
+});
+
+run('each shape of a partition is built around the inferred leader', () =>
+  withNodes(writeRaft(folder, 'silent', 'plain'), async cluster => {
+    const sizes = { leader: 1, minority: 1, majority: 2, 1: 1 };
+    for (const [shape, size] of Object.entries(sizes)) {
+      const { leader } = (await passes(cluster, 'heal', `wait until leader ${WITHIN}`)).status;
+      const { text } = await cluster.execute(`partition ${shape}`);
+      const inside = /: ([\d,]+) \|/.exec(text)?.[1]?.split(',').map(Number) ?? [];
+      assert.equal([inside.includes(leader ?? -1), inside.length], [true, size], `${shape}: ${text}`);
+    }
+  }),
 );
 
 run('a line that expects no leader does not wait until there is one', () => {
@@ -81,24 +106,20 @@ run('a line that expects no leader does not wait until there is one', () => {
   ] as const;
   return withNodes(writeRaft(folder, 'lazy', 'plain', electsOnRequest), async cluster => {
     const early = ['expect no leader', 'expect node 0 is not leader'].map(line => play(cluster, line));
-    await passes(cluster, 'wait 200ms', 'put a 1', `expect leader is 0 ${WITHIN}`);
+    await passes(cluster, 'wait 200ms', 'as ann start put a 1', `expect leader is 0 ${WITHIN}`);
     for (const { verdict } of await Promise.all(early)) assert.is(verdict, 'UNDECIDED');
   });
 });
 
-run('a node that holds a request until the election gets no second one', () => {
-  const request = '    def request(self, client, body):\n';
-  const holdsProbes = [
-    ['ELECTION = (0.5, 1.0)', 'ELECTION = (1.0, 2.0)'],
-    [
-      request,
-      `${request}        if body["key"] != "a":\n            return print("held", file=sys.stderr, flush=True)\n`,
-    ],
+run('a Raft that ignores a command before its first election does not fail', () => {
+  const ignores = [
+    ['ELECTION = (0.5, 1.0)', 'ELECTION = (2.0, 3.0)'],
+    ['self.send(client, "error", in_reply_to=body["msg_id"], code=11, text="there is no leader")', 'pass'],
   ] as const;
-  return withNodes(writeRaft(folder, 'holding', 'plain', holdsProbes), async cluster => {
-    await passes(cluster, 'put a 1');
-    const lines = (await cluster.debug('lines', 0)) as string[];
-    assert.ok(lines.filter(line => line === 'held').length <= 1);
+  return withNodes(writeRaft(folder, 'ignoring', 'plain', ignores), async cluster => {
+    const { verdict, failure } = await play(cluster, 'put a 1');
+    assert.is(verdict, 'UNDECIDED');
+    assert.match(failure?.result.text ?? '', 'wait until leader');
   });
 });
 
@@ -148,11 +169,12 @@ for (const [name, codes, verdict, writes] of [
     }),
   );
 
-run('a script that only writes sends no read, on which an unfinished program may crash', () =>
-  withNodes(answering('[0, 0, 0]'), async cluster => {
-    await passes(cluster, 'put a 1');
-    const lines = (await cluster.debug('lines', 0)) as string[];
-    assert.equal([...new Set(lines.map(line => line.split(' ')[0]))], ['write']);
+run('a started call leaves during its fault, and the nodes get nothing but the calls of the script', () =>
+  withNodes(answering('[None, 0, 0]'), async cluster => {
+    await passes(cluster, 'isolate 0', 'as ann via 0 start put a 1');
+    const linesOf = (node: number) => cluster.debug('lines', node) as Promise<string[]>;
+    while ((await linesOf(0)).length === 0) await sleep(20);
+    assert.equal(await Promise.all([0, 1, 2].map(linesOf)), [['write a'], [], []]);
   }),
 );
 
@@ -165,7 +187,8 @@ test('a store that is no Raft gets no leader, and a line about its leader is und
       'expect leader within 50ms',
       'wait until leader within 50ms',
     ];
-    for (const line of [...lines, 'expect no leader for 50ms', 'let before = term']) {
+    const faults = ['partition leader', 'partition minority', 'partition majority', 'kill follower'];
+    for (const line of [...lines, ...faults, 'expect no leader for 50ms', 'let before = term']) {
       const { verdict, failure, status } = await play(cluster, line);
       assert.equal([verdict, status.leader], ['UNDECIDED', null], line);
       assert.match(failure?.result.text ?? '', 'raft {"role": "leader"');

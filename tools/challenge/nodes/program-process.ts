@@ -77,7 +77,9 @@ export class ProgramProcess implements SupervisedProcess {
   /** Writes bytes that end with a newline. @returns false if the node already has too much unread data */
   write(line: Uint8Array): boolean {
     const { stdin } = this.#child;
-    if (!stdin?.writable || stdin.writableLength > MAX_UNREAD_BYTES) return false;
+    // The pipe of a killed node closes before its exit is reported. That node is not slow.
+    if (!stdin?.writable) return true;
+    if (stdin.writableLength > MAX_UNREAD_BYTES) return false;
     if (!this.#isHoldingBack) {
       // All messages of one turn are sent in one write.
       this.#isHoldingBack = true;

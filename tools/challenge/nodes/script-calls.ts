@@ -8,13 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConnectionAnswer } from '../../../src/cluster/common/actions/action.js';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import type { ClientPort } from '../protocol/client-port.js';
-import { NOT_EXECUTED, NodeLinKv } from './node-lin-kv.js';
+import { NOT_EXECUTED } from './node-lin-kv.js';
 import type { OwnNodesSpec } from './own-nodes-spec.js';
 
 interface Nodes {
   status(): ClusterStatus;
-  readonly network: Pick<ClientPort, 'request'>;
 }
 
 /** After this time, or after a longer `--start-timeout`, a script goes on without a first leader. */
@@ -22,8 +20,6 @@ const FIRST_ELECTION_MS = 15_000;
 const POLL_MS = 25;
 /** Interval between two rounds of requests, so that a node without a leader is not flooded. */
 const ROUND_MS = 200;
-/** A write to this unused key shows whether a node executes requests. Unfinished programs often crash on the read of a missing key. */
-const PROBE_KEY = 2 ** 31 - 1;
 
 export class ScriptCalls {
   readonly #nodes: Nodes;
@@ -31,11 +27,6 @@ export class ScriptCalls {
   /** End of the wait for the first election. Null: no line has waited yet. */
   #electionEndMs: number | null = null;
   #hasHadLeader = false;
-  #hasAnswered = false;
-  /** The nodes that may hold a probe until there is a leader. More probes would queue up in front of the script's command. */
-  readonly #probed = new Set<number>();
-  /** All key commands share one wait, so that they keep their order. */
-  #answers: Promise<void> | null = null;
   #isClosed = false;
 
   constructor(nodes: Nodes, spec: OwnNodesSpec) {
@@ -53,15 +44,9 @@ export class ScriptCalls {
   }
 
   /** See `ClusterControl`. */
-  awaitFirstElection(need: 'leader' | 'answers'): Promise<void> | null {
-    if (need === 'answers' && (this.#answers !== null || this.#hasAnswered)) return this.#answers;
+  awaitFirstElection(): Promise<void> | null {
     this.#electionEndMs ??= performance.now() + Math.max(FIRST_ELECTION_MS, this.#spec.startTimeoutMs);
-    if (!this.#awaitsElection()) return null;
-    if (need === 'leader') return this.#while(() => this.#awaitsElection());
-    this.#answers = this.#awaitAnswers().finally(() => {
-      this.#answers = null;
-    });
-    return this.#answers;
+    return this.#awaitsElection() ? this.#while(() => this.#awaitsElection()) : null;
   }
 
   /**
@@ -86,7 +71,7 @@ export class ScriptCalls {
       const [first] = refusals;
       if (first === undefined) throw new ControlError('node-down', 'no node is up');
       const mayChange = errorOf(first).startsWith('CLUSTERDOWN');
-      if (!mayChange || !(hasTime() || this.#awaitsElection())) return first;
+      if (!mayChange || !hasTime()) return first;
       await sleep(ROUND_MS);
     }
   }
@@ -102,28 +87,6 @@ export class ScriptCalls {
     const running = nodes.filter(({ state }) => state === 'up' || state === 'starting');
     const mayElect = !this.#isClosed && running.length >= quorum;
     return !this.#hasHadLeader && mayElect && performance.now() < (this.#electionEndMs ?? 0);
-  }
-
-  /** A silent program may be a Raft before its first timeout, or a store without a leader. Only the latter executes a write. */
-  async #awaitAnswers(): Promise<void> {
-    let nextProbeMs = 0;
-    await this.#while(() => {
-      if (this.#hasAnswered || !this.#awaitsElection()) return false;
-      if (performance.now() < nextProbeMs || this.#nodes.status().leaderSource === undefined) return true;
-      nextProbeMs = performance.now() + ROUND_MS;
-      for (const node of this.#leaderFirst()) void this.#probe(node);
-      return true;
-    });
-  }
-
-  async #probe(node: number): Promise<void> {
-    if (this.#probed.has(node)) return;
-    this.#probed.add(node);
-    const store = new NodeLinKv(this.#nodes.network, node, this.#spec.config.rpcTimeoutMs);
-    const answer = await store.write(PROBE_KEY, 0);
-    const isUnavailable = answer.kind === 'refused' && answer.code === 'no-quorum';
-    if (isUnavailable) this.#probed.delete(node);
-    this.#hasAnswered ||= answer.kind !== 'unknown' && !isUnavailable;
   }
 
   async #while(condition: () => boolean): Promise<void> {

@@ -103,14 +103,6 @@ const groupsOf = (
 
 const majorityOf = (members: readonly number[]): number => Math.floor(members.length / 2) + 1;
 
-/** Returns the leader as the center. A third-party program need not report a leader; then the center is a random node. */
-const centerOf = (context: ExecutionContext, members: readonly number[]): number => {
-  const { program, nodes } = context.control.status();
-  const isSilent = program !== undefined && nodes.every(({ raft }) => raft === null);
-  const [drawn] = isSilent ? context.draw(members, 1) : [];
-  return drawn ?? leaderOf(context);
-};
-
 /** Returns two groups: the leader with other nodes, `count` nodes in total, and the remaining nodes. */
 const withLeader = (
   count: number,
@@ -124,7 +116,7 @@ const withLeader = (
       members.length === 1 ? 'there is only 1 node' : `there are only ${members.length} nodes`,
     );
   }
-  const leader = centerOf(context, members);
+  const leader = leaderOf(context);
   const inOrder = new Set([leader, ...preferred, ...members]);
   const inside = [...inOrder].slice(0, count).toSorted((one, other) => one - other);
   return [inside, members.filter(node => !inside.includes(node))].filter(group => group.length > 0);

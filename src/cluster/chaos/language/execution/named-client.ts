@@ -143,6 +143,11 @@ export class NamedClient {
       : (status.leader ?? bestConnected(status));
   }
 
+  /** The next call without `via` goes to the leader. */
+  forgetNode(): void {
+    this.#node = null;
+  }
+
   async #send(connection: Connection, request: CallRequest): Promise<ConnectionAnswer> {
     const { id, node, modes } = connection;
     const command = commandOf(request.args);

@@ -82,10 +82,8 @@ export function resolvePick(
   if (pick.kind === 'node') return existing(pick.node, nodes);
   if (pick.kind === 'name') return existing(context.valueOf(pick.name), nodes);
   if (pick.kind === 'leader') return leaderOf(context);
-  const leading = leadingNode(context);
-  const free = candidatesOf(among, context).filter(
-    status => !taken.includes(status.node) && (pick.kind === 'random' || status.node !== leading),
-  );
+  const leading = pick.kind === 'follower' ? leadingNode(context) : null;
+  const free = candidatesOf(among, context).filter(({ node }) => !taken.includes(node) && node !== leading);
   const preferred = free.filter(prefers);
   const [drawn] = preferred.length > 0 ? context.draw(preferred, 1) : drawRunningFirst(free, 1, context);
   if (drawn === undefined) {
@@ -125,10 +123,9 @@ export function resolveSet(
   among: keyof typeof CANDIDATES = 'running',
 ): readonly number[] {
   if (set.kind === 'picks') return [...new Set(resolvePicks(set.picks, context, { among }))];
-  const leading = leadingNode(context);
+  const leading = set.kind === 'followers' ? leadingNode(context) : null;
   const fitting = candidatesOf(among, context);
-  if (set.kind !== 'random-count')
-    return fitting.filter(status => set.kind === 'all' || status.node !== leading).map(({ node }) => node);
+  if (set.kind !== 'random-count') return fitting.map(({ node }) => node).filter(node => node !== leading);
   if (fitting.length < set.count) {
     const found = `only ${fitting.length} of the ${set.count} nodes asked for`;
     throw new ControlError('bad-value', `this applies to ${found}`);
@@ -150,9 +147,11 @@ function candidatesOf(among: keyof typeof CANDIDATES, { control }: ExecutionCont
 /**
  * Returns the one node that is no follower. Without a running majority, the status names no leader, although a node may still have that role. A
  * deposed leader keeps the role until it hears of the higher term.
+ *
+ * @throws NotLogged
  */
 function leadingNode({ control }: ExecutionContext): number | null {
-  const { nodes, leader } = control.status();
+  const { nodes, leader } = withRoles(control.status());
   const [newest] = nodes
     .map(({ node, state, raft, inferred }) => ({ node, state, raft: raft ?? inferred }))
     .filter(({ state, raft }) => raft?.role === 'leader' && ALIVE.includes(state))

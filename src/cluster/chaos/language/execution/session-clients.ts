@@ -5,7 +5,7 @@
  */
 
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
-import type { ConnectionAnswer, KvResult } from '../../../common/actions/action.js';
+import type { KvResult } from '../../../common/actions/action.js';
 import { unanswered, unsent } from '../../../common/actions/unanswered.js';
 import type { WriteFate } from '../../../common/actions/write-fate.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
@@ -13,6 +13,7 @@ import type { ClusterControl } from '../../../control/cluster-control.js';
 import type { EndedCall } from '../../../control/handle.js';
 import type { KvAction } from '../kv-action.js';
 import type { CallLog } from './call-log.js';
+import { type Answer, askBeforeElection, SentTooEarly } from './early-call.js';
 import { askConnection, NamedClient } from './named-client.js';
 import { SenderEnd } from './sender-end.js';
 
@@ -86,8 +87,6 @@ interface OpenCall {
   readonly abandon: (reason: string) => Promise<unknown>;
 }
 
-type Answer = Pick<ConnectionAnswer, 'result'> & { readonly node: number | null };
-
 /** The name of the client of all lines without `as`. */
 export const UNNAMED = 'script';
 /** A further name is refused. */
@@ -106,6 +105,7 @@ export class SessionClients {
   readonly #lastCalls = new Map<string | null, Call>();
   readonly #open = new Set<OpenCall>();
   readonly #unfetched = new Map<number, Promise<KvResult>>();
+  #hasSucceeded = false;
 
   constructor(shared: SharedByOwners) {
     this.#shared = shared;
@@ -217,8 +217,6 @@ export class SessionClients {
         'refused',
         `not sent: ${name} has lost its server, and with it any WATCH, MULTI, SELECT or subscription`,
       );
-    const election = caller.role === 'client' ? this.#shared.control.awaitFirstElection?.('answers') : null;
-    if (election != null) await election;
     const { action, args, node } = sending.prepare();
     if (this.#open.size >= MAX_OPEN_CALLS)
       throw new ControlError('refused', `${MAX_OPEN_CALLS} calls are open already`);
@@ -238,19 +236,32 @@ export class SessionClients {
     };
     const id = String(client === null ? this.#shared.nextId() : 0);
     const { note, typedLine } = caller;
-    const work =
-      client?.call({ args, node, mode: isOpen ? 'open' : 'awaited', note, typedLine }) ??
-      this.#callOnce(id, args, node, caller);
     const close = (reason: string): Promise<unknown> => client?.close(reason) ?? this.#closeAnywhere(id);
+    const open = { isAwaited: !isOpen, close };
+    const ask = (isRepeated: boolean): Promise<Answer> => {
+      if (isRepeated) client?.forgetNode();
+      const work =
+        client?.call({ args, node, mode: isOpen ? 'open' : 'awaited', note, typedLine }) ??
+        this.#callOnce(id, args, node, caller);
+      return this.whileOwned<Answer>(work, open);
+    };
+    // An open call is reported as sent, so it never waits.
+    const mayWait = caller.role === 'client' && !isOpen && isPlain && !this.#hasSucceeded;
+    let answer: Answer;
     try {
-      const answer = await this.whileOwned<Answer>(work, { isAwaited: !isOpen, close });
+      answer = await (mayWait
+        ? askBeforeElection(this.#shared.control, ask, election => this.whileOwned(election, open))
+        : ask(false));
       if (answer.result === undefined)
         throw new ControlError('refused', `node ${answer.node} refused the connection`);
-      return end(answer.result, answer.node ?? node);
     } catch (error) {
       end(unsent(messageOf(error)), node);
       throw error;
     }
+    const result = end(answer.result, answer.node ?? node);
+    if (answer.isTooEarly) throw new SentTooEarly();
+    this.#hasSucceeded ||= result.ok;
+    return result;
   }
 
   #defaultNode(client: NamedClient | null): number | null {
