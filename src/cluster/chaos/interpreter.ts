@@ -28,6 +28,7 @@ import { callOutcomeOf } from './language/commands/calls.js';
 import { ExpectationFailure } from './language/commands/session.js';
 import { membersOf } from './language/commands/shape-links.js';
 import { isScript, type OwnerId } from './language/execution/client-owners.js';
+import { SentTooEarly } from './language/execution/early-call.js';
 import {
   type CommandAnswer,
   ExecutionContext,
@@ -35,7 +36,6 @@ import {
   type Recording,
 } from './language/execution/execution-context.js';
 import { NotLogged, VacantRole } from './language/execution/resolve-nodes.js';
-import { SentTooEarly } from './language/execution/early-call.js';
 import { SenderEnd, SenderGone } from './language/execution/sender-end.js';
 import type { Caller, SessionClients } from './language/execution/session-clients.js';
 import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.js';

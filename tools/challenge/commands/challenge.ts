@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Argument, Command } from 'commander';
+import { Argument, Command, Option } from 'commander';
 import { InvalidOperation } from '../../../src/base/console/cli-error.js';
 import { print } from '../../../src/base/console/terminal.js';
 import { namesIn, wholeNumber } from '../../../src/flags/arguments.js';
@@ -38,6 +38,7 @@ interface ChallengeFlags extends RunFlags, SceneFlags {
   readonly node?: string;
   readonly network: boolean;
   readonly realTime?: true;
+  readonly interruptNote?: string;
   readonly test?: readonly string[];
 }
 
@@ -68,7 +69,9 @@ export const challengeCommand = (): Command => {
       'for a lab: run only the tests that match, as with go test -run, such as 3A or TestBackup3B',
       (text: string) => namesIn(text),
     )
-    .option('--real-time', 'in the challenge raft: run a Raft of MIT’s course without virtual time');
+    .option('--real-time', 'in the challenge raft: run a Raft of MIT’s course without virtual time')
+    // Only grade knows why it interrupts a run.
+    .addOption(new Option('--interrupt-note <text>').hideHelp());
   withMaelstromOptions(command, true);
   return command.action(async (id: string, typed: MaelstromFlags & ChallengeFlags) => {
     if (id === 'list') return print(listText());
@@ -118,6 +121,7 @@ const RAFT_OPTIONS = [
   'seed',
   'report',
   'json',
+  'interruptNote',
   'verbose',
 ];
 
@@ -136,7 +140,7 @@ const wrapperOf = ({ network }: ChallengeFlags): string => {
 const challengeRaft = async (command: Command, flags: MaelstromFlags & ChallengeFlags): Promise<void> => {
   const reason = 'each scene of the challenge raft has its own nodes, requests and faults';
   refuseTyped(command, name => !RAFT_OPTIONS.includes(name), reason);
-  const { jobs, seed = 1, startTimeout, report, json = false, realTime = false } = flags;
+  const { jobs, seed = 1, startTimeout, report, json = false, realTime = false, interruptNote } = flags;
   const { findLab } = await import('../course/lab.js');
   if (flags.node === undefined && findLab('.') === null)
     throw new InvalidOperation(
@@ -155,7 +159,7 @@ const challengeRaft = async (command: Command, flags: MaelstromFlags & Challenge
   if (!json) print(`challenge ${RAFT_CHALLENGE.id}: ${RAFT_CHALLENGE.title}`);
   endAtBug(json);
   await interruptible(signal =>
-    runRaftChallenge({ ...challenge, jobs, seed, startTimeout, report, json }, signal),
+    runRaftChallenge({ ...challenge, jobs, seed, startTimeout, report, json, interruptNote }, signal),
   );
 };
 

@@ -21,6 +21,7 @@ import type { SceneResult } from '../scenes/challenge-result.js';
 import { DEFAULT_JOBS, type PlayOptions, playScenes } from '../scenes/play-scenes.js';
 import { withProcessHosts } from '../scenes/process-host.js';
 import type { Scene } from '../scenes/scene.js';
+import { NO_FAULTS } from '../scenes/scenes.js';
 import {
   type ScenesRun,
   type ScenesSummary,
@@ -40,6 +41,8 @@ export interface RaftChallenge {
   readonly startTimeout?: number | undefined;
   readonly report?: string | undefined;
   readonly json: boolean;
+  /** A note for the case that the run is interrupted. */
+  readonly interruptNote?: string | undefined;
   /** Whether a Raft of MIT's course runs in real time, as other programs do. */
   readonly realTime: boolean;
   readonly lab: LabChoice;
@@ -99,19 +102,24 @@ export async function runRaftChallenge(challenge: RaftChallenge, signal: AbortSi
     ...(startTimeout === undefined ? [] : ['--start-timeout', String(startTimeout)]),
     ...(challenge.realTime ? ['--real-time'] : []),
   ];
+  // Only this scene finds out that the others need small values.
+  const needsFirst = played.results.some(({ failure }) => failure?.diagnosis.rule === 'large-values');
   const commandOf = (name: string): string => {
+    const scene = needsFirst && name !== NO_FAULTS ? `${NO_FAULTS},${name}` : name;
     const { runs, part = 'A' } = played.results.find(result => result.name === name) ?? {};
     const isTest = /^(?:Test|race$)/.test(name);
     const [first = seed] = runs?.seeds ?? [];
     return shellCommand([
       ...['raftkv', 'challenge', 'raft', '--node', program],
-      ...(runs === undefined ? ['--scene', name] : isTest ? ['--test', name] : ['--parts', part]),
+      ...(runs === undefined ? ['--scene', scene] : isTest ? ['--test', name] : ['--parts', part]),
       ...(runs !== undefined && typeof challenge.tests === 'string' ? ['--tests', challenge.tests] : []),
       ...options,
       ...(first === 1 ? [] : ['--seed', String(first)]),
     ]);
   };
-  const run = { ...played, program, commandOf, ...(existsSync(LAB_PAGE) && { lab: LAB_PAGE.href }) };
+  const { interruptNote } = challenge;
+  const notes = [...(played.notes ?? []), ...(signal.aborted && interruptNote ? [interruptNote] : [])];
+  const run = { ...played, notes, program, commandOf, ...(existsSync(LAB_PAGE) && { lab: LAB_PAGE.href }) };
   const summary = scenesSummary(run);
   if (report !== undefined) writeReport(report, run, summary);
   if (!json && challenge.lab.only !== null && challenge.lab.rounds === 1)

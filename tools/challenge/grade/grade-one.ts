@@ -131,10 +131,11 @@ function limitText(limit: Limit, { timeMs, memoryMib }: RunLimits): string {
 
 async function judge(chosen: Chosen, options: GradeOptions, earlier: Grade | undefined): Promise<Judgement> {
   const scenes = earlier?.open ?? options.scenes;
+  const timeNote = `The test ${limitText({ kind: 'time' }, options)}, so grade interrupted it.`;
   const words = [
     ...['challenge', options.challenge, '--node', chosen.node, '--report', options.report, '--json'],
     ...(options.wrapper === '' ? [] : ['--no-network']),
-    ...(scenes.length === 0 ? [] : ['--scene', scenes.join()]),
+    ...(scenes.length === 0 ? [] : ['--scene', scenes.join(), '--interrupt-note', timeNote]),
     ...options.options,
   ];
   const busy = new BusyMeter();

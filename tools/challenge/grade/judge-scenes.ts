@@ -52,7 +52,9 @@ export function judgeScenes(summary: ScenesSummary, earlier?: Judgement): Judgem
     isMet: summary.ok,
   };
   if (causes.length > 0) {
-    const titles = new Set(causes.map(({ title }) => title));
+    const titles = new Set(
+      findings.map(({ cause, title, proof }) => (cause === 'unknown' ? `${title} (${proof})` : title)),
+    );
     return { ...details, outcome: 'failed', result: `FAIL: ${[...titles].join(', ')}` };
   }
   if (levelResults.every(({ outcome }) => outcome === 'NOT TESTED') && earlier === undefined)

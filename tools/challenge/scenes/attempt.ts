@@ -7,7 +7,7 @@ import { OwnNodeError } from '../own-node-error.js';
 import { withTerms } from '../traffic/traffic.js';
 import type { SceneRecording, TimedLine } from './diagnosis/recording.js';
 import { Director, type Knowledge } from './director.js';
-import { STALL_MS } from './node-host.js';
+import { BUSY_SHARE, STALL_MS } from './node-host.js';
 import type { Play } from './scene.js';
 import { SceneCluster, type SceneClusterOptions } from './scene-cluster.js';
 import { SceneEnd, Stalled } from './scene-end.js';
@@ -17,6 +17,7 @@ export interface Attempt {
   readonly end: SceneEnd | null;
   /** Whether processes waited so long for the processor that elections may fail. */
   readonly wasBusy: boolean;
+  readonly isLab: boolean;
   /** After a stall, it has the stall as its harm only if nothing worse happened. */
   readonly recording: SceneRecording;
   readonly log: readonly TimedLine[];
@@ -29,9 +30,6 @@ export interface AttemptOptions extends SceneClusterOptions {
   /** Whether the play injects no fault. */
   readonly isFaultless?: boolean;
 }
-
-/** If long waits take less of the time, and the nodes reply quickly between them, they leave many chances for an election. */
-const BUSY_SHARE = 0.25;
 
 /** @throws OwnNodeError if the program must start and does not */
 export async function attempt(play: Play, options: AttemptOptions): Promise<Attempt> {
@@ -51,7 +49,8 @@ export async function attempt(play: Play, options: AttemptOptions): Promise<Atte
     const messages = withTerms(observed.messages, termField);
     const harm = observed.harm ?? stall;
     const recording = { ...observed, messages, protocol, termField, faultsFrom, harm };
-    return { end, wasBusy: longWaitMs > STALL_MS && isExplained, recording, log: cluster.log };
+    const wasBusy = longWaitMs > STALL_MS && isExplained;
+    return { end, wasBusy, isLab: cluster.host.isLab === true, recording, log: cluster.log };
   } finally {
     await cluster.host.close();
   }

@@ -9,7 +9,8 @@ import { isAnswered } from '../checkers/check-result.js';
 import { replicatorOf } from '../traffic/leader-reader.js';
 import { guessProtocol, type ProtocolGuess } from '../traffic/protocol-guess.js';
 import { arePrompt, carries, isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.js';
-import { FIRST_VALUE } from '../traffic/values.js';
+import { FIRST_SMALL_VALUE, FIRST_VALUE } from '../traffic/values.js';
+import { BUSY_SHARE } from './node-host.js';
 import { listed, without } from './node-names.js';
 import { hasReply, type SceneCall } from './scene-clients.js';
 import type { SceneCluster } from './scene-cluster.js';
@@ -32,6 +33,8 @@ export interface Knowledge {
 const PROBE_INTERVAL = { minMs: 100, maxMs: 1_000, shareOfWait: 0.125 } as const;
 /** Limits of the time in which a connected majority must acknowledge a write. The longest one applies. */
 const PROGRESS = { minMs: 15_000, heartbeats: 150, firstElections: 8 } as const;
+/** Nodes that have sent each other nothing for this long after their start are not merely slow. */
+const SILENT_START_MS = 120_000;
 /** Number of messages that show that the nodes ran, and had many chances to elect a leader. */
 const MANY_MESSAGES = 100;
 /** Number of messages that show that the leader and its followers ran while a request waited. */
@@ -74,7 +77,7 @@ export class Director {
   readonly #writes: Write[] = [];
   readonly #reads: SceneCall[] = [];
   #lastKey = 0;
-  #lastValue = FIRST_VALUE;
+  #lastValue: number;
 
   constructor(cluster: SceneCluster, knowledge: Knowledge, seed: number, isFaultless = false) {
     // The course's own tests judge the progress of a lab.
@@ -82,6 +85,7 @@ export class Director {
     this.random = new Random(seed);
     this.knowledge = knowledge;
     this.cluster = cluster;
+    this.#lastValue = cluster.hasSmallValues ? FIRST_SMALL_VALUE : FIRST_VALUE;
   }
 
   /** Time limit for a step that a working program does at once, or after one election timeout. */
@@ -102,7 +106,14 @@ export class Director {
     const committedAt = cluster.traffic.length;
     const isIdle = (follower: string): boolean =>
       this.sentSince(committedAt, leader).filter(({ to }) => to === follower).length >= OBSERVED_HEARTBEATS;
-    await this.expect(() => followers.every(isIdle), `${leader} sent no heartbeats`);
+    if (!(await cluster.until(() => followers.every(isIdle), this.stepMs))) {
+      const { length } = cluster.traffic;
+      const { order, atMs } = cluster.traffic.at(-1) ?? cluster.now();
+      const leftMs = atMs + PROGRESS.minMs - cluster.host.nowMs();
+      if (!(await cluster.until(() => cluster.traffic.length > length, leftMs)))
+        this.#blameSilence(followers, order, PROGRESS.minMs);
+      throw new SceneEnd('not-reached', `${leader} sent no heartbeats`);
+    }
     const [election, steady] = [cluster.traffic.slice(0, mark), cluster.traffic.slice(mark)];
     // The guess would take an election for the way in which this program always talks.
     const ownKinds = new Set(this.sentSince(mark, leader).map(({ kind }) => kind));
@@ -111,6 +122,25 @@ export class Director {
     this.protocol = guessProtocol({ leader, followers: followers.length, election, steady, value });
     this.recast(leader);
     this.faultsFrom = cluster.now().order;
+  }
+
+  /** @throws Stalled, unless the nodes are a lab, whose elections have a test of their own */
+  #blameSilence(nodes: readonly string[], since: number, silentMs: number): void {
+    if (this.cluster.host.isLab) return;
+    const text = `${listed(nodes)} heard no leader for ${Math.round(silentMs / 1_000)} s, but none of them asked for votes`;
+    throw new Stalled(text, { nodes, since, outlastsLoad: true, rule: 'start-election' });
+  }
+
+  /** @throws SceneEnd `harmed` if the nodes serve clients without any message to each other, or never begin to send one */
+  async #needTraffic(isServing: boolean, waitedMs: number): Promise<void> {
+    const { cluster } = this;
+    const mayTalk = (): boolean => cluster.traffic.length > 0 || cluster.firstProtocolError !== null;
+    if (cluster.host.isLab || (await cluster.until(mayTalk, isServing ? 0 : SILENT_START_MS - waitedMs)))
+      return;
+    if (!isServing && cluster.host.load().stalledShare >= BUSY_SHARE) return;
+    const when = isServing ? 'although they acknowledged a write' : `in ${SILENT_START_MS / 1_000} s`;
+    const text = `the nodes sent each other no message ${when}`;
+    throw cluster.fail({ ...cluster.now(), kind: 'state', node: 'n0', rule: 'start-election', text });
   }
 
   recast(leader: string): void {
@@ -394,6 +424,10 @@ export class Director {
         throw new Stalled(text, { nodes, since, outlastsLoad, ...(stuck && { client: stuck.client }) });
       }
     }
+    await this.#needTraffic(lastAcknowledged() !== undefined, 2 * limitMs);
+    const isAmongNodes = ({ from, to }: PeerMessage): boolean => nodes.includes(from) && nodes.includes(to);
+    if (lastAcknowledged() === undefined && mark > 0 && !cluster.traffic.slice(mark).some(isAmongNodes))
+      this.#blameSilence(nodes, since, 2 * limitMs);
     if (lastAcknowledged() !== undefined)
       throw new SceneEnd(
         'not-reached',

@@ -36,6 +36,8 @@ export interface MachineLoad {
 
 /** Election timeouts begin at about 150 ms. */
 export const STALL_MS = 100;
+/** If long waits take less of the time, and the nodes reply quickly between them, they leave many chances for an election. */
+export const BUSY_SHARE = 0.25;
 
 export interface NodeHost {
   /** Longest time for which a scene sleeps before it looks at its condition again. */

@@ -13,6 +13,7 @@ import { type Attempt, attempt } from './attempt.js';
 import { withoutCas } from './catalog/client-scenes.js';
 import type { MissedVariation, SceneResult } from './challenge-result.js';
 import { type Diagnosis, diagnose } from './diagnosis/diagnose.js';
+import { contradictionIn } from './diagnosis/proof.js';
 import type { Knowledge } from './director.js';
 import type { SceneLevel } from './levels.js';
 import type { OpenHost } from './node-host.js';
@@ -42,6 +43,11 @@ export const DEFAULT_JOBS = 4;
 /** Numbers of the attempts of a scene. Those that are still open at the end get more, with fewer scenes beside them. */
 const ATTEMPTS = { first: [0, 1, 2], later: [3, 4], laterVirtual: [3, 4, 5, 6, 7, 8, 9, 10, 11] } as const;
 
+/** Whether each further play of a failed `no-faults` has small values. A race would hardly pass and fail in just this order. */
+const VALUE_TRIALS = [true, false, true, false, true];
+const ONLY_LARGE_VALUES =
+  'Only large values break the program: the scene fails with nine digits, and passes with five. The other scenes get small values.';
+
 /** The last attempt of a scene or variation, and its judgement. */
 interface Judged {
   readonly last: Attempt;
@@ -64,6 +70,7 @@ class Performance {
   readonly #knowledge = new Map<string, Knowledge>();
   #isFirstAttempt = true;
   #hasBegun = false;
+  #hasSmallValues = false;
 
   constructor(options: PlayOptions) {
     this.#options = options;
@@ -86,7 +93,10 @@ class Performance {
     // Each part of a lab needs its own verdict, also if another part has failed.
     if (works && this.#options.isVirtual) await this.#playAll(open, jobs, ATTEMPTS.laterVirtual);
     else if (works && !hasFailed) await this.#playAll(open, Math.ceil(jobs / 2), ATTEMPTS.later);
-    const reason = this.#options.signal.aborted ? INTERRUPTED : 'the program does not work without faults';
+    const obstacle = hasFailed
+      ? 'the program does not work without faults'
+      : `${first?.name} was not reached`;
+    const reason = this.#options.signal.aborted ? INTERRUPTED : obstacle;
     return scenes.map(scene => {
       const known = this.#results.get(scene.name);
       const result = known ?? notPlayed(scene, reason);
@@ -95,13 +105,35 @@ class Performance {
     });
   }
 
-  /** Returns false if the scene is `no-faults` and has failed, unless it fails only with a cas. */
+  /** Returns false if the scene is `no-faults` and has failed, unless it fails only with a cas or with large values. */
   async #writesAndReads(scene: Scene): Promise<boolean> {
     const failure = this.#results.get(NO_FAULTS)?.failure;
-    if (failure == null) return true;
+    if (failure == null || this.#hasSmallValues) return true;
     if (!failure.recording.calls.some(({ request }) => request.type === 'cas')) return false;
     const { last, diagnosis } = await this.#repeat(scene, withoutCas, ATTEMPTS.first);
     return diagnosis === null && last.end?.code !== 'stalled';
+  }
+
+  /** Names large values as the cause if `no-faults` fails only with them. All later scenes then get small ones. */
+  async #withSmallValues(scene: Scene, judged: Judged): Promise<Judged> {
+    const { last, diagnosis } = judged;
+    if (scene.name !== NO_FAULTS || last.isLab || diagnosis === null) return judged;
+    const isExplained = diagnosis.rule !== null && diagnosis.rule !== 'state-machine';
+    // A program that returns an older value has kept that value well.
+    if (isExplained || contradictionIn(last.recording)?.found !== undefined) return judged;
+    for (const [trial, areSmall] of VALUE_TRIALS.entries()) {
+      const again = await this.#repeat(
+        scene,
+        { ...scene, name: `values ${trial}` },
+        ATTEMPTS.later,
+        areSmall,
+      );
+      const hasPassed = again.diagnosis === null && again.last.end === null;
+      if (hasPassed !== areSmall) return judged;
+    }
+    this.#hasSmallValues = true;
+    const progress = [...(diagnosis.progress ?? []), ONLY_LARGE_VALUES];
+    return { last, diagnosis: { ...diagnosis, rule: 'large-values', alsoFits: [], progress } };
   }
 
   #playAll(scenes: readonly Scene[], jobs: number, attempts: readonly number[]): Promise<void> {
@@ -124,7 +156,7 @@ class Performance {
     if (this.#options.signal.aborted) return;
     this.#open.delete(scene);
     if (obstacle !== null) return this.#finish({ ...notPlayed(scene, obstacle), isApplicable: false });
-    const judged = await this.#repeat(scene, scene, attempts);
+    const judged = await this.#withSmallValues(scene, await this.#repeat(scene, scene, attempts));
     const isCut = judged.last.end?.message === INTERRUPTED && judged.diagnosis === null;
     const result = (isCut ? this.#results.get(scene.name) : undefined) ?? resultOf(scene, judged);
     if (result.status === 'passed') return this.#finish(await this.#playVariations(scene, result));
@@ -168,7 +200,12 @@ class Performance {
   }
 
   /** Plays until an attempt decides, or until another one would not help. */
-  async #repeat(scene: Scene, { name, play }: Variation, planned: readonly number[]): Promise<Judged> {
+  async #repeat(
+    scene: Scene,
+    { name, play }: Variation,
+    planned: readonly number[],
+    hasSmallValues = this.#hasSmallValues,
+  ): Promise<Judged> {
     const { level, nodes = 5 } = scene;
     const isFaultless = scene.name === NO_FAULTS;
     let numbers = planned;
@@ -189,6 +226,7 @@ class Performance {
         knowledge,
         mustStart,
         isFaultless,
+        hasSmallValues,
       });
       const { end, wasBusy, recording } = last;
       this.#hasBegun ||= recording.faultsFrom !== null;

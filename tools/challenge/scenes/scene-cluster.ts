@@ -29,6 +29,7 @@ export interface SceneClusterOptions {
   readonly seed: number;
   readonly startTimeoutMs: number;
   readonly signal: AbortSignal;
+  readonly hasSmallValues?: boolean;
 }
 
 export const INTERRUPTED = 'the test was interrupted';
@@ -98,6 +99,10 @@ export class SceneCluster {
 
   get words(): Wording {
     return this.host.isLab ? LAB_WORDING : STORE_WORDING;
+  }
+
+  get hasSmallValues(): boolean {
+    return this.#options.hasSmallValues === true;
   }
 
   get trafficBytes(): number {
@@ -228,7 +233,17 @@ export class SceneCluster {
     else {
       this.#trafficBytes += line.length;
       const [kind, term] = [kindOf(body), termOf(flatFieldsOf(body))];
-      const message: PeerMessage = { ...this.now(), from, to, line, kind, term, deliveries: [] };
+      const { hasSmallValues } = this;
+      const message: PeerMessage = {
+        ...this.now(),
+        from,
+        to,
+        line,
+        kind,
+        term,
+        hasSmallValues,
+        deliveries: [],
+      };
       this.traffic.push(message);
       this.leaders.read({ from, to, kind, body });
       if (this.admits(message)) this.deliver(message);

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { RuleId } from './diagnosis/rules.js';
 
 export type SceneEndCode =
   /** The program kept the rule, and the usual reads at the end would take too long. */
@@ -43,6 +44,8 @@ export interface Stall {
   readonly client?: number;
   /** Whether other requests were answered. A correct Raft loses a single request if its leader changes. */
   readonly isOfOneRequest?: true;
+  /** The rule that the stall itself breaks. */
+  readonly rule?: RuleId;
 }
 
 export class Stalled extends SceneEnd {

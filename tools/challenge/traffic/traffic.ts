@@ -23,6 +23,8 @@ export interface PeerMessage extends Moment {
   readonly kind: string;
   /** The sender's term, if a field has one of the usual names. */
   readonly term: number | null;
+  /** Whether the clients of its scene write small values. */
+  readonly hasSmallValues?: boolean;
   /** Empty if the message was held back. */
   readonly deliveries: Moment[];
 }
@@ -82,7 +84,7 @@ const VALUES = new WeakMap<PeerMessage, ReadonlySet<number>>();
 
 /** Returns the values of clients that a message contains. */
 export function valuesOf(message: PeerMessage): ReadonlySet<number> {
-  const values = VALUES.get(message) ?? valuesIn(message.line);
+  const values = VALUES.get(message) ?? valuesIn(message.line, message.hasSmallValues);
   VALUES.set(message, values);
   return values;
 }

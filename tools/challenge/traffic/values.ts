@@ -8,6 +8,10 @@
 export const FIRST_VALUE = 731_900_000;
 const VALUE_COUNT = 100_000;
 
+/** For a program that large values break. These values fit into 16 bits, and only their digits can be recognised. */
+export const FIRST_SMALL_VALUE = 27_000;
+const SMALL_VALUE = /(?<![\w.])(?:2[7-9]|3[0-2])\d{3}(?!\w|\.\d*[1-9])/g;
+
 const isValue = (value: number): boolean =>
   Number.isInteger(value) && value > FIRST_VALUE && value < FIRST_VALUE + VALUE_COUNT;
 
@@ -18,7 +22,8 @@ const ENCODED = /[\w+/-]{8,}/g;
 const BYTE_LIST = /\[\d{1,3}(?:, ?\d{1,3}){3,}\]/g;
 
 /** Returns the values in a text. They may be digits or binary numbers, also inside Base64, hexadecimal or a list of bytes. */
-export function valuesIn(text: string): ReadonlySet<number> {
+export function valuesIn(text: string, areSmall = false): ReadonlySet<number> {
+  if (areSmall) return new Set(text.match(SMALL_VALUE)?.map(Number));
   const values = new Set<number>();
   addFromText(text, values);
   if (values.size > 0) return values;

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import type { RuleId } from '../../../../tools/challenge/scenes/diagnosis/rules.js';
 import { COMMITS_OLD_TERMS, RAFT_MUTANTS, type RaftMutant } from '../raft-mutants.js';
 
-type Changes = RaftMutant['changes'];
+export type Changes = RaftMutant['changes'];
 
 const changesOf = (name: string): Changes => RAFT_MUTANTS.find(mutant => mutant.name === name)?.changes ?? [];
 
@@ -348,7 +348,7 @@ const CLIENT_BUGS: readonly PlantedBug[] = [
   [
     'rounds its values',
     'no-faults',
-    'state-machine',
+    'large-values',
     [['"value": value}', '"value": int(float("%g" % value))}']],
   ],
   [

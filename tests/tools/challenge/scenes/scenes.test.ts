@@ -13,9 +13,11 @@ import { SCENES } from '../../../../tools/challenge/scenes/scenes.js';
 import { sceneLine, scenesText } from '../../../../tools/challenge/scenes/scenes-report.js';
 import { campaign } from '../../../../tools/challenge/scenes/steering/election.js';
 import { deliverAgain } from '../../../../tools/challenge/scenes/steering/late-messages.js';
+import { carries } from '../../../../tools/challenge/traffic/traffic.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { hasProgram } from '../../../helpers/serve.js';
 import {
+  type Changes,
   CORRECT_RAFTS,
   type CorrectRaft,
   PLANTED_BUGS,
@@ -103,12 +105,134 @@ run('one mistake is one finding, whatever the failed scenes were written for', a
 });
 
 run('a failure without faults ends the challenge, and shows what was written and read', async () => {
-  const results = await playVirtually(plant(plantedBug('rounds its values'), folder), SCENES);
+  const program = writeRaft(folder, 'negates', 'plain', [['"value": value}', '"value": -value}']]);
+  const results = await playVirtually(program, SCENES);
   assert.equal(
     results.filter(({ isPlayed }) => isPlayed).map(({ name }) => name),
     ['no-faults'],
   );
-  assert.match(textOf(results), /wrote 7319000\d\d, read 731900000/);
+  assert.match(textOf(results), /executes each command.*wrote 7319000\d\d, read -7319000\d\d/s);
+});
+
+async function causesOf(name: string, changes: Changes, ...scenes: readonly string[]): Promise<string> {
+  const results = await playVirtually(writeRaft(folder, name, 'plain', changes), named(...scenes));
+  const { outcome, findings } = challengeResultOf(results);
+  return [outcome, ...findings.map(({ cause }) => cause)].join(' ');
+}
+
+run('if only large values break a program, the other scenes find its bugs with small ones', async () => {
+  const [, scene, rule, changes] = plantedBug('skips the previous term');
+  const rounds = plantedBug('rounds its values')[3];
+  const exits = [
+    [
+      'self.values[key] = request["value"]',
+      'self.values[key] = request["value"]; assert request["value"] < 2**15',
+    ],
+  ] as const;
+  assert.is(
+    await causesOf('rounds', [...rounds, ...changes], 'no-faults', scene),
+    `FAIL large-values ${rule}`,
+  );
+  const results = await playVirtually(
+    writeRaft(folder, 'exits', 'plain', exits),
+    named('no-faults', 'figure-8'),
+  );
+  assert.is(statusesOf(results), 'failed,passed');
+  assert.match(textOf(results), 'Only large values break the program');
+});
+
+const subclass = (text: string): Changes => [['def main():', `class Raft(Raft):${text}\n\ndef main():`]];
+
+/** A follower asks all other nodes, and then answers with the first value of the key. */
+const STALE_READS = subclass(`
+    first = {}
+    def receive(self, src, body):
+        if body["type"] == "read" and self.role != "leader":
+            for node in self.others:
+                self.send(node, "peek", client=src, request=body)
+        elif body["type"] == "peek":
+            self.send(src, "peeked", client=body["client"], request=body["request"])
+        elif body["type"] == "peeked":
+            self.waiting.add((body["client"], src))
+            if all((body["client"], node) in self.waiting for node in self.others):
+                self.send(body["client"], "read_ok", in_reply_to=body["request"]["msg_id"], value=self.first.get(body["request"]["key"], 0))
+        else:
+            for entry in body.get("entries", []):
+                if entry["request"] and entry["request"]["type"] == "write":
+                    self.first[entry["request"]["key"]] = entry["request"]["value"]
+            super().receive(src, body)`);
+
+run('a stale read is blamed on the state machine only if it went through the log', async () => {
+  assert.is(await causesOf('stale', STALE_READS, 'no-faults'), 'FAIL unknown');
+  const forgets = [
+    [
+      'value = self.values[key]\n',
+      'value = self.values[key]\n        if kind == "read":\n            return {"type": "error", "code": 20}\n',
+    ],
+  ] as const;
+  const noForwarding = ['elif self.leader:', 'elif False:'] as const;
+  assert.is(await causesOf('forgets', [...forgets, noForwarding], 'no-faults'), 'FAIL state-machine');
+});
+
+run('a right check of the log is not blamed if the follower appends a repeated entry again', async () => {
+  const repeats = subclass(`
+    def on_append(self, src, body):
+        before = body["before"]
+        fits = before < len(self.log) and self.log[before]["term"] == body["before_term"]
+        if body["term"] == self.term and fits and before + 1 < len(self.log):
+            self.save({"at": len(self.log), "entries": body["entries"]})
+        super().on_append(src, body)`);
+  const program = writeRaft(folder, 'repeats', 'plain', repeats);
+  const recording = (await playVirtually(program, [repeatThenSkip]))[0]?.failure?.recording;
+  assert.ok(recording);
+  const { rule, alsoFits = [] } = diagnose(recording) ?? {};
+  assert.equal([rule, alsoFits.includes('keep-entries')], [null, true]);
+});
+
+/** A follower gets one entry twice and misses the next. Its log is then long enough for the entry after that. */
+const repeatThenSkip: Scene = {
+  ...{ name: 'own', level: 'network', tests: 'keep-entries' },
+  async play(director) {
+    const { cluster } = director;
+    const [leader, follower, ...others] = director.cast;
+    const { value } = await director.commit(leader);
+    await deliverAgain(
+      director,
+      director.sentSince(0, leader).filter(one => one.to === follower && carries(one, value)),
+    );
+    director.connect([leader, ...others]);
+    await director.commit(leader);
+    director.connect(cluster.nodes);
+    await director.allow(3);
+    throw cluster.fail({ ...cluster.now(), kind: 'state', node: follower, rule: null, text: 'harm' });
+  },
+};
+
+const fixedLeader = (heartbeat: string): Changes => [
+  ['ELECTION = (0.5, 1.0)', 'ELECTION = (9999, 9999)'],
+  ['HEARTBEAT = 0.1', `HEARTBEAT = ${heartbeat}`],
+  [
+    '        self.load()\n        self.wait()\n',
+    '        self.load()\n        self.wait()\n        if me == "n0":\n            self.votes, self.term = set(nodes), 1\n            self.count_votes()\n',
+  ],
+];
+
+run('a program without elections fails, but neither a slow one nor any on a busy machine', async () => {
+  const never: Changes = [['ELECTION = (0.5, 1.0)', 'ELECTION = (9999, 9999)']];
+  for (const changes of [fixedLeader('9999'), fixedLeader('0.1'), never])
+    assert.is(await causesOf('no elections', changes, 'no-faults', 'new-term'), 'FAIL start-election');
+  const slow: Changes = [
+    ['ELECTION = (0.5, 1.0)', 'ELECTION = (10, 20)'],
+    ['HEARTBEAT = 0.1', 'HEARTBEAT = 3'],
+  ];
+  assert.is(await causesOf('slow', slow, 'no-faults', 'new-term'), 'PASS');
+  const load = { longWaitMs: 900, stalledShare: 0.5 };
+  for (const changes of [fixedLeader('9999'), fixedLeader('0.1'), never]) {
+    const results = await playVirtually(writeRaft(folder, 'busy', 'plain', changes), named('new-term'), 1, {
+      load,
+    });
+    assert.is(challengeResultOf(results).outcome, 'UNDECIDED', textOf(results));
+  }
 });
 
 const ANSWERS = 'if name in self.waiting:';
@@ -226,8 +350,8 @@ run('the rule is named even if the program has a name of its own for the term', 
 });
 
 /** Plays one scene on raft.py with a subclass. */
-async function playOn(subclass: string, play: Play): Promise<readonly SceneResult[]> {
-  const program = writeRaft(folder, 'subclass', 'plain', [['def main():', `${subclass}\n\ndef main():`]]);
+async function playOn(code: string, play: Play): Promise<readonly SceneResult[]> {
+  const program = writeRaft(folder, 'subclass', 'plain', [['def main():', `${code}\n\ndef main():`]]);
   return playVirtually(program, [{ name: 'own', level: 'network', tests: 'step-down', play }]);
 }
 

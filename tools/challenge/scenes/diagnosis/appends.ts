@@ -22,7 +22,7 @@
 import type { Json } from '../../protocol/message.js';
 import { type FlatFields, flatFieldsOf, isFields, isTermField, termOf } from '../../traffic/fields.js';
 import { bodyOf, type PeerMessage, valuesOf } from '../../traffic/traffic.js';
-import { FIRST_VALUE, valuesIn } from '../../traffic/values.js';
+import { FIRST_SMALL_VALUE, valuesIn } from '../../traffic/values.js';
 
 export interface Entry {
   readonly term: number | null;
@@ -59,16 +59,24 @@ export function readAppends(
   termField: string | null = null,
 ): ReadonlyMap<PeerMessage, Append> {
   const first = messages.find(message => valuesOf(message).size > 0);
+  const valuesOfItem = (item: Json) => valuesIn(JSON.stringify(item), first?.hasSmallValues);
+  const isLog = (value: Json): boolean => itemsOf(value).some(item => valuesOfItem(item).size > 0);
   const [list] = [...flatFieldsOf(first ? bodyOf(first) : null)].find(([, value]) => isLog(value)) ?? [];
   if (list === undefined) return new Map();
   const known = new Map<string, Entry>();
+  const entryOf = (item: Json): Entry => {
+    const text = JSON.stringify(item);
+    const entry = known.get(text) ?? { term: termOfEntry(item, termField), values: valuesOfItem(item) };
+    known.set(text, entry);
+    return entry;
+  };
   // A leader may send the same long message thousands of times.
   const byLine = new Map<string, Sample>();
   const samples = messages.map((message): Sample => {
     const same = byLine.get(message.line);
     if (same !== undefined) return { ...same, message, isRepetition: true };
     const fields = flatFieldsOf(bodyOf(message));
-    const entries = itemsOf(fields.get(list)).map(item => entryOf(item, termField, known));
+    const entries = itemsOf(fields.get(list)).map(entryOf);
     const sample = { message, fields, entries, isRepetition: false };
     byLine.set(message.line, sample);
     return sample;
@@ -129,15 +137,6 @@ function itemsOf(value: Json | undefined): readonly Json[] {
   return first.map((_, at) => columns.map(column => column[at] ?? null));
 }
 
-const isLog = (value: Json): boolean => itemsOf(value).some(item => valuesIn(JSON.stringify(item)).size > 0);
-
-function entryOf(item: Json, termField: string | null, known: Map<string, Entry>): Entry {
-  const text = JSON.stringify(item);
-  const entry = known.get(text) ?? { term: termOfEntry(item, termField), values: valuesIn(text) };
-  known.set(text, entry);
-  return entry;
-}
-
 function termOfEntry(item: Json, termField: string | null): number | null {
   if (!Array.isArray(item)) {
     const fields = flatFieldsOf(item);
@@ -148,7 +147,7 @@ function termOfEntry(item: Json, termField: string | null): number | null {
     );
     return termOf(fields) ?? (only !== undefined && other === undefined ? Number(only[1]) : null);
   }
-  const [only, other] = item.filter(part => typeof part === 'number' && part < FIRST_VALUE) as number[];
+  const [only, other] = item.filter(part => typeof part === 'number' && part < FIRST_SMALL_VALUE) as number[];
   return other === undefined ? (only ?? null) : null;
 }
 

@@ -64,7 +64,8 @@ export function diagnose(recording: SceneRecording): Diagnosis | null {
   const step =
     steps.find(({ rule }) => first?.rule === null && rule !== null && first.alsoFits?.includes(rule)) ??
     first;
-  const { rule = harm?.kind === 'state' ? harm.rule : null, alsoFits = [] } = step ?? {};
+  const ruleOfHarm = harm?.kind === 'state' || harm?.kind === 'stall' ? harm.rule : null;
+  const { rule = ruleOfHarm ?? null, alsoFits = [] } = step ?? {};
   const storesNothing = !hasFiles && [rule, ...alsoFits].some(one => NEEDS_FILES.includes(one));
   const contradiction = contradictionIn(recording);
   const stuck = recording.calls.find(({ record }) => harm?.kind === 'stall' && record.client === harm.client);

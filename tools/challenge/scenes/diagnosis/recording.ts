@@ -39,6 +39,7 @@ export type Harm = Moment & { readonly text: string } & (
         readonly nodes: readonly string[];
         readonly since: number;
         readonly client?: number;
+        readonly rule?: RuleId;
       }
     /** The state that a node logged, or that its host saw, is impossible. */
     | { readonly kind: 'state'; readonly node: string; readonly rule: RuleId | null }

@@ -25,6 +25,12 @@ export const RULES = {
     'chapter=log',
     'a node executes each command when it applies the entry, with exactly the values that the client sent',
   ),
+  'large-values': rule(
+    'fails with large values',
+    '§5.3',
+    null,
+    'a node keeps each value exactly as the client sent it, also a number of nine digits',
+  ),
   'apply-in-order': rule(
     'applies out of order',
     'figure 2',

@@ -33,6 +33,22 @@ export function mayHaveEntry(
   });
 }
 
+/** Returns whether a node that appends entries at wrong places may have had one of this term at this index. */
+function mayHaveShifted(
+  reading: Reading,
+  node: string,
+  index: number,
+  term: number,
+  before: number,
+): boolean {
+  const entries = reading
+    .received(node, 'append')
+    .filter(delivery => delivery.order < before && !reading.isRefused(delivery))
+    .flatMap(({ message }) => reading.appends.get(message)?.entries ?? []);
+  const hasLed = reading.leaderships.some(led => led.node === node && led.order < before);
+  return (hasLed || entries.length >= index) && entries.some(entry => (entry.term ?? term) === term);
+}
+
 export function* uncheckedAppends(reading: Reading): Iterable<Step> {
   const checked = new Set<string>();
   for (const { request, reply, delivery, isGranted } of reading.replications) {
@@ -42,9 +58,13 @@ export function* uncheckedAppends(reading: Reading): Iterable<Step> {
       continue;
     checked.add(key);
     if (mayHaveEntry(reading, reply.from, prevIndex, prevTerm, reply.order)) continue;
+    const shifts: readonly RuleId[] = mayHaveShifted(reading, reply.from, prevIndex, prevTerm, delivery.order)
+      ? ['keep-entries', 'replace-conflicts']
+      : [];
     // The follower may apply entries and answer clients before it replies.
     yield {
-      ...{ order: delivery.order, rule: 'check-previous', isProof: false, shown: [request, reply] },
+      ...{ order: delivery.order, isProof: false, shown: [request, reply] },
+      ...oneOf(['check-previous', ...shifts]),
       text: `${reply.from} accepted an AppendEntries that follows entry ${prevIndex} of term ${prevTerm}, which it had never received`,
     };
   }

@@ -194,10 +194,20 @@ function lostState(reading: Reading, { call, expected }: Contradiction, order: n
   };
 }
 
+/** Returns whether the node that a client asked appended an entry without a value, before it answered the read. */
+const isReadFromLog = (reading: Reading, { record, called }: SceneCall, order: number): boolean =>
+  [...reading.appends].some(
+    ([message, { entries }]) =>
+      message.from === record.node &&
+      message.order > called.order &&
+      message.order < order &&
+      entries.some(({ values }) => values.size === 0),
+  );
+
 /** Explains a value that no client wrote, and a wrong reply of a leader while nothing else went wrong. */
 function wrongExecution(reading: Reading, contradiction: Contradiction, order: number): Explanation {
   const { recording, leaderships } = reading;
-  const { call, expected } = contradiction;
+  const { call, expected, found } = contradiction;
   const { node, output } = call.record;
   const hasCopiedState =
     recording.events.some(({ kind }) => kind === 'killed') || reading.sent('snapshot').length > 0;
@@ -208,7 +218,7 @@ function wrongExecution(reading: Reading, contradiction: Contradiction, order: n
     ) && leaderships.every(led => led.order < (recording.faultsFrom ?? 0));
   const shown = [expected && reading.written(expected).first, expected, call];
   // Many programs return 0 for a key that they have lost.
-  if (isInvented(contradiction, recording) && (isCalm || output !== 0 || expected === undefined)) {
+  if (isInvented(contradiction, recording) && (output !== 0 || expected === undefined)) {
     const text = `${node} returned a value that no client has written`;
     return {
       ...(hasCopiedState && !isCalm
@@ -218,8 +228,9 @@ function wrongExecution(reading: Reading, contradiction: Contradiction, order: n
       shown,
     };
   }
+  // Any other read may only be stale: a right state machine gives an old value to whoever reads it too early.
   const isOrdered =
-    call.request.type === 'cas' || isConfirmed(reading, answererOf(reading, call, order), call, order);
+    call.request.type === 'cas' || found?.record.outcome === 'failed' || isReadFromLog(reading, call, order);
   if (!isCalm || !isOrdered || hasCopiedState) return null;
   return {
     rule: 'state-machine',
