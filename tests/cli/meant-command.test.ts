@@ -143,11 +143,8 @@ test('names in a list may have blanks between them', () => {
   assert.equal(namesIn(' register, counter ,bank'), ['register', 'counter', 'bank']);
 });
 
-test('the comma that a deleted item leaves is named', () => {
-  assert.throws(
-    () => parsePlan('{\n  "seed": 1,\n  "text": ",}",\n}'),
-    /line 3, column 15: a comma with no item after it/,
-  );
+test('a typo in a plan is quoted', () => {
+  assert.throws(() => parsePlan('{\n  "seed": 1,\n  "scripts": True\n}'), /not JSON: .*True/s);
   assert.throws(() => parsePlan('{"seed": 1'), /the file is not whole|no JSON|not JSON/);
 });
 

@@ -378,7 +378,6 @@ test('the same history saved in another way has the same verdict', async () => {
   const text = lines.join('\n');
   const savings: Readonly<Record<string, string | Buffer>> = {
     'UTF-16 with a mark': Buffer.from(`\ufeff${text}`, 'utf16le'),
-    'UTF-16 without one': Buffer.from(text, 'utf16le').swap16(),
     'one JSON list': JSON.stringify(lines.map(line => JSON.parse(line) as unknown)),
     'a JSON list over many lines': JSON.stringify(
       lines.map(line => JSON.parse(line) as unknown),

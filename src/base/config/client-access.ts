@@ -77,6 +77,6 @@ function readPem(file: string, read: (file: string) => string): string {
     return read(file);
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    throw new ConfigError('file-unreadable', file, error.line, error.problem, error.column);
+    throw new ConfigError('file-unreadable', file, error.line, error.problem);
   }
 }

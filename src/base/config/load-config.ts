@@ -52,7 +52,7 @@ const readFile = (file: string, shown = file): string => {
     return readText(file);
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    throw new ConfigError('file-unreadable', nameOfFile(shown), error.line, error.problem, error.column);
+    throw new ConfigError('file-unreadable', nameOfFile(shown), error.line, error.problem);
   }
 };
 

@@ -32,7 +32,12 @@ export const parseMatrix = (text: string, file = 'matrix', nodes?: number): Matr
     fail(
       `expected at most ${MAX_NODES} rows of ${MAX_NODES} values, found a far larger text of ${text.length} characters`,
     );
-  const layout = layoutOf(text);
+  const layout =
+    layoutOf(text) ??
+    fail(
+      'expected numbers, found source code: run it, and save the matrix as CSV, ' +
+        'with numpy.savetxt in Python, write.csv in R or writematrix in MATLAB',
+    );
   const { rows, misplaced } = layout;
   if (rows.length === 0) fail('expected at least one row');
   if (misplaced !== undefined)

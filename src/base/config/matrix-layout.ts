@@ -1,6 +1,6 @@
 /**
- * Finds the cells of a matrix in many notations: lines of numbers, spreadsheets in any language, Python and JSON lists, and the output of numpy and
- * MATLAB, with or without labels.
+ * Finds the cells of a matrix: plain rows, CSV in any language, JSON, YAML or printed output, with or without labels. Source code is refused,
+ * because only its own language knows whether it lists rows or columns.
  *
  * Some texts are ambiguous: a comma can be a separator or a decimal point, and the first line can be a header. A notation is accepted only if it is
  * the only one that gives a square matrix.
@@ -31,24 +31,14 @@ const NOISE: readonly RegExp[] = [
   /^[\s|:+=-]*--[\s|:+=-]*$/gm,
   // The first line of the output of Julia, such as `3×3 Matrix{Float64}:`.
   /^\s*\d+\s*[×x]\s*\d+ .*:\s*$/gm,
-  // Declarations in C, Java, C# and TypeScript, such as `double m[3][3] =`.
-  /^[^=\n[\]]*(\[[\d,]*\]\s*)+[\w\s]*=(?=\s*[[{(])/gm,
-  /,\s*(dtype|shape)\s*=[^)\]]*/g,
-  /\b(?:np\.|numpy\.)?(?:array|matrix|tensor)(?=\s*\()/g,
-  /^\s*[\w.]+\s*=(?=\s*[[(])/gm,
+  // What numpy and PyTorch print around an array.
+  /^\s*(array|matrix|tensor)(?=\(\[\[)|,\s*(dtype|shape)=[^)\]]*/gm,
+  // A remark in a title or label, such as `n0 (Ohio)`.
+  /(?<=[\p{L}\d] ?)[([][^()[\]\n]*[)\]]|\(\p{L}[^()[\]\n]*\)/gu,
 ];
 
-/**
- * Joins rows that MATLAB continues on the next line with `...`. Text after `...` is a comment. numpy uses `...` for omitted values instead, but
- * always within nested brackets.
- */
-const withoutContinuations = (text: string): string =>
-  /\[\s*\[/.test(text)
-    ? text
-    : text.replace(
-        /([^\s.])([ \t]*)\.\.\.[^\n]*\n/g,
-        (whole, last: string) => last + ' '.repeat(whole.length - 1),
-      );
+/** Matches a bracket that belongs to a call, an assignment or an operator. In data, a list touches only a name's colon, a comma or another list. */
+const SOURCE_CODE = /([^\s[\],:-]|<-)[ \t]*\[|\][ \t]*[^\s[\],;]/;
 
 /** Puts each row of a YAML list of lists on one line, if each value has a line of its own. */
 const withYamlRows = (text: string): string =>
@@ -57,16 +47,18 @@ const withYamlRows = (text: string): string =>
     : text;
 
 function visible(text: string): string {
-  const rows = withYamlRows(withoutContinuations(text));
-  const clean = NOISE.reduce((rest, noise) => rest.replace(noise, blank), rows);
+  const clean = NOISE.reduce((rest, noise) => rest.replace(noise, blank), withYamlRows(text));
   return (
     clean
       .replace(/[({]/g, '[')
       .replace(/[)}]/g, ']')
       // In quotes, a comma is a decimal point, and spaces are part of a name.
-      .replace(
-        /"[^"\n]*"|'[^'\n]*'/g,
-        quoted => ` ${quoted.slice(1, -1).replace(/,/g, '.').replace(/\s/g, '_')} `,
+      .replace(/"[^"\n]*"|'[^'\n]*'/g, quoted =>
+        ` ${quoted
+          .slice(1, -1)
+          .trim()
+          .replace(/,/g, '.')
+          .replace(/[\s[\]]/g, '_')}`.padEnd(quoted.length),
       )
       .replace(/(\d)([ \u00a0\u202f]+)%/g, (_, digit: string, gap: string) => `${digit}%${gap}`)
   );
@@ -77,23 +69,17 @@ interface Piece {
   readonly at: number;
 }
 
-/** Returns one piece per row: the innermost brackets if there are several, otherwise lines, otherwise the parts between semicolons. */
-function piecesOf(text: string): readonly Piece[] {
-  const groups = Array.from(text.matchAll(/\[([^[\]]*)\]/g), match => ({
-    text: match[1] ?? '',
-    at: match.index + 1,
-  }));
-  const [only] = groups;
-  if (groups.length > 1) return groups;
-  const lines = parted(only ?? { text, at: 0 }, '\n').filter(line => /[^\s,;|]/.test(line.text));
+/** Returns the content of each innermost pair of brackets. */
+const listsIn = (text: string): readonly Piece[] =>
+  Array.from(text.matchAll(/\[([^[\]]*)\]/g), match => ({ text: match[1] ?? '', at: match.index + 1 }));
+
+/** Returns one piece per row: the lines, or the parts between the semicolons of a single line. */
+function rowsIn(whole: Piece): readonly Piece[] {
+  const lines = parted(whole, '\n').filter(line => /[^\s,;|]/.test(line.text));
   const [line] = lines;
   if (lines.length !== 1 || line === undefined) return lines;
   return parted(line, ';').filter(part => part.text.trim() !== '');
 }
-
-/** Returns whether each row has its own brackets. */
-const isInBrackets = (text: string, pieces: readonly Piece[]): boolean =>
-  pieces.every(({ at }) => text[at - 1] === '[');
 
 function parted({ text, at }: Piece, mark: string): readonly Piece[] {
   let start = at;
@@ -136,36 +122,7 @@ function inOrderOfNames(
 const NODE_NAME = /^n(ode)?[ _-]?\d+$/i;
 
 /** Returns the name before a bracket, or null if there is none. */
-const nameBefore = (text: string): string | null =>
-  /(?:^|[\s,{[(\]])["']?([^\s"',:={}[\]()]+)["']?\s*(?::|=>?|<-)\s*(?:[\w.]+\s*)?$/.exec(text)?.[1] ?? null;
-
-const transposed = (rows: CellRows): CellRows =>
-  rows.map((_, column) => rows.flatMap(row => row[column] ?? []));
-
-/**
- * Parses a flat list of all values that a function splits into rows (numpy) or columns (R, MATLAB, Julia). Returns null if the text has another form.
- */
-function filled(text: string, pieces: readonly Piece[]): CellRows | null {
-  const isOfR = /\b(matrix|structure)\s*\(\s*(\.?data\s*=\s*)?c\s*\(/i.test(text);
-  if (!isOfR && !/\breshape\s*\(/.test(text)) return null;
-  const lists = Array.from(text.matchAll(/[[(]([^[\]()]*)[\])]/g), match => ({
-    text: match[1] ?? '',
-    at: match.index + 1,
-  }));
-  const cells = [...lists, ...pieces]
-    .map(piece => cellsOf(piece, /[^\s,;]+/g))
-    .reduce((longest, list) => (list.length > longest.length ? list : longest), []);
-  const size = Math.sqrt(cells.length);
-  if (!Number.isInteger(size) || size < 2 || !cells.every(isNumber)) return null;
-  const rows = Array.from({ length: size }, (_, row) => cells.slice(row * size, (row + 1) * size));
-  const isByRow = isOfR
-    ? /\bbyrow\s*=\s*T(RUE)?\b/.test(text)
-    : /\.reshape\s*\(/.test(text) && !/order\s*=\s*["']F/.test(text);
-  return isByRow ? rows : transposed(rows);
-}
-
-/** Functions whose arguments are columns instead of rows. */
-const OF_COLUMNS = /\b(cbind|data\.frame|tibble)\s*\(|\bDataFrame\s*\(\s*\{/;
+const nameBefore = (text: string): string | null => /([^\s,:[\]]+)\s*:\s*$/.exec(text)?.[1] ?? null;
 
 const isSquare = (rows: CellRows): boolean =>
   rows.length > 0 && rows.every(row => row.length === rows.length);
@@ -187,34 +144,30 @@ const withEmptyCells = (pieces: readonly Piece[], mark: string): Layout => ({
   decimalMark: mark === ',' ? '.' : ',',
 });
 
-/** Matches a program that swaps rows and columns, in numpy, Julia and R. */
-const TRANSPOSED =
-  /\)\s*\.(T\b|transpose\s*\()|\btranspose\s*\(\s*(\[|np\.|numpy\.|array)|\bt\s*\(\s*(matrix|structure|rbind|cbind)\b/;
-/** In MATLAB and Julia, `'` after the matrix swaps rows and columns. An even number of quotes encloses texts. */
-const isTransposed = (text: string): boolean =>
-  TRANSPOSED.test(text) || (/\]\s*\.?'\s*;?\s*$/.test(text) && text.split("'").length % 2 === 0);
-
-/** Returns the only layout that gives a square matrix. If there is none, returns the most probable one, for the error message. */
-export function layoutOf(text: string): Layout {
-  const layout = writtenLayoutOf(text);
-  return isTransposed(text) && isSquare(layout.rows) ? { ...layout, rows: transposed(layout.rows) } : layout;
+/**
+ * Returns the only layout that gives a square matrix. If there is none, returns the most probable one, for the error message.
+ * Returns null for source code.
+ */
+export function layoutOf(text: string): Layout | null {
+  const seen = visible(text);
+  const ofLines = layoutOfRows(seen, rowsIn({ text: seen, at: 0 }));
+  const lists = listsIn(seen);
+  const [first] = lists;
+  // If the lines give a matrix, any brackets belong to its title or labels.
+  if (first === undefined || (ofLines.rows.length > 1 && isSquareOfNumbers(ofLines.rows))) return ofLines;
+  if (SOURCE_CODE.test(seen)) return null;
+  if (lists.length === 1) return layoutOfRows(seen, rowsIn(first));
+  const layout = layoutOfRows(seen, lists);
+  const isPlain = isSquareOfNumbers(layout.rows) && layout.rows.length === lists.length;
+  return isPlain ? { ...layout, ...inOrderOfNames(layout.rows, lists, seen) } : layout;
 }
 
-function writtenLayoutOf(text: string): Layout {
-  const seen = visible(text);
-  const pieces = piecesOf(seen);
-  const list = filled(text, pieces);
-  if (list !== null) return { rows: list, decimalMark: '.' };
+function layoutOfRows(seen: string, pieces: readonly Piece[]): Layout {
   const commasPart: Layout = { rows: pieces.map(piece => cellsOf(piece, /[^\s,;|]+/g)), decimalMark: '.' };
   const commasPoint: Layout = { rows: pieces.map(piece => cellsOf(piece, /[^\s;|]+/g)), decimalMark: ',' };
   const layouts = seen.includes(',') ? [commasPart, commasPoint] : [commasPart];
   const [plain] = layouts.filter(({ rows }) => isSquareOfNumbers(rows));
-  if (plain !== undefined && OF_COLUMNS.test(text)) return { ...plain, rows: transposed(plain.rows) };
-  if (plain !== undefined) {
-    return plain.rows.length > 1 && isInBrackets(seen, pieces)
-      ? { ...plain, ...inOrderOfNames(plain.rows, pieces, text) }
-      : plain;
-  }
+  if (plain !== undefined) return plain;
   for (const layout of layouts) {
     const labelled = withoutLabels(layout.rows);
     if (labelled !== null) return { ...layout, ...labelled };

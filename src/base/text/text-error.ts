@@ -6,23 +6,21 @@
 
 export type TextErrorCode = 'file-unreadable' | 'file-unwritable' | 'no-text' | 'too-large';
 
-/** `line` and `column` start at 1; 0 means the file as a whole. */
+/** `line` starts at 1; 0 means the file as a whole. */
 export class TextError extends Error {
   override readonly name = 'TextError';
   readonly code: TextErrorCode;
   readonly file: string;
   readonly line: number;
-  readonly column: number;
   /** The message without the position. */
   readonly problem: string;
 
-  constructor(code: TextErrorCode, file: string, problem: string, line = 0, column = 0) {
-    const place = line === 0 ? file : `${file}:${line}:${column}`;
+  constructor(code: TextErrorCode, file: string, problem: string, line = 0) {
+    const place = line === 0 ? file : `${file}:${line}`;
     super(`${place}: ${problem}`);
     this.code = code;
     this.file = file;
     this.line = line;
-    this.column = column;
     this.problem = problem;
   }
 }

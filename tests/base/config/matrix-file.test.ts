@@ -77,10 +77,10 @@ const FORMS: Readonly<Record<string, string>> = {
     'array([[0.  , 0.1 , 0.25],\n       [0.5 , 0.  , 1.  ],\n       [0.  , 0.75, 0.  ]], dtype=float32)',
   'numpy.savetxt':
     '# loss\n0.000000000000000000e+00 1.000000000000000056e-01 2.500000000000000000e-01\n5.0e-01 0.0e+00 1.0e+00\n0e0 7.5E-01 0e0',
-  'a Python assignment of tuples': 'loss = ((0, 0.1, 0.25), (0.5, 0, 1), (0, 0.75, 0))',
+  'tuples that Python prints': '((0, 0.1, 0.25), (0.5, 0, 1), (0, 0.75, 0))',
   'JSON in one line': '[[0,0.1,0.25],[0.5,0,1],[0,0.75,0]]',
   'JSON in many lines': '[\n  [\n    0,\n    0.1,\n    0.25\n  ],\n  [0.5, 0, 1],\n  [0, 0.75, 0]\n]\n',
-  MATLAB: '% loss\nA = [0 0.1 0.25; 0.5 0 1; 0 0.75 0]',
+  'what mat2str prints': '% loss\n[0 0.1 0.25; 0.5 0 1; 0 0.75 0]',
   'rows that end with a semicolon': '0 0.1 0.25;\n0.5 0 1;\n0 0.75 0;\n',
   'a table of Markdown':
     '| n0 | n1 | n2 |\n|---|---|---|\n| 0 | 0.1 | 0.25 |\n| 0.5 | 0 | 1 |\n| 0 | 0.75 | 0 |',
@@ -151,17 +151,9 @@ const OTHER_FORMS: Readonly<Record<string, string>> = {
   'JSON with named rows in any order': '{"n2": [0.25, 1, 0], "n0": [0, 0.5, 0], "n1": [0, 0, 1]}',
   'JSON over many lines': JSON.stringify({ node3: SQUARE[2], node1: SQUARE[0], node2: SQUARE[1] }, null, 2),
   'YAML with named rows': 'n1: [0, 0, 1]\nn2: [0.25, 1, 0]\nn0: [0, 0.5, 0]\n',
-  'TOML with named rows': 'n1 = [0, 0, 1]\nn2 = [0.25, 1, 0]\nn0 = [0, 0.5, 0]\n',
   'names that are no numbers keep their order':
     '{"oslo": [0, 0.5, 0], "bern": [0, 0, 1], "rom": [0.25, 1, 0]}',
-  'R fills columns': 'm <- matrix(c(0, 0, 0.25,\n  0.5, 0, 1,\n  0, 1, 0), nrow = 3)',
-  'R fills rows when it is told to': 'matrix(c(0, 0.5, 0, 0, 0, 1, 0.25, 1, 0), ncol = 3, byrow = TRUE)',
-  'R binds columns': 'cbind(c(0, 0, 0.25), c(0.5, 0, 1), c(0, 1, 0))',
-  'R binds rows': 'rbind(c(0, 0.5, 0), c(0, 0, 1), c(0.25, 1, 0))',
   'what R prints': '     [,1] [,2] [,3]\n[1,] 0.00  0.5    0\n[2,] 0.00  0.0    1\n[3,] 0.25  1.0    0\n',
-  'MATLAB with rows that go on': 'A = [0 0.5 ... the first row\n  0; 0 0 1; ...\n  0.25 1 0];\n',
-  'MATLAB fills columns': 'reshape([0 0 0.25 0.5 0 1 0 1 0], 3, 3)',
-  'numpy fills rows': 'np.array([0, 0.5, 0, 0, 0, 1, 0.25, 1, 0]).reshape((3, 3))',
 };
 
 for (const [form, text] of Object.entries(OTHER_FORMS)) {

@@ -18,7 +18,6 @@ const matrix = fc
   )
   .map(rows => rows.map((row, from) => row.map((hundredths, to) => (from === to ? 0 : hundredths / 100))));
 
-const columnsOf = (rows: MatrixRows): MatrixRows => rows.map((_, to) => rows.map(row => row[to] ?? 0));
 const named = (rows: MatrixRows): readonly (readonly [string, readonly number[]])[] =>
   rows.map((row, node) => [`n${node}`, row] as const);
 /** Sorts names like most tools do, with n10 before n2. */
@@ -58,26 +57,70 @@ const FORMS: Readonly<Record<string, (rows: MatrixRows) => string>> = {
       .join('\n'),
   'YAML with a line for each value': rows =>
     rows.map(row => row.map((value, to) => `${to === 0 ? '-' : ' '} - ${value}\n`).join('')).join(''),
-  Python: rows => `matrix = np.array(${JSON.stringify(rows)})`,
-  'Python, transposed': rows => `np.array(${JSON.stringify(columnsOf(rows))}).T`,
   'printed by numpy': rows =>
     `[${rows.map(row => `[${row.map(value => String(value).padEnd(5)).join('')}]`).join('\n ')}]`,
   'printed by Julia': rows =>
     `${rows.length}×${rows.length} Matrix{Float64}:\n${rows.map(row => ` ${row.join('  ')}`).join('\n')}`,
-  C: rows =>
-    `double loss[${rows.length}][${rows.length}] = {${rows.map(row => `{${row.join(', ')}}`).join(',\n  ')}};`,
-  MATLAB: rows => `A = [${lines(rows, ' ').replaceAll('\n', '; ...\n     ')}];`,
-  'MATLAB, transposed': rows => `A = [${lines(columnsOf(rows), ' ').replaceAll('\n', '; ')}]';`,
-  'R, by columns': rows => `m <- matrix(c(${columnsOf(rows).flat().join(', ')}), nrow = ${rows.length})`,
-  'R, by rows': rows => `matrix(c(${rows.flat().join(', ')}), ncol = ${rows.length}, byrow = TRUE)`,
-  'R, transposed': rows => `t(matrix(c(${rows.flat().join(', ')}), nrow = ${rows.length}))`,
-  'R, written by dput': rows =>
-    `structure(c(${columnsOf(rows).flat().join(', ')}), dim = c(${rows.length}L, ${rows.length}L))`,
-  'R, bound': rows =>
-    `cbind(${columnsOf(rows)
-      .map(column => `c(${column.join(', ')})`)
-      .join(', ')})`,
+  'written by write.csv': rows =>
+    `"",${rows.map((_, node) => `"V${node + 1}"`)}\n${rows.map((row, node) => `"${node + 1}",${row}`).join('\n')}`,
+  'printed by MATLAB': rows => `A =\n\n${lines(rows, '    ', value => value.toFixed(4))}\n`,
+  ...Object.fromEntries(
+    [',', ';', '\t', ' '].map(mark => [
+      `labels with parentheses, separated by ${JSON.stringify(mark)}`,
+      (rows: MatrixRows) =>
+        [
+          ['from/to', ...rows.map((_, node) => `n${node} (zone ${9 - node})`)].join(mark),
+          ...rows.map((row, node) => [`n${node} (zone ${9 - node})`, ...row].join(mark)),
+        ].join('\n'),
+    ]),
+  ),
 };
+
+const PRELUDES = [
+  '# saved with savetxt(f, np.array(columns).T)',
+  '# written from data.frame(a, b, c)',
+  "% A = reshape(v, 3, 3)'",
+  '// t(matrix(c(0, 1, 0, 0), nrow = 2))',
+  'Packet loss (%)',
+  'Loss [0, 1]',
+  'P(drop) of the lab (2024)',
+];
+
+for (const form of ['our own', 'CSV', 'CSV with names', 'percent', 'JSON', 'printed by numpy']) {
+  test(`a comment or a title changes nothing: ${form}`, () =>
+    fc.assert(
+      fc.property(matrix, fc.constantFrom(...PRELUDES), (rows, prelude) => {
+        const text = `${prelude}\n${FORMS[form]?.(rows)}`;
+        assert.equal(parseMatrix(text, 'm', rows.length), rows, text);
+      }),
+      { numRuns: 60 },
+    ));
+}
+
+const PROGRAMS: Readonly<Record<string, (rows: MatrixRows) => string>> = {
+  Python: rows => `matrix = np.array(${JSON.stringify(rows)})`,
+  'Python, transposed': rows => `array(${JSON.stringify(rows)}).T`,
+  'Python, reshaped': rows => `np.array([${rows.flat()}]).reshape((${rows.length}, ${rows.length}))`,
+  pandas: rows => `pd.DataFrame(${JSON.stringify(Object.fromEntries(named(rows)))})`,
+  C: rows => `double loss[${rows.length}][${rows.length}] = {${rows.map(row => `{${row}}`).join(',\n  ')}};`,
+  MATLAB: rows => `A = [${lines(rows, ' ').replaceAll('\n', '; ...\n     ')}];`,
+  'MATLAB, transposed': rows => `[\n${lines(rows, ' ')}\n]'`,
+  'MATLAB, scaled': rows => `0.5 * [${lines(rows, ' ')}]`,
+  R: rows => `m <- matrix(c(${rows.flat().join(', ')}), nrow = ${rows.length})`,
+  'R, with a line for each column': rows => `matrix(c(\n${rows.join(',\n')}\n), nrow = ${rows.length})`,
+  'R, bound': rows => `cbind(${rows.map(row => `c(${row})`).join(', ')})`,
+  'R, a data frame': rows => `data.frame(${named(rows).map(([name, row]) => `${name} = c(${row})`)})`,
+};
+
+for (const [language, write] of Object.entries(PROGRAMS)) {
+  test(`source code is refused with the way to a CSV file: ${language}`, () =>
+    fc.assert(
+      fc.property(matrix, rows =>
+        assert.throws(() => parseMatrix(write(rows), 'm'), /found source code: .* as CSV/, write(rows)),
+      ),
+      { numRuns: 20 },
+    ));
+}
 
 for (const [form, write] of Object.entries(FORMS)) {
   test(`what is written is read: ${form}`, () =>
@@ -93,6 +136,7 @@ for (const [form, write] of Object.entries(FORMS)) {
 
 test('rows under other names than the columns, and objects, are refused by name', () => {
   const refusals = {
+    ',"n1 (Ohio, US)","n0 (Bern)"\nx,0,0.5\ny,1,0': /expected the nodes in order, found n1/,
     ',a,b\nb,0.5,0\na,0,1': /m:2:1: expected the nodes in order, found b/,
     '{"n0": {"n1": 0.5}, "n1": {"n0": 1}}':
       /m:1:\d+: expected the values of each row as a list .* found names with values/,

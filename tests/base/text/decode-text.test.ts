@@ -22,7 +22,6 @@ const SAVED: Readonly<Record<string, Buffer>> = {
   'the line ends of an old Mac': Buffer.from(TEXT.replaceAll('\n', '\r')),
   'UTF-16 as PowerShell writes it': Buffer.from(`\ufeff${CRLF}`, 'utf16le'),
   'big-endian UTF-16': Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16(),
-  'UTF-16 without a mark': Buffer.from(TEXT, 'utf16le'),
 };
 
 for (const [saving, bytes] of Object.entries(SAVED)) {
@@ -63,18 +62,15 @@ const errorOf = (bytes: Buffer): TextError => {
   throw new Error('accepted');
 };
 
-test('bytes that are no text are named with line and column, counted in characters', () => {
-  const latin1 = Buffer.concat([Buffer.from('é 東\nab🚀'), Buffer.from([0xe9]), Buffer.from('c\nd')]);
-  assert.is(
-    errorOf(latin1).message,
-    'f:2:4: expected UTF-8 text, found the byte 0xE9; save the file as UTF-8',
-  );
-  assert.match(errorOf(Buffer.from('ab\nc\0d')).message, /^f:2:2: expected text, found the byte 0x00$/);
-  assert.match(
-    errorOf(Buffer.from([0x89, 0x50, 0x4e])).message,
-    /^f:1:1: expected text, found the byte 0x89$/,
-  );
-  assert.match(errorOf(Buffer.from([0xff, 0xfe, 0x41])).message, /ends within a character/);
+test('bytes that are no text are refused with the way out', () => {
+  const files = [
+    Buffer.from('sésame', 'latin1'),
+    Buffer.from('ab\nc\0d'),
+    Buffer.from('no mark', 'utf16le'),
+    Buffer.from([0xff, 0xfe, 0x41]),
+  ];
+  for (const bytes of files) assert.is(errorOf(bytes).message, 'f: expected text: save the file as UTF-8');
+  assert.is(errorOf(Buffer.from('\x89PNG', 'latin1')).message, 'f: expected text: this is a picture');
 });
 
 test('what is shown of a file is one short line without control characters', () => {

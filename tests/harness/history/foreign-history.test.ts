@@ -66,6 +66,31 @@ test('a write may be answered with a word, or a number of its own', () => {
     assert.is(judge(edn([0, 'invoke', 'write', '"a"'], [0, 'ok', 'write', answer])), 'linearizable', answer);
 });
 
+test('integers above 2^53 that differ by one are different values, in EDN and in JSON', () => {
+  const written = '9007199254740993';
+  const events = (read: string) =>
+    [
+      [0, 'invoke', 'write', written],
+      [0, 'ok', 'write', written],
+      [1, 'invoke', 'read', 'nil'],
+      [1, 'ok', 'read', read],
+    ] as const;
+  const json = (read: string): string =>
+    events(read)
+      .map(([p, type, f, value]) => `{"process":${p},"type":"${type}","f":"${f}","value":${value}}`)
+      .join('\n')
+      .replace('nil', 'null');
+  for (const [read, verdict] of [
+    [written, 'linearizable'],
+    ['9007199254740992', 'not-linearizable'],
+    ['9007199254740994', 'not-linearizable'],
+  ] as const) {
+    assert.is(judge(edn(...events(read))), verdict, `EDN ${read}`);
+    assert.is(judge(json(read), 'json'), verdict, `JSON ${read}`);
+    assert.is(judge(`[${json(read).replaceAll('\n', ',')}]`, 'json'), verdict, `JSON list ${read}`);
+  }
+});
+
 test('processes named by text call as those with numbers do', () => {
   const history = (read: string): string =>
     edn(

@@ -137,7 +137,7 @@ test('a file that is larger than one piece is read whole, whatever it is saved i
     assert.ok(pieces.join('') === (saved.endsWith('line') ? text.replaceAll('\n', ' ') : text), saved);
   }
   writeFileSync(path, Buffer.concat([Buffer.from(`${text}\nab`), Buffer.from([0xff]), Buffer.from('\n')]));
-  assert.throws(() => [...readPieces(path)], /large:400001:3: expected UTF-8 text, found the byte 0xFF/);
+  assert.throws(() => [...readPieces(path)], /large: expected text: save the file as UTF-8/);
 });
 
 test.run();
