@@ -23,8 +23,7 @@ export async function bundleTestEntry() {
   await buildFiles({
     ...SETTINGS,
     entryPoints: [join(entry, 'index.ts')],
-    // Released programs may load the bundle by this path, so the path does not follow the source.
-    outdir: join(folder, 'src', 'testing', 'entry'),
+    outdir: join(folder, entry),
     bundle: true,
     format: 'cjs',
   });

@@ -76,7 +76,7 @@ test('two builds at once make the whole program', async () => {
   await Promise.all([build(), build()]);
   for (const program of PROGRAMS) assert.is(statSync(at('dist', `${program}.js`)).mode & 0o111, 0o111);
   assert.match(readFileSync(at('dist/tests/drawn.test.js'), 'utf8'), /react\/jsx-runtime/);
-  const entry: unknown = createRequire(at('main.cjs'))('./dist/commonjs/src/testing/entry/index.js');
+  const entry: unknown = createRequire(at('main.cjs'))('./dist/commonjs/tools/try/test-store/entry/index.js');
   assert.is((entry as { entry: string }).entry, 'a test loads it');
   assert.not(existsSync(at('dist/.building')));
 });

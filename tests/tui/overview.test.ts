@@ -143,6 +143,7 @@ test('the replay of a write plays only the stages that its record has, and waits
     });
   };
   const lost: Followed = {
+    standing: '',
     id: 1,
     subject: { kind: 'write', origin: 3, command: 'set greeting bye' },
     quorum: 3,
@@ -180,6 +181,7 @@ test('the replay of a write plays only the stages that its record has, and waits
 });
 
 const ELECTION: Followed = {
+  standing: '',
   id: 1,
   subject: { kind: 'election' },
   quorum: 3,

@@ -84,7 +84,7 @@ export class StoreBrowser {
   /** The key that is shown on all replicas, one below the other. */
   watched: string | null = null;
   readonly #sources: KeySources;
-  /** A report can be large, and an older server gives it only through a port. So an open window reads it again only if it has changed. */
+  /** A report can be large, so an open window reads it again only if it has changed. */
   #lastReport: {
     readonly digest: string;
     readonly lines: readonly string[];

@@ -31,8 +31,7 @@ function outlook({ inFlight: [next], isOver, step }: Followed, { state }: View):
   if (shownJobs(state).some(({ line }) => line === NEXT_EVENT)) return 'Time passes until something happens.';
   if (isOver) return 'That was the last step.';
   if (next !== undefined) return `Next: ${messageName(next)}.`;
-  // An older server sends no facts.
-  const isStranded = step.facts?.some(({ kind }) => kind === 'stranded') === true;
+  const isStranded = step.facts.some(({ kind }) => kind === 'stranded');
   return isStranded ? 'Next: time passes. H heals all links, and r revives a node.' : 'Next: time passes.';
 }
 

@@ -11,7 +11,7 @@ import type { Followed } from '../../src/cluster/common/actions/followed.js';
 import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import { commandText, eventOf, eventText, lossText } from '../../src/cluster/common/events/event-text.js';
 import type { CommandResult } from '../../src/cluster/control/handle.js';
-import { detailOf } from '../../src/cluster/control/old-texts.js';
+import { detailOf } from '../../src/cluster/old-data/old-texts.js';
 import type { EventDetail, LossDetail } from '../../src/contract/status/event-detail.js';
 import type { ClusterEvent, ClusterEventKind, ClusterStatus } from '../../src/contract/status/status.js';
 import { textFilter } from './text-filter.js';
@@ -181,7 +181,7 @@ const SOURCE_NAMES: Readonly<Record<string, string>> = {
   api: 'a program',
 };
 
-/** Says who has run a command. Losses are worded here, so that an older server's reports read the same. */
+/** Says who has run a command. Losses are worded here, so that old traces read the same. */
 function textOf(text: string, detail: EventDetail | null): string {
   if (detail?.code === 'message-lost') return lossText(detail, 1 + detail.others);
   // A replay has worded its commands itself.

@@ -28,9 +28,7 @@ export function steppedRecord(state: State): Followed | null {
 /** Returns the entries that contain the followed write. */
 export function followedCopies(state: State): readonly WriteCopy[] {
   const write = steppedRecord(state)?.write;
-  if (write?.entry == null) return [];
-  // An older server reports only one entry.
-  return write.copies ?? [{ entry: write.entry, storedBy: write.storedBy }];
+  return write?.entry == null ? [] : write.copies;
 }
 
 /** Adds the sentences of the explained record to the events. None is lost there if the next step replaces it at once. */

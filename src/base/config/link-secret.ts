@@ -12,7 +12,7 @@ const LINK_SECRET_VARIABLE = 'RAFTKV_LINK_SECRET';
  * Returns `RAFTKV_LINK_SECRET`, or else the first line of the file named by `RAFTKV_LINK_SECRET_FILE` or by `link_secret_file` in the config. Returns
  * null if there is no secret.
  *
- * A comment on the first line is the secret too, because hosts of earlier versions use that line.
+ * A comment on the first line is the secret too, because hosts of 0.14.0 use that line.
  *
  * @throws ConfigError
  */

@@ -33,7 +33,7 @@ const asWritten = (text: string): MeantSecret => ({ text, former: null, because:
 /**
  * Interprets a password in a file: enclosing quotes and comments do not belong to the password.
  *
- * Earlier versions treated them as part of the password. So the original text is kept as well, and both are accepted.
+ * They may also be part of the password. So the original text is kept as well, and both are accepted.
  *
  * @param written the text without trailing white space
  */
@@ -97,7 +97,7 @@ export interface UserAccount {
   readonly passwordSha256: string;
   /**
    * Digest of the original text in the file, if it contains quotes or comments that probably do not belong to the password. Both digests are
-   * accepted, because earlier versions used the original text.
+   * accepted, because a password may contain any character.
    */
   readonly formerSha256?: string;
   /** Digests of further passwords, which are accepted while a password is being changed. */
@@ -187,8 +187,8 @@ export function readPassword(file: string): string | null {
 }
 
 /**
- * Returns the secrets of the lines `accept: SECRET` after the first line. Other lines do not count, because earlier versions ignored
- * them, so they may hold a secret that was given up.
+ * Returns the secrets of the lines `accept: SECRET` after the first line. Other lines do not count, because they
+ * may hold a secret that was given up.
  *
  * @throws ConfigError
  */
@@ -210,7 +210,7 @@ function linesOf(file: string): readonly string[] {
   return lines;
 }
 
-/** Returns the password that a client sends. A server of an earlier version may accept one that `loadUsers` refuses. @throws ConfigError */
+/** Returns the password that a client sends. Another server may accept one that `loadUsers` refuses. @throws ConfigError */
 export function readMeantPassword(file: string): string | null {
   if (file === '') return null;
   const lines = linesOf(file);
@@ -225,7 +225,7 @@ const TYPOGRAPHIC = 'the typographic quotes are part of the password';
 const PLAIN_DIGEST = /^(sha-?256\s*[:=]?\s*)?[0-9a-f]{64}$/i;
 
 const warningOf = (place: string, { because }: MeantSecret): string =>
-  `${place}: ${because}; the line exactly as written works, too, as in earlier versions (docs/operate/security.md explains how to prevent this)`;
+  `${place}: ${because}; the line exactly as written works, too (docs/operate/security.md explains how to prevent this)`;
 
 function parseUsers(
   text: string,
@@ -288,7 +288,7 @@ function parseUser(line: string, file: string, number: number, warn: Warn): User
     );
   if (digest === null && /^sha256:/i.test(password.text) && written.startsWith('sha256:'))
     throw new ConfigError('bad-config', file, number, 'expected sha256: and 64 hexadecimal digits');
-  // Earlier versions also read this form as a digest, so there is no second interpretation.
+  // This form is always a digest, so there is no second interpretation.
   if (digest !== null && written.startsWith('sha256:')) return { name, role, passwordSha256: digest };
   if (digest !== null && password.former === null) {
     const because = 'SHA256: is read as sha256:, a digest';

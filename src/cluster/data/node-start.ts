@@ -10,7 +10,7 @@ export interface NodeStart extends Epochs {
   readonly id: RaftId;
   /** Last entry that the log had at the start. */
   readonly lastIndex: number;
-  /** Term of that entry. Hosts before version 0.8 do not send it. */
+  /** Term of that entry. Absent in a witness that a version before 0.8 has stored. */
   readonly lastTerm?: number;
 }
 

@@ -11,8 +11,8 @@ import type { NodeReport } from '../control/status/node-report.js';
 import type { NodeFacts } from '../control/status/status-board.js';
 
 export interface HostReport {
-  /** Number of regular reports since the host's start, including this one. Absent before version 0.8. */
-  readonly sequence?: number;
+  /** Number of regular reports since the host's start, including this one. */
+  readonly sequence: number;
   readonly nodes: readonly ReportedNode[];
   /** Links that start at this host's nodes. Absent if they are not part of this report. */
   readonly links?: readonly LinkStatus[];

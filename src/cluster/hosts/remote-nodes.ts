@@ -39,7 +39,7 @@ export class RemoteNodes {
       const hasStallChanged = facts.state === 'up' && facts.isStalled !== this.#facts.get(node)?.isStalled;
       if (hasStallChanged) board.stallChanged(node, facts.isStalled === true);
       this.#facts.set(node, facts);
-      this.#sequences.set(node, report.sequence ?? 0);
+      this.#sequences.set(node, report.sequence);
       if (wire === undefined) continue;
       if (this.#fresh.has(node)) board.report(node, decodeNodeReport(wire));
       else board.adopt(node, decodeNodeReport(wire));
@@ -56,7 +56,7 @@ export class RemoteNodes {
 
   /** The report in the reply to a call may be handled after a newer regular one. An idle node would then show old figures for seconds. */
   withoutOutdated(report: HostReport): HostReport {
-    const { nodes, sequence = 0 } = report;
+    const { nodes, sequence } = report;
     const isOutdated = ({ node, host }: NodeFacts): boolean =>
       this.#facts.get(node)?.host === host && (this.#sequences.get(node) ?? 0) > sequence;
     return { ...report, nodes: nodes.filter(({ facts }) => !isOutdated(facts)) };

@@ -13,7 +13,7 @@ import { LinkError } from './link-error.js';
 export interface LinkVersions {
   /** Newest version that this host supports. */
   readonly newest: number;
-  /** Current level of the cluster. A host that only supports older versions would misread its log entries. */
+  /** Current level of the cluster. A host that supports only lower levels would misread its log entries. */
   readonly oldest: number;
 }
 

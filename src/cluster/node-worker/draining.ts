@@ -58,10 +58,8 @@ export class Draining {
     const closed = endWork();
     const isWritten = waits.length > 0 && this.#node.driver.keepUndelivered(waits);
     await closed;
-    // The pops survive the stop only on a real disk, and only if each has an id. A pop from below format level 8 has none.
-    const isStored =
-      isWritten && this.#node.place.spec.disk.kind === 'real' && waits.length === commands.length;
-    return { commands, isStored };
+    // The pops survive the stop only on a real disk.
+    return { commands, isStored: isWritten && this.#node.place.spec.disk.kind === 'real' };
   }
 
   cancelReopening(): void {

@@ -2,7 +2,7 @@
  * Lets the leader execute the reads of a follower whose disk accepts no writes. Such a follower cannot apply new entries, so its own state is
  * too old for a linearizable read.
  *
- * The reads travel as messages between gateways. An older version answers such a message like any question that it does not know.
+ * The reads travel as messages between gateways.
  *
  * ```
  * question  u8 255, texts: node, database, then for each command its number of words and the words

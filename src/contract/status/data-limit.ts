@@ -6,7 +6,6 @@
 
 /** The lowest limit of all members, or in a full store, the lowest one that is reached. */
 export interface DataLimitStatus {
-  /** 0 if a full node of a version before 0.11 sets the limit. */
   readonly bytes: number;
   /** The member that sets the limit. */
   readonly node: number;
@@ -18,7 +17,7 @@ export interface DataLimitStatus {
 }
 
 export function limitText({ bytes, node, host, isAuto, isDown }: DataLimitStatus): string {
-  const size = bytes === 0 ? 'unknown size' : `${Math.round(bytes / 2 ** 20)} MiB`;
+  const size = `${Math.round(bytes / 2 ** 20)} MiB`;
   return `${size}, set by ${isAuto ? 'the memory of ' : ''}host ${host} (node ${node}${isDown ? ', down' : ''})`;
 }
 

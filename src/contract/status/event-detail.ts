@@ -32,11 +32,11 @@ export interface CommandDetail {
   readonly isTry: boolean;
   /** Why the command failed; null: it succeeded. */
   readonly failure: string | null;
-  /** When the command began, since the event reports its end. Absent for checks, for changes of links or speed, and in older versions. */
+  /** When the command began, since the event reports its end. Absent for checks, for changes of links or speed, and in old traces. */
   readonly startedAtMs?: number;
   /** Set if `ClusterStatus.calls` reports the command and its reply. */
   readonly isCall?: true;
-  /** Only for `speed`: the clocks that the line names, or null. Absent up to 0.13.0. */
+  /** Only for `speed`: the clocks that the line names, or null. Absent in traces up to 0.13.0. */
   readonly clocks?: 'real-clocks' | 'all-clocks' | null;
 }
 
@@ -155,7 +155,7 @@ export interface LoggedEvent {
   readonly node: number | null;
   /** For people. The wording may change in any version. */
   readonly text: string;
-  /** For programs. Absent in events of older versions. */
+  /** For programs. Absent in old traces. */
   readonly detail?: EventDetail;
 }
 

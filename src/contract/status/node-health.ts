@@ -55,7 +55,7 @@ export function ownProblem(signs: OwnSigns): HealthProblem | undefined {
 
 interface Judged {
   readonly state: string;
-  /** Older versions report neither a health nor a phase. */
+  /** Other programs, and the traces of older versions, have neither a health nor a phase. */
   readonly health?: NodeHealth;
   readonly phase?: string;
 }

@@ -39,13 +39,13 @@ export interface GatewayCounters {
   readonly tlsFailures: number;
   readonly inFlightBytes: number;
   readonly heldInputBytes: number;
-  /** Time of the last command of an application, in milliseconds since the epoch; 0: none yet. Absent in versions before 0.13. */
+  /** Time of the last command of an application, in milliseconds since the epoch; 0: none yet. */
   readonly lastCallAtMs?: number;
 }
 
 /** Measurements that a node reports, apart from its Raft state. */
 export interface NodeFigures {
-  /** Absent unless the node is up, and for external programs and older versions. */
+  /** Absent unless the node is up, and for external programs. */
   readonly phase?: NodePhase;
   readonly heapBytes: number;
   /** Fraction of the last interval in which the node's thread was busy, from 0 to 1. */
@@ -58,7 +58,7 @@ export interface NodeFigures {
   readonly clients: number;
   readonly keys: number;
   readonly dataBytes: number;
-  /** The data limit of the cluster. Absent if there is none, if the node is not up, and for older versions. */
+  /** The data limit of the cluster. Absent if there is none, or if the node is not up. */
   readonly dataLimit?: DataLimitStatus;
   /** The used share of that limit: 1 or more in a full store. Only the node's own host knows it. */
   readonly dataLimitShare?: number;
@@ -91,7 +91,7 @@ export interface NodeStatus extends NodeFigures {
   /** 0 if the node has no gateway. */
   readonly port: number;
   readonly state: NodeState;
-  /** Absent in the status of older versions. */
+  /** Absent in the traces of older versions. */
   readonly health?: NodeHealth;
   /** Raft state from the node's last report. For a dead or paused node, this is the state before the fault. */
   readonly raft: RaftStatus | null;
@@ -149,7 +149,7 @@ export interface HostStatus {
   readonly nodes: readonly number[];
   /** Whether the host that made this status has a link to this host. */
   readonly isReached: boolean;
-  /** Set if the host dials the other hosts, but none of them can reach it at `name`. Absent in versions before 0.14. */
+  /** Set if the host dials the other hosts, but none of them can reach it at `name`. */
   readonly isUnreachableAtName?: true;
 }
 
@@ -183,7 +183,7 @@ export interface Failover {
 export interface ClusterStatus {
   readonly atMs: number;
   readonly startedAtMs: number;
-  /** Absent for external programs and older versions. */
+  /** Absent for external programs. */
   readonly clusterId?: string;
   readonly seed: number;
   readonly durable: boolean;
@@ -197,7 +197,7 @@ export interface ClusterStatus {
   readonly speed?: number;
   /** Addresses where the servers accept commands for the whole cluster, even if its nodes are down. */
   readonly control?: readonly Endpoint[];
-  /** Absent if all nodes run in one process, and in the status of older versions. */
+  /** Absent if all nodes run in one process. */
   readonly hosts?: readonly HostStatus[];
   /** Time at which the certificate of this host's links expires, in milliseconds since the epoch. Absent without such a certificate. */
   readonly linkCertificateExpiresAtMs?: number;
@@ -205,7 +205,7 @@ export interface ClusterStatus {
   readonly certificateExpiresAtMs?: number;
   /** Clusters with the same link secret whose hosts have just greeted this host. Absent if there are none. */
   readonly otherClusters?: readonly OtherCluster[];
-  /** One entry for each host that has had a bug. Absent if there is none, and in the status of older versions. */
+  /** One entry for each host that has had a bug. Absent if there is none. */
   readonly bugs?: readonly HostBugs[];
   readonly nodes: readonly NodeStatus[];
   /** One entry for each pair of nodes, `nodes.length` squared in total: row by row, including the diagonal. */
@@ -225,7 +225,7 @@ export interface ClusterStatus {
   /** Level that the cluster has reached. The level determines the available commands and the program versions that can join. */
   readonly level?: number;
   /**
-   * Hosts that keep the cluster at its current level, because they are unreachable or run an older version. Absent if
+   * Hosts that keep the cluster at its current level, because they are unreachable or support no higher level. Absent if
    * there are none.
    */
   readonly heldBackBy?: readonly string[];

@@ -5,7 +5,7 @@
  */
 
 import { commandText, eventOf } from '../../cluster/common/events/event-text.js';
-import { clocksOf, detailOf } from '../../cluster/control/old-texts.js';
+import { clocksOf, detailOf } from '../../cluster/old-data/old-texts.js';
 import type { CommandDetail, EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterEvent } from '../../contract/status/status.js';
 import { callEventText } from '../texts/client-lines.js';

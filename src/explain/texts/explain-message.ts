@@ -189,8 +189,6 @@ function purpose(message: SeenMessage, all: readonly SeenMessage[], status: Clus
       return `The hash of the state at entry ${numberOf(message, 'index')}. The leader compares the hashes to detect a replica with different data.`;
     case 'CommitHint':
       return `n${from} tells n${to} that the last change of the members is committed, so that both count the same voters in this election.`;
-    case 'Removed':
-      return `n${from} runs an older version, and does not have n${to} as a member. Only the log decides that, so the message has no effect.`;
     case 'ClockQuery':
       return `n${from} asks for the clock time of n${to}. A leader does so every second, and sends the log time, which decides when keys expire. Log time follows the clocks of a majority, so a single wrong clock has no effect. A node that resends a message also asks, to learn whether the link loses messages.`;
     case 'ClockReading':

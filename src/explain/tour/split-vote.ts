@@ -4,7 +4,7 @@
  * @module
  */
 import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import { detailOf } from '../../cluster/control/old-texts.js';
+import { detailOf } from '../../cluster/old-data/old-texts.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { retried } from './moves.js';
 import { leaderOf, membersOf, type Scene, type Stage } from './stage.js';

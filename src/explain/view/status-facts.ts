@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { detailOf } from '../../cluster/control/old-texts.js';
+import { detailOf } from '../../cluster/old-data/old-texts.js';
 import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
 import type { LiveView } from './activity-views.js';
 

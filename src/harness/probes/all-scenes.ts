@@ -16,7 +16,7 @@ import { LOCK } from './scenes/lock.js';
 import { NEIGHBOUR } from './scenes/neighbour.js';
 import { PIPELINE } from './scenes/pipeline.js';
 import { RESULT } from './scenes/result.js';
-import { RETIRED_CHECKS } from './scenes/retired.js';
+import { RETIRED_CHECKS } from './old-histories/retired-checks.js';
 import { SESSION } from './scenes/session.js';
 import { SHORT_LOCK } from './scenes/short-lock.js';
 import { LIMIT, PAIR, WATCH } from './scenes/transactions.js';

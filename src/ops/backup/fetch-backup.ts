@@ -9,7 +9,6 @@ import { objectOfReply } from '../../base/client/json-reply.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import type { BackupOffer } from '../../cluster/node-worker/backups.js';
 import { KvError } from '../../store/kv/kv-error.js';
-import { FIRST_LEVEL } from '../../store/kv/level.js';
 import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
 import { checksum } from '../../store/storage/checksum.js';
 import { BackupFileWriter } from './backup-file.js';
@@ -27,8 +26,7 @@ export const fetchBackup = async (connection: ClientConnection, file: string): P
 };
 
 const store = async (connection: ClientConnection, offer: BackupOffer, file: string): Promise<void> => {
-  // Nodes of the first level do not report their level.
-  const { id, level = FIRST_LEVEL, clusterId, index, term, nodes, bytes } = offer;
+  const { id, level, clusterId, index, term, nodes, bytes } = offer;
   const description = { level, clusterId, index, term, nodes, stateBytes: bytes, takenAtMs: Date.now() };
   const writer = new BackupFileWriter(file, description);
   try {

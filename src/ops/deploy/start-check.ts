@@ -166,7 +166,7 @@ async function checkedLinks(
   return links;
 }
 
-/** A `deploy` before version 0.12 let its server inherit a link secret from the login. */
+/** A server of 0.14.0 may have inherited a link secret from the login. */
 function runningLinks(config: ClusterConfig, pid: number): LinkSecurity {
   const text = Buffer.from(readProc(`${pid}/environ`), 'latin1').toString();
   const variables = [...text.matchAll(/(?:^|\0)(RAFTKV_LINK_\w+)=([^\0]*)/g)];

@@ -55,7 +55,6 @@ export function systemdUnit({ config, host, directory, node, entry, member, user
     'Type=exec',
     ...(user === null ? [] : [`User=${user}`]),
     `WorkingDirectory=${systemdPath(directory)}`,
-    // An earlier release ignores the variable, and would refuse the flag.
     `Environment=${systemdItem(`RAFTKV_EXISTS_FILE=${directory}/run/cluster-exists`)}`,
     `ExecStart=${command.map(systemdWord).join(' ')}`,
     '# A stop is an orderly end; a node that was killed instead recovers from its disk.',

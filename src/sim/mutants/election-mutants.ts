@@ -162,7 +162,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'request-before-sync',
     breaks: 'A candidate asks for votes before its term and its log are durable.',
-    source: 'This store up to version 0.9: late votes elected a node that lacked a committed entry',
+    source: 'A past bug of this store: late votes elected a node that lacked a committed entry',
     install: patches =>
       patches.method(
         RaftState,

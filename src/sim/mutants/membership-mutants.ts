@@ -37,7 +37,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     name: 'torn-batch-forgets-members',
     breaks:
       'A starting node trusts its stored commit index, although its log has two changes of the members beyond it.',
-    source: 'This store up to version 0.9: two of five nodes elected a second leader',
+    source: 'A past bug of this store: two of five nodes elected a second leader',
     needsExactTiming: true,
     install: patches => patches.method(RaftLog, 'commitSupersededChanges', () => () => undefined),
   },

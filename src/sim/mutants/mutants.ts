@@ -25,7 +25,7 @@ import { PIPELINE_MUTANTS } from './pipeline-mutants.js';
 import { READ_MUTANTS } from './read-mutants.js';
 import { WAITING_MUTANTS } from './waiting-mutants.js';
 
-/** Lets a leader append every copy of a forwarded batch, as earlier versions do. Otherwise only a change of the leader puts a batch into the log twice. */
+/** Lets a leader append every copy of a forwarded batch. Otherwise only a change of the leader puts a batch into the log twice. */
 function appendEveryCopy(patches: Patches): void {
   patches.method(AppendedBatches, 'add', () => () => true);
 }

@@ -131,7 +131,7 @@ export const READ_MUTANTS: readonly Mutant[] = [
   {
     name: 'new-term-ends-promise',
     breaks: 'A follower forgets its promise together with its leader, when any message has a higher term.',
-    source: 'This store up to version 0.9: a lease read was stale',
+    source: 'A past bug of this store: a lease read was stale',
     needsExactTiming: true,
     install: patches =>
       patches.getter(
@@ -145,7 +145,7 @@ export const READ_MUTANTS: readonly Mutant[] = [
     name: 'haste-ends-promise',
     breaks:
       'A follower that has rejected a pre-vote keeps its shortened timeout, and campaigns during its promise.',
-    source: 'This store up to version 0.9: a lease read was stale',
+    source: 'A past bug of this store: a lease read was stale',
     needsExactTiming: true,
     install: hastenBeyondPromise,
   },

@@ -23,7 +23,7 @@ import { chargeWork } from './execution/charging.js';
 import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, isGrowing, type PausingReply } from './execution/command.js';
 import { belowCeiling, growthCeiling } from './execution/growth-ceiling.js';
-import { level5Refusal } from './execution/level-5-refusals.js';
+import { level5Refusal } from './old-levels/level-5-refusals.js';
 import { firstStep, isSteps } from './execution/steps.js';
 import { mayGrow } from './growth.js';
 import { KvError } from './kv-error.js';

@@ -146,8 +146,8 @@ const TIMEOUT_ELECTIONS = 6;
 
 /**
  * Time for which every node of a cluster with `mixedConfigs` rejects candidates, after a message from its leader and after its start. It
- * is a constant, because a host can restart with another config while a lease that it confirmed still runs. Never lower it: leaders of
- * earlier versions rely on it during an upgrade.
+ * is a constant, because a host can restart with another config while a lease that it confirmed still runs. Never lower it: during a
+ * rolling upgrade, the leader relies on the value of its own version.
  */
 export const COMMON_VOTE_DELAY_MS = 150;
 

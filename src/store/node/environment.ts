@@ -17,7 +17,7 @@ export type DriverEvent =
   | { readonly code: 'campaign'; readonly term: number; readonly isTransfer: boolean }
   | { readonly code: 'vote'; readonly voter: number; readonly term: number }
   | { readonly code: 'leader'; readonly term: number }
-  /** `reason` is absent in the events of older versions and of other programs. */
+  /** `reason` is absent in old traces, and in the events of other programs. */
   | { readonly code: 'step-down'; readonly term: number; readonly reason?: StepDownReason<number> }
   /** `outgoing` are the old voters during joint consensus. */
   | {

@@ -39,7 +39,7 @@ const BUILT = {
   'the renamed fields of a node': [[NODE], /(?<=\.)\w+\$\d+/g],
   'the starters of threads': [filesIn('dist/threads', /\.cjs$/), FUNCTIONS],
   'the entry for tests': [
-    filesIn('dist/commonjs/src/testing/entry', /\.js$/),
+    filesIn('dist/commonjs/tools/try/test-store/entry', /\.js$/),
     /(?<=\bfunction )[a-z]+[A-Z]\D+?(?=\()/g,
   ],
   'separate modules': [filesIn('dist/src/store/raft', /\.js$/), FUNCTIONS],

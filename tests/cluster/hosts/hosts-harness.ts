@@ -85,6 +85,7 @@ export function identityOf(host: string, changes: Partial<HostIdentity> = {}): H
     instance: `${host}-${Math.random()}`,
     clusterId: 'the cluster',
     layout: 'a, b and c',
+    newestLevel: 14,
     residences,
     ...changes,
   };

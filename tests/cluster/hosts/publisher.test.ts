@@ -28,7 +28,7 @@ function setUp() {
   let count = 0;
   const publisher: Publisher = new Publisher(stub(runtime), ({ sequence, ...report }) => {
     assert.deepEqual([sequence, publisher.whole().sequence], [++count, count]);
-    sent.push(report);
+    sent.push(report as HostReport);
   });
   const sentWithin = async (ms: number): Promise<readonly HostReport[]> => {
     await sleep(ms);

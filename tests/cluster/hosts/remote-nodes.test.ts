@@ -39,7 +39,11 @@ function setUp() {
   const totals: unknown[] = [];
   const remote = new RemoteNodes(roster);
   const receive = (host: string, report: Partial<HostReport>): string => {
-    remote.receive(host, { nodes: [], routed: { messages: 30, dropped: 4 }, events: [], ...report }, board);
+    remote.receive(
+      host,
+      { sequence: 0, nodes: [], routed: { messages: 30, dropped: 4 }, events: [], ...report },
+      board,
+    );
     return calls.take();
   };
   return { roster, remote, receive, totals };

@@ -86,8 +86,8 @@ test('integers above 2^53 that differ by one are different values, in EDN and in
     ['9007199254740994', 'not-linearizable'],
   ] as const) {
     assert.is(judge(edn(...events(read))), verdict, `EDN ${read}`);
-    assert.is(judge(json(read), 'json'), verdict, `JSON ${read}`);
-    assert.is(judge(`[${json(read).replaceAll('\n', ',')}]`, 'json'), verdict, `JSON list ${read}`);
+    assert.is(judge(json(read), 'json-events'), verdict, `JSON ${read}`);
+    assert.is(judge(`[${json(read).replaceAll('\n', ',')}]`, 'json-events'), verdict, `JSON list ${read}`);
   }
 });
 

@@ -27,13 +27,8 @@ export class LinkError extends Error {
   readonly code = 'bad-link';
 }
 
-const VERSION = 1;
-/** Pages that do not know scenes reject links of this version. */
-const SCENE_VERSION = 2;
-/** Pages that do not know directed scenes reject links of this version. */
-const DIRECTED_VERSION = 3;
-/** Pages that do not know stories reject links of this version. */
-const STORY_VERSION = 4;
+/** Each version has only added fields. */
+const VERSION = 4;
 /** Limit for the unpacked text, because a short link can unpack to a huge text. */
 const MAX_BYTES = 1_000_000;
 const MAX_ACTS = 5_000;
@@ -63,7 +58,7 @@ interface Packed {
 export async function codeOf({ experiment, atMs, origin }: LinkTarget): Promise<string> {
   const { seed, nodes, rule, plan, script, scene, acts } = experiment;
   const packed: Packed = {
-    v: scene === null ? VERSION : SCENE_VERSION,
+    v: VERSION,
     s: seed,
     n: nodes,
     // Time often stops exactly at an event. A rounded time could lie before it.
@@ -81,8 +76,8 @@ export async function codeOf({ experiment, atMs, origin }: LinkTarget): Promise<
 
 function packedPlan(plan: Experiment['plan']): Partial<Packed> {
   if (plan === null) return {};
-  if ('story' in plan) return { v: STORY_VERSION, y: plan.story };
-  if ('directed' in plan) return { v: DIRECTED_VERSION, k: plan.directed.sendsSingleEntries };
+  if ('story' in plan) return { y: plan.story };
+  if ('directed' in plan) return { k: plan.directed.sendsSingleEntries };
   return 'drawn' in plan ? { d: plan.drawn } : { p: formatPlan({ plan, mutant: null }) };
 }
 
@@ -157,12 +152,12 @@ function checked(given: unknown): LinkTarget {
   demand(typeof given === 'object' && given !== null, 'it holds no experiment');
   const { v, s, n, t, o, r, d, p, k, y, c, e, a } = given as Readonly<Record<keyof Packed, unknown>>;
   const directed =
-    v === DIRECTED_VERSION && typeof k === 'boolean'
+    typeof k === 'boolean'
       ? { directed: { sendsSingleEntries: k } }
-      : v === STORY_VERSION && isText(y, MAX_CHARACTERS)
+      : isText(y, MAX_CHARACTERS)
         ? { story: y }
         : null;
-  demand(v === VERSION || v === SCENE_VERSION || directed !== null, 'a newer version made it');
+  demand(Number.isInteger(v) && isWithin(v, 1, VERSION), 'a newer version made it');
   demand(Number.isInteger(s) && isWithin(s, 0, MAX_SEED), 'its seed is none');
   demand(Number.isInteger(n) && isWithin(n, 1, MAX_NODES), `it needs 1 to ${MAX_NODES} nodes`);
   demand(isWithin(t, 0, LATEST_MS), 'its moment is too late');

@@ -31,7 +31,7 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
   const lines = lastWords(moments);
   let shown = firstLine(moments[0]);
   const calls = new CallNotes(startMs - RECENT_MS);
-  // A server of an older version reports no calls, so the commands themselves are listed.
+  // Another program reports no calls, so the commands themselves are listed.
   const hasCalls = moments.at(-1)?.picture.status?.calls !== undefined;
   let resultSinceMs: number | null = null;
   let caption = '';

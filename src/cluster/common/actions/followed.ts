@@ -63,8 +63,8 @@ export interface Followed {
   readonly isIncomplete: boolean;
   /** Null for a read and for an election. */
   readonly write: WriteProgress | null;
-  /** Why the write waits, or what has committed it, in the words of the steps. Absent up to 0.13.0. */
-  readonly standing?: string;
+  /** Why the write waits, or what has committed it, in the words of the steps. */
+  readonly standing: string;
   readonly answer: Answer | null;
   /** Whether nothing more will be recorded. */
   readonly isOver: boolean;

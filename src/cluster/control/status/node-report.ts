@@ -9,7 +9,7 @@ import type { NodeFigures, RaftStatus } from '../../../contract/status/status.js
 /** How much data a node can hold. */
 export interface DataRoom {
   readonly limitBytes: number;
-  /** Absent in versions before 0.12. */
+  /** Absent for a host without a data limit. */
   readonly kind?: 'auto' | 'fixed';
   /** True if the data have grown into the reserve, and the node has no memory for more. */
   readonly isReserveSpent?: true;
@@ -24,9 +24,9 @@ export interface NodeReport extends NodeFigures {
   readonly raft: RaftStatus | null;
   /** True if the node cannot store more data. Absent if there is room. */
   readonly isFull?: true;
-  /** Absent if the node has no data limit, or runs a version before 0.11. */
+  /** Absent if the node has no data limit. */
   readonly room?: DataRoom;
-  /** Only a leader reports this, from version 0.13 on. */
+  /** Only a leader reports this. */
   readonly heldBytes?: HeldBytes;
   /** Reason why the node rejects writes. Absent if it is healthy. */
   readonly trouble?: HealthProblem;

@@ -1,5 +1,5 @@
 /**
- * EXEC of a transaction that also contains gateway commands, such as PING or CONFIG, and PUBLISH below format level 10. EXEC also runs here if
+ * EXEC of a transaction that also contains gateway commands, such as PING or CONFIG, and PUBLISH on etcd. EXEC also runs here if
  * the gateway itself observes a watched key.
  *
  * @module

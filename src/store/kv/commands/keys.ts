@@ -10,6 +10,7 @@ import { ALL_KEYS, ONE_KEY, TWO_KEYS } from '../execution/key-places.js';
 import { firstStep, inSteps } from '../execution/steps.js';
 import { DATA_COST_LEVEL, FIRST_LEVEL } from '../level.js';
 import { parseInteger } from '../numbers/integer.js';
+import { firstEstimate } from '../old-levels/first-estimate.js';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.js';
 import {
   DB_OUT_OF_RANGE,
@@ -21,7 +22,7 @@ import {
   wrongArity,
 } from '../replies/error-replies.js';
 import { type ErrorReply, error, NIL, OK, type Reply, simple } from '../replies/reply.js';
-import { type Entry, NO_DEADLINE } from '../store/entry.js';
+import { NO_DEADLINE } from '../store/entry.js';
 import { DEADLINE_OVERHEAD, extraMemoryOfValue, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.js';
 import { copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.js';
 import { databaseIn } from './databases.js';
@@ -177,11 +178,6 @@ function object(context: Context, args: readonly string[]): Reply {
     default:
       return 1;
   }
-}
-
-/** Memory estimate of the first level. It must not change, because sessions store replies in the replicated state. */
-function firstEstimate({ key, value }: Entry): number {
-  return 160 + key.length + (typeof value === 'string' ? value.length : value.byteSize + 48 * value.size);
 }
 
 function memory(context: Context, args: readonly string[]): Reply {

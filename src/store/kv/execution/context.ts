@@ -85,7 +85,7 @@ export class CommandContext<Row extends { readonly opcode: number }> {
     this.#findCommand = commandNamed;
   }
 
-  /** Returns a command that scripts may call. Commands of a later level are left out, because replicas of older versions do not know them. */
+  /** Returns a command that scripts may call. Commands of a later level are left out, so that an old log entry keeps its result. */
   commandNamed(name: string): Row | undefined {
     const command = this.#findCommand(name);
     return command === undefined || levelOfOpcode(command.opcode) > this.level ? undefined : command;

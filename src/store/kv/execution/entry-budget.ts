@@ -6,7 +6,7 @@
  * - A **record** that alone exceeds a limit is stopped and undone.
  *
  * A gateway checks the data limit before it proposes a command. That is enough for a command that stores its arguments, but a short command can also
- * create megabytes. So each replica checks such commands again. Level 5 used the same counts to reject single commands (`level-5-refusals.ts`).
+ * create megabytes. So each replica checks such commands again. Level 5 used the same counts to reject single commands (`../old-levels/`).
  *
  * @module
  */

@@ -13,7 +13,6 @@ const RANGE_MS = 2 ** 40;
 /** 2^52 divided by the golden ratio, and odd. Its multiples modulo 2^52 lie far apart, and do not repeat (Fibonacci hashing). */
 const SPREAD = 0x9e3779b97f4a7n;
 
-/** Older versions add nothing, so the first range stays theirs. */
 const offsetOf = (epoch: number): number => RANGE_MS + Number(BigInt.asUintN(52, BigInt(epoch) * SPREAD));
 
 /** Returns the `askedMs` of a query that this start sends at a whole millisecond of its monotonic clock. */

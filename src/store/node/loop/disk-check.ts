@@ -1,5 +1,5 @@
 /**
- * Ends a node whose disk contradicts the log or the leader. This needs no other host, and also works beside older versions.
+ * Ends a node whose disk contradicts the log or the leader. This needs no other host.
  *
  * @module
  */

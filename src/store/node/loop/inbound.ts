@@ -126,9 +126,6 @@ export class Inbound {
       case 'StateHash':
         checkpoints.receive(message);
         return;
-      case 'Removed':
-        // Ignore the claim that this node was removed. The sender may be a deposed leader that has never heard of this node.
-        return;
       case 'CommitHint':
         raft.learnCommit(message);
         return;

@@ -68,7 +68,7 @@ export class ByteReader {
     return count;
   }
 
-  /** Reads a last field that older versions do not send. */
+  /** Reads a last field that is sent only if it is set. */
   optionalU53(): number | undefined {
     return this.#bytes.length - this.#position >= 8 ? this.u53() : undefined;
   }

@@ -111,9 +111,6 @@ function encodeFields(out: ByteWriter, message: NodeMessage): void {
       out.u53(message.index);
       out.u53(message.logTerm);
       return;
-    case 'Removed':
-      out.u53(message.index);
-      return;
     case 'ClockQuery':
       out.u53(message.askedMs);
       out.u53(message.logTimeMs);
@@ -156,7 +153,8 @@ function encodeSnapshot(out: ByteWriter, snapshot: Snapshot): void {
 /** @throws NodeError `malformed-message` for any invalid bytes, and no other error */
 export function decodeMessage(kind: number, bytes: Uint8Array): NodeMessage {
   const type = MESSAGE_KINDS[kind];
-  if (type === undefined) throw new NodeError('malformed-message', `unknown kind ${kind}`);
+  if (type === undefined || type === 'Removed')
+    throw new NodeError('malformed-message', `unknown kind ${kind}`);
   const input = new ByteReader(bytes);
   const from = raftId(input.u32());
   const to = raftId(input.u32());
@@ -172,7 +170,7 @@ interface Head {
   readonly term: number;
 }
 
-function decodeFields(type: MessageKind, head: Head, input: ByteReader): NodeMessage {
+function decodeFields(type: Exclude<MessageKind, 'Removed'>, head: Head, input: ByteReader): NodeMessage {
   const { from, to, term } = head;
   switch (type) {
     case 'AppendEntries':
@@ -220,7 +218,6 @@ type CoreKind = Exclude<
   | 'ProposeRefused'
   | 'StateHash'
   | 'CommitHint'
-  | 'Removed'
   | 'ClockQuery'
   | 'ClockReading'
   | 'Publish'
@@ -264,8 +261,6 @@ function decodeDriverFields(
       };
     case 'CommitHint':
       return { type, from, to, term, index: input.u53(), logTerm: input.u53() };
-    case 'Removed':
-      return { type, from, to, term, index: input.u53() };
     case 'ClockQuery': {
       const askedMs = input.u53();
       const logTimeMs = input.u53();

@@ -54,6 +54,7 @@ export const MESSAGE_KINDS = [
   'ReadIndexReply',
   'TransferLeader',
   'StateHash',
+  // No node sends this kind. It keeps the numbers of the next ones.
   'Removed',
   'ClockQuery',
   'ClockReading',

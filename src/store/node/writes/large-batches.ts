@@ -1,5 +1,5 @@
 /**
- * Queue of large batches for the leader's log. One batch at a time enters the log, in parts if the cluster's level allows it. Small batches
+ * Queue of large batches for the leader's log. One batch at a time enters the log, in parts. Small batches
  * pass the waiting ones, unless one of those is their predecessor.
  *
  * @module

@@ -97,12 +97,6 @@ test('a hint commits only an entry that the log has, and brings its term with it
   assert.equal(after(index, term), [index, term + 2]);
 });
 
-test('no node stops on the notice of a peer', () => {
-  const { a, b } = withLeader();
-  a.receive(b, { type: 'Removed', index: 1 });
-  assert.equal([a.removals, a.write('incr n').state], [0, 'done']);
-});
-
 test('a deposed leader does not confirm that a newer member is absent', () => {
   const { script, a, b, d, e } = withLeader();
   script.isolate(a);

@@ -97,7 +97,6 @@ const anyMessage: fc.Arbitrary<NodeMessage> = fc.oneof(
   fc.record({ type: of('ProposeRefused'), ...head, epoch: number, sequence: number }),
   fc.record({ type: of('StateHash'), ...head, index: number, hash: fc.constant('0123456789abcdef') }),
   fc.record({ type: of('CommitHint'), ...head, index: number, logTerm: number }),
-  fc.record({ type: of('Removed'), ...head, index: number }),
   fc.record({ type: of('ClockQuery'), ...head, askedMs: number, logTimeMs: number, unixMs: number }),
   fc.record({ type: of('ClockReading'), ...head, askedMs: number, unixMs: number }),
   fc.record({

@@ -31,7 +31,7 @@ export function entryFile(): string {
   const entries = wantsModules() ? ENTRIES.toReversed() : ENTRIES;
   const entryIn = (folder: string): string | undefined =>
     entries.map(entry => join(folder, entry)).find(existsSync);
-  const own = typeof __dirname === 'string' ? entryIn(join(__dirname, '../../../../..')) : undefined;
+  const own = typeof __dirname === 'string' ? entryIn(join(__dirname, '../../../../../..')) : undefined;
   if (own !== undefined) return own;
   const manifest = createRequire(join(process.cwd(), 'package.json')).resolve('raftkv-tui/package.json');
   return entryIn(dirname(manifest)) ?? manifest;

@@ -284,7 +284,7 @@ export class SessionClients {
     return answer ?? { node, result: await this.#shared.control.perform({ kind: 'kv', node, args }) };
   }
 
-  /** Returns null if the node cannot run clients: a Redis server behind the proxy, or a host of an older version. */
+  /** Returns null if the node cannot run clients, such as a Redis server behind the proxy. */
   async #callAsClient(
     id: string,
     args: readonly string[],

@@ -7,7 +7,7 @@
 import { ownText } from '../../bytes/latin1.js';
 import type { Context } from '../../execution/command.js';
 import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
-import { isEntrySpent } from '../../execution/level-5-refusals.js';
+import { isEntrySpent } from '../../old-levels/level-5-refusals.js';
 import { NAME_TOO_LONG } from '../../limits.js';
 import { limitError } from '../../replies/limit-errors.js';
 import { type ErrorReply, error } from '../../replies/reply.js';

@@ -9,7 +9,6 @@
 import { type HostList, hostNamed } from '../../store/kv/host-list.js';
 import { firstResidences, type Residence } from '../data/residence.js';
 import type { Roster } from '../runtime/roster.js';
-import type { HostIdentity } from './identity.js';
 
 /** Merges the received record of a node into the known one. Returns `known` itself if the received record adds nothing. */
 export function mergeResidence(known: Residence, heard: Residence): Residence {
@@ -24,7 +23,7 @@ export function mergeResidence(known: Residence, heard: Residence): Residence {
 
 /** Returns the records of a greeting that count, with the addresses of `list`. */
 export function residencesIn(
-  { residences, hosts: theirs }: HostIdentity,
+  { residences, hosts: theirs }: { readonly residences: readonly Residence[]; readonly hosts?: HostList },
   list: HostList,
 ): readonly Residence[] {
   return residences.flatMap(residence => {

@@ -1,13 +1,12 @@
 /**
- * How an entry of level 5 used its budget: it rejected single commands, also in the middle of a transaction. Only old log entries, and clusters
- * that still have a host of version 0.2.0, come here. These results must never change.
+ * How an entry of level 5 used its budget: it rejected single commands, also in the middle of a transaction.
  *
  * @module
  */
 import { OLD_SCRIPT_LIMITS } from '../limits.js';
 import { type ErrorReply, error } from '../replies/reply.js';
-import { estimatedWork, workRefusal } from './charging.js';
-import { type Command, type Context, isGrowing } from './command.js';
+import { estimatedWork, workRefusal } from '../execution/charging.js';
+import { type Command, type Context, isGrowing } from '../execution/command.js';
 
 /** Number of scripts of the greatest length that fit into one entry. */
 const SCRIPTS_AT_ONCE = 32;

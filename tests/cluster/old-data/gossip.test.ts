@@ -7,7 +7,7 @@ import {
   mergeResidence,
   receiveResidences,
   residencesIn,
-} from '../../../src/cluster/hosts/gossip.js';
+} from '../../../src/cluster/old-data/gossip.js';
 import { Roster } from '../../../src/cluster/runtime/roster.js';
 import type { HostList } from '../../../src/store/kv/host-list.js';
 import { stub } from '../../helpers/stubs.js';
