@@ -1,28 +1,19 @@
 /**
- * Measures what the limits of scripts cost: how long endless scripts delay a writer (`limits endless`), and how much time the undo takes
- * (`limits undo`). Level 5 has no undo, so a cluster with `max_level: 5` is the baseline.
+ * Measures what the limits of scripts cost: how long endless scripts delay a writer (`limits endless`), and whether the time of the undo
+ * depends on the size of the collections (`limits undo`).
  *
  * @module
  */
 
-import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags } from '../flags.js';
 import { BUILT_IN_CALLS, CALL_DATA } from '../loads/built-in-calls.js';
-import type { JobsOptions, JobsResult } from '../loads/bullmq-jobs.js';
-import { usageOf } from '../process-usage.js';
 import { say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad, runProgram } from '../run-load.js';
 import { type Served, serve } from '../serve.js';
-import { showSpread, spreadOf } from '../statistics/spread.js';
+import { spreadOf } from '../statistics/spread.js';
 
-const JOBS_PROGRAM = fileURLToPath(new URL('../loads/bullmq-jobs.js', import.meta.url));
-const JOBS = 3_000;
-const JOBS_WITHIN_MS = 120_000;
-const BASELINE_PORT_OFFSET = 20;
 const MAX_DELAY_SECONDS = 5;
-const MIN_JOBS_RATIO = 0.9;
 
 /** Bodies of endless loops, in which `i` counts up. */
 const ENDLESS = [
@@ -110,45 +101,7 @@ async function delayBeside(script: string, looping: Redis, writer: Redis): Promi
   return longestMs / 1000;
 }
 
-interface Speed {
-  readonly perSecond: number;
-  readonly cpuMicroseconds: number;
-}
-
-async function jobs({ pid, ports }: Served): Promise<Speed> {
-  const options: JobsOptions = { port: await leaderPort(ports), jobs: JOBS };
-  const before = usageOf([pid]).cpuSeconds;
-  const { perSecond } = (await runProgram(JOBS_PROGRAM, options, JOBS_WITHIN_MS)) as JobsResult;
-  return { perSecond, cpuMicroseconds: ((usageOf([pid]).cpuSeconds - before) * 1e6) / JOBS };
-}
-
-async function sets({ pid, ports }: Served): Promise<Speed> {
-  const load = { ports: [await leaderPort(ports)], warmupMs: 200, durationMs: 800 };
-  return measureLoad([pid], { ...DEFAULT_LOAD, ...load, command: 'set', pipeline: 16 });
-}
-
-async function measureUndo(store: Served, { port, rounds, targets }: BenchFlags): Promise<void> {
-  const portStart = port + BASELINE_PORT_OFFSET;
-  const baseline = await serve({ nodes: 3, durable: true, portStart, settings: { max_level: 5 } });
-  try {
-    for (const [name, run, goal] of [
-      ['BullMQ jobs', jobs, MIN_JOBS_RATIO],
-      ['SET', sets, null],
-    ] as const) {
-      const pairs = await paired(
-        () => run(store),
-        () => run(baseline),
-        rounds,
-      );
-      const speed = spreadOf(pairs.map(([own, other]) => own.perSecond / other.perSecond));
-      const cpu = spreadOf(pairs.map(([own, other]) => own.cpuMicroseconds / other.cpuMicroseconds));
-      const measure = `${name} per second with undo / without`;
-      const shown = `${showSpread(speed, 2)}; processor time ${showSpread(cpu, 2)}`;
-      targets.add({ measure, value: speed.median, shown, better: 'higher', floor: null, goal });
-    }
-  } finally {
-    await baseline.stop();
-  }
+async function measureUndo(store: Served, { rounds, targets }: BenchFlags): Promise<void> {
   const growth = await growthOfScript(store, rounds);
   const measure = `time of a script on ${SIZES[1]} elements / on ${SIZES[0]}`;
   targets.add({ measure, value: growth, shown: growth.toFixed(2), better: 'lower', floor: 2, goal: null });

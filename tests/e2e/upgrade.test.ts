@@ -13,20 +13,14 @@ import { ClusterClient, connect, type NodeAddress, plain } from '../../src/base/
 import { endpointsOf } from '../../src/base/config/cluster-config.js';
 import { loadConfig } from '../../src/base/config/load-config.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { NEWEST_LEVEL, WAITERS_LEVEL } from '../../src/store/kv/level.js';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
 import { releasedBuild } from '../helpers/released-build.js';
-import { releasesToTry } from '../helpers/releases.js';
+import { RELEASES } from '../helpers/releases.js';
 import { eventually, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
 import { WatchingWorkers, watchMissingKeys } from './watching-workers.js';
 
-/** A command of the next format level, by the level of a release. The other levels have added no command. */
-const LATER_COMMANDS: Readonly<Record<number, readonly string[]>> = {
-  1: ['SWAPDB', '0', '1'],
-  2: ['HTTL', 'h', 'FIELDS', '1', 'f'],
-  3: ['INCREX', 'n'],
-};
 const PORT = await freePorts(10);
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 const SECRET = { RAFTKV_LINK_SECRET: 'the-Secret-of-the-hosts' };
@@ -67,7 +61,7 @@ async function actOnEachOther(config: string): Promise<void> {
   }
 }
 
-/** Each client's command, the commands that serve it, and its reply. The element is gone again before a pop of level 7 could reach the log. */
+/** Each client's command, the commands that serve it, and its reply. The element is gone again at once, so only a wait in the log gets it. */
 const WAITS = [
   ['BRPOP high low 0', 'RPUSH low a; DEL low', 'low,a'],
   ['BLMOVE from to LEFT LEFT 0', 'RPUSH from b; DEL from', 'b'],
@@ -138,8 +132,7 @@ async function subscribeAt(
   };
 }
 
-for (const { commit, level: before } of releasesToTry(1)) {
-  const later = LATER_COMMANDS[before];
+for (const { commit, level: before } of RELEASES.slice(-1)) {
   const released = releasedBuild(commit);
   const withHistory = released === null ? test.skip : test;
   if (released === null) process.stdout.write(`the history does not reach back to ${commit}: not tried\n`);
@@ -187,28 +180,11 @@ for (const { commit, level: before } of releasesToTry(1)) {
           const execAcrossVersions = await watchMissingKeys(first, last, opened);
           await execAcrossVersions();
           execAfterRise = await watchMissingKeys(first, last, opened);
-        }
-        if (i === 1 && before >= WAITERS_LEVEL) {
           const publishAcrossVersions = await subscribeAt(endpoints, 'mixed', opened);
           await publishAcrossVersions();
           publishAfterRise = await subscribeAt(endpoints.slice(0, 2), 'risen', opened);
+          serveClients = await blockClients(endpoints);
         }
-        const hasStreams = before >= 2;
-        if (i === 1 && hasStreams)
-          serveClients = await blockClients(endpointsOf(loadConfig({ path: config }).config));
-        if (later === undefined) continue;
-        const [here] = endpointsOf(loadConfig({ path: config }).config);
-        const one = new ClusterClient({
-          nodes: here === undefined ? [] : [here],
-          timeoutMs: 2_000,
-          deadlineMs: 5_000,
-        });
-        const early = await one.execute(later);
-        one.close();
-        assert.match(
-          early.kind === 'failed' ? early.error.message : 'executed',
-          new RegExp(`^ERR '\\w+' needs level ${before + 1} and this cluster is at level ${before} `),
-        );
       }
       await eventually('all have risen', async () => {
         const { level, nodes } = await status();
@@ -233,7 +209,7 @@ for (const { commit, level: before } of releasesToTry(1)) {
         () => 'it started',
         (error: Error) => error.message,
       );
-      assert.match(refusal, before === 1 ? /cluster file of format 1\n$/ : /newer version .* run that\n$/);
+      assert.match(refusal, /newer version .* run that\n$/);
     } finally {
       client.close();
       await workers.stop();

@@ -30,6 +30,7 @@ export const RELEASES: readonly Release[] = [
   { version: '0.11.0', commit: '0827074', level: 13 },
   { version: '0.12.0', commit: 'cb9fee9', level: 14 },
   { version: '0.13.0', commit: '7aa713a', level: 14 },
+  { version: '0.14.0', commit: '30a0b19', level: 14 },
 ];
 
 export const RELEASED_LEVEL = Math.max(...RELEASES.map(({ level }) => level));

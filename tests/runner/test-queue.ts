@@ -12,7 +12,7 @@ import { mentions } from './mentions.js';
 import { isHeavy, isSmokeTest, placementOf, type TierList } from './tiers.js';
 
 const NEEDS_OWN =
-  /node:cluster|fake-timers|\bprocess\.(exit|chdir|on|once|kill|memoryUsage|argv)\b|(process\.env\.\w+|globalThis\.setImmediate) = /;
+  /node:cluster|\bregister\(`data:|fake-timers|\bprocess\.(exit|chdir|on|once|kill|memoryUsage|argv)\b|(process\.env\.\w+|globalThis\.setImmediate) = /;
 /** Maximum number of files per process. What they leave in memory would slow down the later ones. */
 const MAX_TOGETHER = 24;
 

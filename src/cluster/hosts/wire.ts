@@ -71,7 +71,7 @@ export function decodePreface(bytes: Buffer, own: LinkVersions): Preface {
   const version = bytes.readUInt16LE(4);
   const oldest = bytes.readUInt16LE(6);
   if (version < own.oldest) {
-    const message = `the program there knows format level ${version} at most, and the cluster is at format level ${own.oldest}: run a newer version there`;
+    const message = `the program there knows format level ${version} at most, and the cluster is at format level ${own.oldest}: run a newer version there, without a lower max_level`;
     throw new LinkError('version-skew', message);
   }
   if (oldest > own.newest) {

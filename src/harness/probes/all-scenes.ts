@@ -5,6 +5,7 @@
  */
 import { CONVERSATION_SCENE } from '../conversations/recording.js';
 import type { AnyWorkloadName, ProbeWorkloadName } from '../workloads/workload-names.js';
+import { RETIRED_CHECKS } from './old-histories/retired-checks.js';
 import { RACE_SCENE } from './races/check-race.js';
 import { SMALL_RACE } from './races/race-scenes.js';
 import type { Scene } from './scene.js';
@@ -16,7 +17,6 @@ import { LOCK } from './scenes/lock.js';
 import { NEIGHBOUR } from './scenes/neighbour.js';
 import { PIPELINE } from './scenes/pipeline.js';
 import { RESULT } from './scenes/result.js';
-import { RETIRED_CHECKS } from './old-histories/retired-checks.js';
 import { SESSION } from './scenes/session.js';
 import { SHORT_LOCK } from './scenes/short-lock.js';
 import { LIMIT, PAIR, WATCH } from './scenes/transactions.js';

@@ -7,8 +7,8 @@
 import { ownText } from '../../bytes/latin1.js';
 import type { Context } from '../../execution/command.js';
 import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
-import { isEntrySpent } from '../../old-levels/level-5-refusals.js';
 import { NAME_TOO_LONG } from '../../limits.js';
+import { isEntrySpent } from '../../old-levels/level-5-refusals.js';
 import { limitError } from '../../replies/limit-errors.js';
 import { type ErrorReply, error } from '../../replies/reply.js';
 import { wordsOfFirstLine } from '../../scripts/first-line.js';

@@ -1,0 +1,92 @@
+/** Tests the upgrade of three killed hosts from below format level 9, in the simulator and under its faults. */
+import * as assert from 'node:assert/strict';
+import { list } from 'tar';
+import { test } from 'uvu';
+import { connect, plain } from '../../src/base/client/index.js';
+import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.js';
+import { CLUSTER_FILE, parseClusterFile } from '../../src/cluster/data/cluster-file.js';
+import { HostDisk } from '../../src/sim/hosts/host-disk.js';
+import { type Machine, MachineRoom } from '../../src/sim/hosts/machine-room.js';
+import { Operator } from '../../src/sim/hosts/operator.js';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
+import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
+import { isLong } from '../helpers/long-form.js';
+import { archiveOf, HOSTS, LAST_MERGING_LEVEL, wholeContentOf } from './content.js';
+
+function storedDisk(level: number, host: string): HostDisk {
+  const files = new Map<string, Buffer>();
+  list({
+    file: archiveOf('three-hosts', level),
+    sync: true,
+    filter: path => path.startsWith(`${host}/`) && !path.endsWith('/'),
+    onReadEntry: entry => {
+      const chunks: Buffer[] = [];
+      entry.on('data', chunk => chunks.push(chunk));
+      entry.on('end', () => files.set(entry.path.slice(host.length + 1), Buffer.concat(chunks)));
+    },
+  });
+  const disk = new HostDisk();
+  disk.write(parseClusterFile(String(files.get(CLUSTER_FILE)), CLUSTER_FILE));
+  files.delete(CLUSTER_FILE);
+  disk.putImage(files);
+  return disk;
+}
+
+async function repliesAt(host: string, reads: readonly (readonly string[])[]): Promise<readonly unknown[]> {
+  const client = await connect({ host, port: DEFAULT_CONFIG.portStart, timeoutMs: HANG_MS });
+  const replies = await Promise.all(reads.map(read => client.command(read)));
+  client.close();
+  return replies.map(plain);
+}
+
+/** What happens to the third host while the other two already run this version. */
+const THIRD_HOST: Readonly<Record<string, (machine: Machine) => void>> = {
+  'starts late': () => {},
+  'has lost its disk': machine => {
+    machine.disk = new HostDisk();
+  },
+};
+
+for (let level = 1; level <= LAST_MERGING_LEVEL; level++) {
+  for (const [fate, happen] of Object.entries(THIRD_HOST)) {
+    for (let seed = level; seed < level + (isLong ? 10 : 1); seed++) {
+      test(`format level ${level}: two hosts serve, and the third ${fate} (seed ${seed})`, () => {
+        const room = new MachineRoom(seed);
+        const machines = HOSTS.map(host =>
+          room.addMachine(host, { servers: HOSTS }, null, storedDisk(level, host)),
+        );
+        const operator = new Operator(room, machines);
+        const third = machines[seed % HOSTS.length] ?? assert.fail();
+        return room.operate(async () => {
+          operator.sleeper = third;
+          room.hasFaults = true;
+          // The specification has not seen the stored entries, so only the checks of the hosts judge this run.
+          for (const node of HOSTS.keys()) room.checks.harmed.add(raftIdOf(nodeIndex(node), 0));
+          await operator.settle();
+          room.checks.harmed.clear();
+          await room.until('two hosts take writes', () => room.acknowledged.length > 3);
+          assert.equal(room.leader?.driver.level ?? NEWEST_LEVEL, NEWEST_LEVEL);
+          happen(third);
+          operator.sleeper = null;
+          await operator.settle();
+          await room.until('the nodes are in the log', () => room.checks.committed?.nodes?.length === 3);
+          await operator.add();
+          room.hasFaults = false;
+          await operator.checkWrites();
+          const content = wholeContentOf(level);
+          assert.equal(room.nodes.length, 4);
+          for (const { address } of operator.members) {
+            const reads = content.map(({ read }) => read);
+            assert.deepEqual(
+              await room.time.finish(repliesAt(address, reads), HANG_MS),
+              content.map(({ reply }) => reply),
+            );
+          }
+        });
+      });
+    }
+  }
+}
+
+test.run();
