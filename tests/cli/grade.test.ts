@@ -4,16 +4,23 @@
  */
 
 import { spawn, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Watchdog } from '../../src/base/system/watchdog.js';
-import { chooseProgram } from '../../tools/challenge/grade/choose-program.js';
 import type { Grade } from '../../tools/challenge/grade/grade.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
 import { commandLines } from '../helpers/processes.js';
 import { RAFTKV } from '../helpers/serve.js';
 import { writeFiles } from '../tools/challenge/course/lab-folder.js';
@@ -127,42 +134,79 @@ run('each program gets its line and its page, and none leaves a process', () => 
   assert.is(summary.program, './main.mjs');
 });
 
-run('of several programs, only a stated rule chooses one, and the row names the others', async () => {
-  const [right, other] = [program('', RIGHT), program('', '')];
-  const options = {
-    ...{ wrapper: '', startTimeoutMs: HANG_MS, names: ['echo'], takesLabs: false, scratch: folder },
-    ...{
-      memoryMib: 600,
-      timeMs: 60_000,
-      watchdog: new Watchdog(mkdtempSync(join(folder, 'watched-'))),
-      signal: new AbortController().signal,
-    },
-  };
-  const handIns: readonly (readonly [Readonly<Record<string, string | Buffer>>, string | null])[] = [
-    [{ 'node.mjs': other, 'node (1).mjs': right }, null],
-    [{ 'starter/node.mjs': other, 'solution.mjs': right }, null],
-    [{ 'ada/run.mjs': right, 'bob/node.mjs': other }, null],
-    [{ 'ada_11_501_a.mjs': right, 'bob_12_502_a.mjs': '' }, null],
-    [{ 'echo.mjs': other, 'echo-2.mjs': right }, null],
-    [{ 'node.mjs': other, 'later.tar': tarOf([{ name: 'node.mjs', text: right }]) }, null],
-    [{ 'node.mjs': right, 'same.tar': tarOf([{ name: 'node.mjs', text: right }]) }, 'node.mjs'],
-    [{ 'echo.mjs': right, 'counter.mjs': other }, 'echo.mjs'],
-    [{ 'echo.mjs': other, 'echo (1).mjs': right }, null],
-    [{ 'echo.mjs': other, 'echo - Copy.mjs': right }, null],
-    [{ 'echo.mjs': other, 'echo_v2.mjs': right }, null],
-    [{ 'echo.mjs': other, 'echo_solution.mjs': right }, null],
-    [{ 'src/echo.mjs': right, 'src/epidemic_echo.mjs': other, 'src/main.mjs': other }, 'src/echo.mjs'],
-    [{ 'echo.mjs': right, [`echo_${'20240115'.repeat(6)}_old.mjs`]: other }, 'echo.mjs'],
-    [{ 'run.mjs': "import './node.mjs';", 'node.mjs': right }, 'run.mjs'],
+const gradeEcho = (cwd: string) =>
+  spawnSync('node', [RAFTKV, 'grade', 'class', '--challenge', '1', '--time-limit', '1', '--json'], {
+    cwd,
+    encoding: 'utf8',
+  });
+
+run('a name may pass a student, who fails only if all programs fail', () => {
+  const [right, wrong] = [program('', RIGHT), program('', 'answer(message, { echo: 1 });')];
+  const lacksLibrary = "import 'no-such-library';";
+  const ofClass = ['ada_11_501_a.mjs', 'bob_12_502_a.mjs'].map(name => ({ name, text: right }));
+  type Files = Readonly<Record<string, string | Buffer>>;
+  const handIns: readonly (readonly [
+    Files,
+    outcome: Grade['outcome'],
+    file: string | null,
+    text?: RegExp,
+  ])[] = [
+    [{ 'echo.mjs': wrong, 'main.mjs': right }, 'passed', 'main.mjs'],
+    [{ 'echo.mjs': right, 'main.mjs': wrong }, 'passed', 'echo.mjs'],
+    [{ 'a.mjs': right, 'b.mjs': right }, 'passed', 'a.mjs'],
+    [{ 'echo.mjs': wrong, 'b.mjs': wrong, 'library.mjs': '' }, 'failed', 'echo.mjs'],
+    [{ 'echo.mjs': wrong, 'plot.mjs': lacksLibrary }, 'failed', 'echo.mjs'],
+    [{ 'echo.mjs': wrong, 'echo (1).mjs': right }, 'not tested', null, /echo \(1\)\.mjs: PASS/],
+    [{ 'echo.mjs': wrong, 'main.mjs': lacksLibrary }, 'not tested', null, /no-such-library/],
+    [{ 'demo/echo.mjs': right, 'mine.mjs': wrong }, 'not tested', null],
+    [
+      { 'node.mjs': 'throw new Error()', 'mine.mjs': lacksLibrary },
+      'not tested',
+      'node.mjs',
+      /no-such-library/,
+    ],
+    [{ 'class.tar': tarOf(ofClass) }, 'not tested', null, /several students/],
+    [{ 'node.mjs': wrong, 'later.tar': tarOf([{ name: 'node.mjs', text: right }]) }, 'not tested', null],
   ];
-  for (const [files, wanted] of handIns) {
-    const chosen = await chooseProgram(writeFiles(mkdtempSync(join(folder, 'one-')), files), options).catch(
-      (error: Error) => ({ file: null, note: error.message }),
-    );
-    assert.is(chosen.file, wanted, chosen.note);
-    if (!('same.tar' in files)) for (const name of Object.keys(files)) assert.match(chosen.note ?? '', name);
+  const cwd = mkdtempSync(join(folder, 'several-'));
+  for (const [at, [files]] of handIns.entries()) writeFiles(join(cwd, 'class', `s${at}`), files);
+  const { grades } = JSON.parse(gradeEcho(cwd).stdout) as { readonly grades: readonly Grade[] };
+  for (const [at, [files, outcome, file, text = /./]] of handIns.entries()) {
+    const grade = grades.find(({ name }) => name === `s${at}`);
+    const row = JSON.stringify(grade);
+    assert.equal([grade?.outcome, grade?.file], [outcome, file], row);
+    assert.match(row, text);
+    if (!('class.tar' in files)) for (const name of Object.keys(files)) assert.match(row, name);
   }
-  await options.watchdog.end();
+});
+
+run('grade replaces only its own unedited files, and only their owner can read them', () => {
+  const cwd = writeFiles(mkdtempSync(join(folder, 'edited-')), {
+    'class/ada.mjs': program('', RIGHT),
+    'grades/ada.mjs/feedback.txt': 'well done',
+  });
+  const pathOf = (name: string): string => join(cwd, 'grades', name);
+  assert.equal([gradeEcho(cwd).status, gradeEcho(cwd).status], [0, 0]);
+  assert.is(readFileSync(pathOf('ada.mjs/feedback.txt'), 'utf8'), 'well done');
+  const written = readdirSync(pathOf(''), { recursive: true, encoding: 'utf8' }).filter(
+    name => statSync(pathOf(name)).isFile() && !name.endsWith('feedback.txt'),
+  );
+  assert.equal(new Set(written.map(name => statSync(pathOf(name)).mode & 0o777)), new Set([0o600]));
+  for (const name of [
+    'grades.csv',
+    'grades.json',
+    'index.html',
+    'ada.mjs/report.html',
+    'ada.mjs/node-logs/n0.log',
+  ]) {
+    appendFileSync(pathOf(name), '17 points');
+    const { status, stderr } = gradeEcho(cwd);
+    assert.is(status, 2, name);
+    assert.match(stderr, `${name}: this file has been edited`);
+    assert.ok(readFileSync(pathOf(name), 'utf8').endsWith('17 points'));
+    rmSync(pathOf(name));
+  }
+  assert.is(gradeEcho(cwd).status, 0);
 });
 
 const SYSTEMS = { with: [], without: ['-r', resolve('tests/runner/without-proc.cjs')] };
@@ -274,6 +318,7 @@ run('a time limit keeps the scenes and the page of the test so far, and is no fa
     ['not tested', 'ada.mjs/report.html', 'not reached'],
   );
   assert.match(grade?.result ?? '', 'not finished after 10 s');
+  assert.match(readFileSync(join(folder, 'limited', grade?.page ?? ''), 'utf8'), 'after 10 s (--max-time)');
 });
 
 test('a folder without programs is refused', () => {

@@ -212,13 +212,23 @@ const optionsOf = (flags: GradeFlags, task: Task): Omit<GradeOptions, 'watchdog'
 
 const grade = async (directory: string, flags: GradeFlags, signal: AbortSignal): Promise<void> => {
   const task = taskOf(flags);
-  const tell = (text: string): void => (flags.json ? undefined : printError(printableLine(text)));
   const scratch = mkdtempSync(join(tmpdir(), 'raftkv-class-'));
   const watchdog = new Watchdog(scratch);
-  const { handIns, skipped } = await classIn(directory, flags, scratch).catch(async (error: unknown) => {
+  try {
+    await gradeClass(await classIn(directory, flags, scratch), flags, task, { scratch, watchdog, signal });
+  } finally {
     await watchdog.end();
-    throw error;
-  });
+  }
+};
+
+const gradeClass = async (
+  { handIns, skipped }: ClassFolder,
+  flags: GradeFlags,
+  task: Task,
+  run: Pick<GradeOptions, 'watchdog' | 'signal' | 'scratch'>,
+): Promise<void> => {
+  const { signal } = run;
+  const tell = (text: string): void => (flags.json ? undefined : printError(printableLine(text)));
   const options = optionsOf(flags, task);
   makeDirectory(options.report);
   const book = new GradeBook({
@@ -238,22 +248,18 @@ const grade = async (directory: string, flags: GradeFlags, signal: AbortSignal):
     );
   const check = async (handIn: HandIn): Promise<void> => {
     if (signal.aborted) return;
-    const result = await gradeOne(handIn, { ...options, scratch, watchdog, signal }, book.gradeOf(handIn));
-    if (signal.aborted) return;
+    const result = await gradeOne(handIn, { ...options, ...run }, book.gradeOf(handIn));
+    if (result === null) return;
     book.add(handIn, result);
     tell(`${book.gradedCount} of ${handIns.length}: ${handIn.name}: ${result.result}`);
   };
-  try {
-    const ungraded = handIns.filter(handIn => book.gradeOf(handIn) === undefined);
-    await sideBySide(ungraded, task.jobs, check);
-    // A program that failed while the machine was busy is judged again with little beside it, before it counts as wrong.
-    const doubtful = signal.aborted ? [] : handIns.filter(handIn => book.gradeOf(handIn)?.isDoubtful);
-    if (doubtful.length > 0)
-      tell(`testing again, because the machine was busy: ${doubtful.map(({ name }) => name).join(', ')}`);
-    await sideBySide(doubtful, flags.jobs ?? cpus().length, check);
-  } finally {
-    await watchdog.end();
-  }
+  const ungraded = handIns.filter(handIn => book.gradeOf(handIn) === undefined);
+  await sideBySide(ungraded, task.jobs, check);
+  // A program that failed while the machine was busy is judged again with little beside it, before it counts as wrong.
+  const doubtful = signal.aborted ? [] : handIns.filter(handIn => book.gradeOf(handIn)?.isDoubtful);
+  if (doubtful.length > 0)
+    tell(`testing again, because the machine was busy: ${doubtful.map(({ name }) => name).join(', ')}`);
+  await sideBySide(doubtful, flags.jobs ?? cpus().length, check);
   book.writeTables();
   if (signal.aborted) process.exitCode = EXIT_FAILED;
   else book.finish();

@@ -14,12 +14,13 @@ export interface Candidate {
   /** Relative to the hand-in. */
   readonly name: string;
   readonly isBinary: boolean;
-  /** Lower is more likely. Candidates of equal rank cannot be told apart by their names and places. */
+  readonly hasUsualName: boolean;
+  /** Lower is more likely. */
   readonly rank: number;
 }
 
 /** Usual names of the main program without extension, most reliable first. */
-const USUAL_NAMES = ['run', 'node', 'main', 'server', 'app', 'index'];
+const USUAL_NAMES = ['run', 'node', 'main', 'server', 'app', 'index', 'solution'];
 /** Tests, and scripts that build or hand in. They are never started. */
 const HELPER =
   /(?:^|[/_.-])(?:tests?|spec|conftest|build|compile|install|setup|clean|submit|gradlew|mvnw|configure|__init__)(?:[_.-][^/]*)?$|(?:^|\/)tests?\//i;
@@ -34,7 +35,7 @@ const BUILDS: Readonly<Record<string, string>> = {
 };
 const RANKS_PER_NAME = 100;
 
-export const stemOf = (name: string): string => basename(name, extname(name)).toLowerCase();
+const stemOf = (name: string): string => basename(name, extname(name)).toLowerCase();
 
 /** @param ownNames further names of the program: those of the challenge */
 export function candidatesIn(folder: string, ownNames: readonly string[] = []): readonly Candidate[] {
@@ -49,7 +50,7 @@ export function candidatesIn(folder: string, ownNames: readonly string[] = []): 
     const place = usual.includes(stem) ? usual.indexOf(stem) : usual.length;
     // A script beside a compiled program mostly builds or tests it.
     const rank = RANKS_PER_NAME * place + 2 * name.split('/').length + Number(!isBinary);
-    return [{ name, isBinary, rank }];
+    return [{ name, isBinary, hasUsualName: usual.includes(stem), rank }];
   });
   const meant = programs.filter(({ name }) => !HELPER.test(name));
   // A learning platform builds the name of a single file from that of the student.

@@ -1,5 +1,5 @@
 /**
- * Chooses the program of a hand-in. Of several files, only a rule of the manual may choose one, and the row then names that rule.
+ * Finds the files of a hand-in that may be its program. It starts each file to see whether it replies to `init`.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { findLab } from '../course/lab.js';
 import { OwnNodeError } from '../own-node-error.js';
 import { findProgram } from '../program/program.js';
 import { linkCode } from '../program/program-files.js';
-import { type Candidate, candidatesIn, lackOf, listed, stemOf } from './candidates.js';
+import { type Candidate, candidatesIn, lackOf, listed } from './candidates.js';
 import { studentFilesOf } from './class-layout.js';
 import { limitedRun, type RunLimits } from './limited-run.js';
 import { NotTestable } from './not-testable.js';
@@ -27,8 +27,17 @@ export interface Chosen {
   readonly directory: string;
   /** Whether it is a Raft of MIT's course. */
   readonly isLab: boolean;
-  /** Says how the program was chosen, if there were others. */
-  readonly note?: string;
+  /** Whether its name and place make it the student's program if it passes, whatever the other programs do. */
+  readonly isNamed?: boolean;
+}
+
+export interface Choice {
+  /** The named programs come first. */
+  readonly programs: readonly Chosen[];
+  /** Files that may be the program too, but were too many to start. */
+  readonly untried?: readonly string[];
+  /** Say which files were left out. */
+  readonly notes?: readonly string[];
 }
 
 export interface ChoiceOptions extends RunLimits {
@@ -40,21 +49,19 @@ export interface ChoiceOptions extends RunLimits {
   readonly scratch: string;
 }
 
-const MAX_TRIED = 12;
+const MAX_TRIED = 40;
 const INIT = {
   id: 0,
   src: 'c0',
   dest: 'n0',
   body: { type: 'init', msg_id: 1, node_id: 'n0', node_ids: ['n0', 'n1', 'n2'] },
 };
-/** What students, browsers, file managers and learning platforms add to the name of a second version. */
-const OF_COPY = /^copy of |(?:[ _.-]*(?:\(\d+\)|v?\d|\(?copy\)?|final|fixed|new|solution))+$/g;
 const INIT_OK = /"init_ok"/;
 
 /** @throws NotTestable */
-export async function chooseProgram(folder: string, options: ChoiceOptions): Promise<Chosen> {
-  const chosen = await chooseFile(folder, options);
-  const notes = chosen.note === undefined ? [] : [chosen.note];
+export async function choosePrograms(folder: string, options: ChoiceOptions): Promise<Choice> {
+  const choice = await chooseFiles(folder, options);
+  const notes = [...(choice.notes ?? [])];
   const digestOf = ({ path }: FoundFile): string =>
     createHash('sha256').update(readFileSync(path)).digest('hex');
   const sourcesIn = (place: string): readonly FoundFile[] => {
@@ -65,13 +72,14 @@ export async function chooseProgram(folder: string, options: ChoiceOptions): Pro
   for (const [archive, place] of await archivesIn(folder, options.scratch)) {
     const known = new Set(sourcesIn(folder).map(digestOf));
     const other = place === null ? undefined : sourcesIn(place).find(file => !known.has(digestOf(file)));
-    if (other !== undefined) throw several([chosen.file, `${archive}/${other.name}`]);
+    if (other !== undefined)
+      throw several([...choice.programs.map(({ file }) => file), `${archive}/${other.name}`]);
     if (place === null) notes.push(`${archive} could not be opened`);
   }
-  return notes.length === 0 ? chosen : { ...chosen, note: notes.join('; ') };
+  return { ...choice, notes };
 }
 
-const several = (names: readonly string[]): NotTestable =>
+export const several = (names: readonly string[]): NotTestable =>
   new NotTestable(
     `several programs (${listed(names)}): --run names the one${names.every(name => name.includes('/')) ? '; if they are a class, give their folder to grade' : ''}`,
   );
@@ -88,7 +96,7 @@ function refuseClass(folder: string): void {
     );
 }
 
-async function chooseFile(folder: string, options: ChoiceOptions): Promise<Chosen> {
+async function chooseFiles(folder: string, options: ChoiceOptions): Promise<Choice> {
   refuseClass(folder);
   const lab = options.takesLabs ? findLab(folder) : null;
   if (lab !== null) {
@@ -97,47 +105,36 @@ async function chooseFile(folder: string, options: ChoiceOptions): Promise<Chose
       throw new NotTestable(`several programs (${listed(rafts.map(({ name }) => name))}): keep one`);
     const file =
       relative(folder, lab.folder) || (lab.files.length === 1 ? basename(lab.files[0]?.path ?? '') : '.');
-    return { file, node: `./${relative(folder, lab.folder)}`, directory: folder, isLab: true };
+    return {
+      programs: [{ file, node: `./${relative(folder, lab.folder)}`, directory: folder, isLab: true }],
+    };
   }
   const candidates = candidatesIn(folder, options.names);
   const chosenOf = (candidate: Candidate): Chosen => runnable(folder, candidate, options.scratch);
-  const [first, second] = candidates;
-  if (first === undefined) throw new NotTestable(lackOf(folder));
-  if (second === undefined) return chosenOf(first);
-  const chosenBy = (candidate: Candidate, rule: string, among: readonly Candidate[]): Chosen => ({
-    ...chosenOf(candidate),
-    note: `${candidate.name} was chosen over ${listed(among.filter(each => each !== candidate).map(({ name }) => name))}, because ${rule}`,
-  });
-  const replying: Candidate[] = [];
-  for (const candidate of candidates.slice(0, MAX_TRIED))
-    if (await repliesToInit(chosenOf(candidate), options)) replying.push(candidate);
-  // A file that was not tried may reply too.
-  const open = [...replying, ...candidates.slice(MAX_TRIED)];
-  const [only] = replying;
-  if (only !== undefined && open.length === 1) return chosenBy(only, 'only it replies to init', candidates);
-  if (only === undefined) {
-    if (second.rank === first.rank) throw several(candidates.map(({ name }) => name));
-    return chosenBy(first, 'none replies to init, and its name is the most usual one', candidates);
-  }
-  const starter = onlyNamed(open, ['run']);
-  if (starter !== null) return chosenBy(starter, 'it is named run', open);
-  const ofChallenge = onlyNamed(open, options.names);
-  if (ofChallenge !== null) return chosenBy(ofChallenge, 'it is named after the challenge', open);
-  throw several(open.map(({ name }) => name));
+  if (candidates.length === 0) throw new NotTestable(lackOf(folder));
+  if (candidates.length === 1) return { programs: candidates.map(chosenOf) };
+  const tried = candidates.slice(0, MAX_TRIED);
+  const starts = new Map<Candidate, Start>();
+  for (const candidate of tried) starts.set(candidate, await startOf(chosenOf(candidate), options));
+  const hasReply = [...starts.values()].includes('replies');
+  // The student's program may only lack a library on this machine, while the starter code replies.
+  const open = tried.filter(
+    one => starts.get(one) === 'replies' || (starts.get(one) === 'fails' && (one.hasUsualName || !hasReply)),
+  );
+  if (open.length === 0) throw several(namesOf(candidates));
+  // A folder beside the other programs may hold examples, or the work of another student.
+  const isNamed = ({ name, hasUsualName }: Candidate): boolean =>
+    hasUsualName && open.every(other => other.name.startsWith(name.replace(/[^/]*$/, '')));
+  const programs = open.map(one => ({ ...chosenOf(one), isNamed: isNamed(one) }));
+  const silent = namesOf(tried.filter(one => !open.includes(one)));
+  return {
+    programs: programs.toSorted((one, other) => Number(other.isNamed) - Number(one.isNamed)),
+    untried: namesOf(candidates.slice(MAX_TRIED)),
+    notes: silent.length === 0 ? [] : [`no reply to init from ${listed(silent)}`],
+  };
 }
 
-/** Returns the candidate with one of these names, unless another is its copy, such as `run (1)`, or lies outside its folder. */
-function onlyNamed(candidates: readonly Candidate[], names: readonly string[]): Candidate | null {
-  const wanted = names.map(name => name.toLowerCase());
-  const named = candidates.find(({ name }) => wanted.includes(stemOf(name)));
-  if (named === undefined) return null;
-  const folder = named.name.replace(/[^/]*$/, '');
-  const isRival = (other: Candidate): boolean =>
-    wanted.includes(stemOf(other.name)) ||
-    stemOf(other.name).replace(OF_COPY, '') === stemOf(named.name) ||
-    !other.name.startsWith(folder);
-  return candidates.some(other => other !== named && isRival(other)) ? null : named;
-}
+const namesOf = (candidates: readonly Candidate[]): readonly string[] => candidates.map(({ name }) => name);
 
 function runnable(folder: string, { name, isBinary }: Candidate, scratch: string): Chosen {
   const path = join(folder, name);
@@ -149,16 +146,21 @@ function runnable(folder: string, { name, isBinary }: Candidate, scratch: string
   return { ...chosen, node: quotedWord(copy) };
 }
 
-async function repliesToInit({ node, directory }: Chosen, options: ChoiceOptions): Promise<boolean> {
+/** `ends`: it exits with 0, as a library does. `fails`: it crashes, or stays silent. */
+type Start = 'replies' | 'ends' | 'fails';
+
+async function startOf({ node, directory }: Chosen, options: ChoiceOptions): Promise<Start> {
   try {
     const program = findProgram(`${options.wrapper}${node}`, directory);
     const cwd = mkdtempSync(join(options.scratch, 'try-'));
     linkCode(program.code, directory, cwd);
     const dialogue = { line: JSON.stringify(INIT), until: INIT_OK };
     const limits = { ...options, timeMs: options.startTimeoutMs, dialogue };
-    return INIT_OK.test((await limitedRun([program.file, ...program.args], cwd, limits)).output);
+    const { output, exitCode } = await limitedRun([program.file, ...program.args], cwd, limits);
+    if (INIT_OK.test(output)) return 'replies';
+    return exitCode === 0 ? 'ends' : 'fails';
   } catch (error) {
-    if (error instanceof OwnNodeError) return false;
+    if (error instanceof OwnNodeError) return 'fails';
     throw error;
   }
 }

@@ -4,15 +4,17 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.js';
+import { OutputFolder } from '../../../src/base/text/output-folder.js';
+import { hideAllPasswords, jsonWithoutSecrets } from '../../../src/base/text/secrets.js';
 import type { Challenge } from '../challenge/challenges.js';
 import { type Grade, notTested } from './grade.js';
 import { gradesCsv } from './grades-csv.js';
 import { gradesPage } from './grades-page.js';
 import { type ClassFolder, type HandIn, TABLE_FILES } from './hand-ins.js';
 import { filesIn } from './prepare-folder.js';
+import { checkReport } from './report-files.js';
 
 /** The content of the file that exists only while a run is unfinished. */
 interface Progress {
@@ -54,19 +56,29 @@ const ungraded = ({ name }: HandIn): Grade => ({
   why: 'no verdict',
 });
 
+const jsonOf = (value: unknown): string => `${jsonWithoutSecrets(value, 2)}\n`;
+
 export class GradeBook {
+  readonly #files: OutputFolder;
   readonly #options: BookOptions;
   readonly #settings: string;
   readonly #grades = new Map<HandIn, { readonly digest: string | null; readonly grade: Grade }>();
 
-  /** Takes over the grades of an unfinished run with the same settings, for each hand-in that has not changed. */
+  /**
+   * Takes over the grades of an unfinished run with the same settings, for each hand-in that has not changed.
+   *
+   * @throws TextError if the run would replace an edited file
+   */
   constructor(options: BookOptions) {
     this.#options = options;
+    this.#files = new OutputFolder(options.folder);
+    for (const name of Object.values(TABLE_FILES)) this.#files.check(name);
     this.#settings = createHash('sha256').update(JSON.stringify(options.settings)).digest('hex');
     const earlier = this.#readProgress();
     for (const handIn of options.handIns) {
       const saved = earlier.get(handIn.name);
       if (saved !== undefined && saved.digest === digestOf(handIn.path)) this.#grades.set(handIn, saved);
+      else checkReport(join(options.folder, handIn.report));
     }
   }
 
@@ -94,28 +106,21 @@ export class GradeBook {
       digest === null ? [] : [{ digest, grade: one }],
     );
     const progress: Progress = { settings: this.#settings, grades };
-    this.#write(TABLE_FILES.progress, draft => writeJsonFile(draft, progress));
+    this.#files.write(TABLE_FILES.progress, jsonOf(progress));
     this.writeTables();
   }
 
   writeTables(): void {
     const { challenge, skipped } = this.#options;
     const rows = this.rows();
-    this.#write(TABLE_FILES.page, draft => writeOutputFile(draft, gradesPage(challenge, rows, skipped)));
-    this.#write(TABLE_FILES.csv, draft => writeOutputFile(draft, gradesCsv(rows)));
-    this.#write(TABLE_FILES.json, draft => writeJsonFile(draft, rows));
+    this.#files.write(TABLE_FILES.page, hideAllPasswords(gradesPage(challenge, rows, skipped)));
+    this.#files.write(TABLE_FILES.csv, hideAllPasswords(gradesCsv(rows)));
+    this.#files.write(TABLE_FILES.json, jsonOf(rows));
   }
 
   /** The next run then grades every hand-in again. */
   finish(): void {
-    rmSync(join(this.#options.folder, TABLE_FILES.progress), { force: true });
-  }
-
-  /** A kill during the write leaves the earlier version whole. */
-  #write(name: string, writeDraft: (path: string) => void): void {
-    const draft = join(this.#options.folder, `.${name}.new`);
-    writeDraft(draft);
-    renameSync(draft, join(this.#options.folder, name));
+    this.#files.remove(TABLE_FILES.progress);
   }
 
   #readProgress(): ReadonlyMap<string, Progress['grades'][number]> {

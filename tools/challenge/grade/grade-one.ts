@@ -16,15 +16,16 @@ import { findLab } from '../course/lab.js';
 import { NO_NODE_SERVES } from '../own-node-error.js';
 import { INTERRUPTED } from '../scenes/scene-cluster.js';
 import type { ScenesSummary } from '../scenes/scenes-report.js';
-import { buildFileIn, candidatesIn } from './candidates.js';
-import { type Chosen, chooseProgram } from './choose-program.js';
-import { type Grade, type Judgement, notTested, type WhyUntested } from './grade.js';
+import { buildFileIn, candidatesIn, listed } from './candidates.js';
+import { type Choice, type Chosen, choosePrograms, several } from './choose-program.js';
+import { type Grade, type Judgement, notTested } from './grade.js';
 import type { HandIn } from './hand-ins.js';
 import { judgeScenes } from './judge-scenes.js';
 import { judgeWorkload, LONG_WAIT_MS, type Summary } from './judge-workload.js';
 import { type Ended, type Limit, limitedRun, type RunLimits } from './limited-run.js';
 import { NotTestable } from './not-testable.js';
 import { innerFolderOf, prepareFolder } from './prepare-folder.js';
+import { PAGE, replaceReport } from './report-files.js';
 
 export interface GradeOptions extends RunLimits {
   readonly challenge: string;
@@ -52,57 +53,101 @@ const MAIN = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url))
 const MAX_REASON = 400;
 
 /** Says what `grade` has decided for the student: the names of files, and which program ran. */
-function choiceOf({ renamed = [] }: HandIn, note?: string): Pick<Grade, 'choice'> {
+function choiceOf({ renamed = [] }: HandIn, others: readonly string[]): Pick<Grade, 'choice'> {
   const notes = renamed.map(
     ({ from, to }) => `read ${from} as ${to}, because Canvas numbers a second upload`,
   );
-  if (note !== undefined) notes.push(note);
+  notes.push(...others);
   return notes.length === 0 ? {} : { choice: notes.join('; ') };
 }
 
+/** The result of one program, or of a whole hand-in. */
+interface Tested {
+  readonly file: string | null;
+  readonly judgement: Judgement;
+  /** The folder in which `raftkv challenge` wrote its report, or null. */
+  readonly draft: string | null;
+  readonly notes: readonly string[];
+}
+
+const untested = (judgement: Judgement): Tested => ({ file: null, judgement, draft: null, notes: [] });
+
 /**
- * Never throws: what goes wrong with one hand-in is its result.
+ * What goes wrong with one hand-in is its result.
  *
  * @param earlier its first grade, if this is the second test
+ * @returns null if the grading was interrupted
+ * @throws TextError if its report would replace an edited file
  */
-export async function gradeOne(handIn: HandIn, options: GradeOptions, earlier?: Grade): Promise<Grade> {
-  const { name } = handIn;
-  const untested = (reason: string, why: WhyUntested): Grade => ({
-    name,
-    file: null,
-    page: null,
-    ...notTested(reason),
-    why,
-    ...choiceOf(handIn),
-  });
-  if (options.signal.aborted) return earlier ?? untested('the grading was interrupted', 'no verdict');
+export async function gradeOne(
+  handIn: HandIn,
+  options: GradeOptions,
+  earlier?: Grade,
+): Promise<Grade | null> {
   const scratch = mkdtempSync(join(options.scratch, 'hand-in-'));
+  // A second test of Raft plays only the scenes that are open.
+  const first = earlier?.open?.length ? earlier : undefined;
   try {
-    const chosen = await programOf(handIn, { ...options, scratch });
-    // A second test of Raft plays only the scenes that are open.
-    const first = earlier?.open?.length ? earlier : undefined;
+    const { file, judgement, draft, notes } = await testHandIn(handIn, { ...options, scratch }, first);
+    if (options.signal.aborted) return null;
     const report = first === undefined ? handIn.report : join(handIn.report, 'again');
-    const page = join(report, 'report.html');
-    rmSync(join(options.report, page), { force: true });
-    const judgement = await judge(chosen, { ...options, report: join(options.report, report) }, first);
-    if (options.signal.aborted && earlier !== undefined) return earlier;
-    const shown = judgement.outcome === 'failed' || first === undefined ? page : first.page;
-    const hasPage = shown !== null && existsSync(join(options.report, shown));
+    replaceReport(join(options.report, report), draft);
+    const shown = judgement.outcome === 'failed' || first === undefined ? join(report, PAGE) : first.page;
+    const page = shown !== null && existsSync(join(options.report, shown)) ? shown : null;
     const why = judgement.outcome === 'not tested' ? { why: judgement.why ?? 'no verdict' } : {};
-    const choice = choiceOf(handIn, chosen.note);
-    return { name, file: chosen.file, page: hasPage ? shown : null, ...judgement, ...why, ...choice };
-  } catch (error) {
-    if (error instanceof NotTestable) return untested(error.message, error.why);
-    const bug = noteBug(error);
-    if (bug !== null) return untested(bugText(bug), 'no verdict');
-    return untested(`cannot be read: ${messageOf(error)}`, 'no program');
+    return { name: handIn.name, file, page, ...judgement, ...why, ...choiceOf(handIn, notes) };
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
+async function testHandIn(handIn: HandIn, options: GradeOptions, first: Grade | undefined): Promise<Tested> {
+  try {
+    const { programs, untried = [], notes = [] } = await programsOf(handIn, options);
+    const results: Tested[] = [];
+    for (const program of programs) {
+      const { file, isNamed } = program;
+      const draft = mkdtempSync(join(options.scratch, 'report-'));
+      const judgement = await judge(
+        program,
+        { ...options, report: draft },
+        first?.file === file ? first : undefined,
+      );
+      const others = [...programs.map(one => one.file).filter(one => one !== file), ...untried];
+      if (others.length === 0) return { file, judgement, draft, notes };
+      const byName = `${file} was chosen over ${listed(others)}, because it has a usual name and passes`;
+      if (isNamed && judgement.isMet) return { file, judgement, draft, notes: [byName, ...notes] };
+      results.push({ file, judgement, draft, notes });
+    }
+    return commonResult(results, untried);
+  } catch (error) {
+    if (error instanceof NotTestable) return untested({ ...notTested(error.message), why: error.why });
+    const bug = noteBug(error);
+    if (bug !== null) return untested(notTested(bugText(bug)));
+    return untested({ ...notTested(`cannot be read: ${messageOf(error)}`), why: 'no program' });
+  }
+}
+
+/** Without a named program that passes, a hand-in gets a grade only if all its programs have the same outcome. */
+function commonResult(results: readonly Tested[], untried: readonly string[]): Tested {
+  const passedScenes = ({ judgement }: Tested): number =>
+    Object.values(judgement.scenes ?? {}).filter(status => status === 'passed').length;
+  const textOf = ({ file, judgement }: Tested): string => `${file}: ${judgement.result}`;
+  const [best, ...others] = results.toSorted((one, other) => passedScenes(other) - passedScenes(one));
+  const isDoubtful = results.some(({ judgement }) => judgement.isDoubtful);
+  const differs = ({ judgement }: Tested): boolean => judgement.outcome !== best?.judgement.outcome;
+  if (best === undefined || untried.length > 0 || others.some(differs)) {
+    const { message, why } = several([...results.map(({ file }) => file ?? ''), ...untried]);
+    return { ...untested({ ...notTested(message, isDoubtful), why }), notes: results.map(textOf) };
+  }
+  if (best.judgement.outcome !== 'not tested')
+    return { ...best, notes: [...others.map(textOf), ...best.notes] };
+  const { why = 'no verdict' } = best.judgement;
+  return { ...best, judgement: { ...notTested(results.map(textOf).join('; '), isDoubtful), why } };
+}
+
 /** @throws NotTestable */
-async function programOf(handIn: HandIn, options: GradeOptions): Promise<Chosen> {
+async function programsOf(handIn: HandIn, options: GradeOptions): Promise<Choice> {
   const { command, build, scratch } = options;
   const takesLabs = options.scenes.length > 0;
   const hasProgram = (one: string): boolean =>
@@ -114,8 +159,8 @@ async function programOf(handIn: HandIn, options: GradeOptions): Promise<Chosen>
     if (limit !== null) throw new NotTestable(`the build ${limitText(limit, options)}`, 'did not run');
     if (exitCode !== 0) throw new NotTestable(`does not build: ${lastLine(errors || output)}`, 'did not run');
   }
-  if (command !== null) return { file: command, node: command, directory, isLab: false };
-  return chooseProgram(folder, { ...options, takesLabs });
+  if (command !== null) return { programs: [{ file: command, node: command, directory, isLab: false }] };
+  return choosePrograms(folder, { ...options, takesLabs });
 }
 
 function limitText(limit: Limit, { timeMs, memoryMib }: RunLimits): string {
