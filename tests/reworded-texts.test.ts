@@ -213,7 +213,7 @@ test('the replay page lists the same commands', async () => {
     return notes.filter(([kind, node]) => node === -1 && kind === 'fault').map(([, , line]) => line);
   });
   assert.ok(commands.includes('kill random 1') && commands.includes('heal'), commands.join('; '));
-  assert.not.ok(commands.some(line => line.startsWith('filter')));
+  assert.ok(commands.some(line => line.startsWith('filter')));
 });
 
 test('a report draws the same faults', () => {

@@ -63,7 +63,10 @@ export class Simulation {
     const machine = new Machine(plan, options);
     this.machine = machine;
     this.#trace = new TraceRecorder(options.onTraceLine ?? null);
-    machine.listen({ traced: ({ index }, event) => this.#trace.add(machine.time.now(), index, event) });
+    machine.listen({
+      traced: ({ index }, event) => this.#trace.add(machine.time.now(), index, event),
+      reported: ({ index }, report) => this.#trace.report(machine.time.now(), index, report),
+    });
     this.load = new PlannedLoad(machine);
     this.#faults = new FaultRunner(machine);
     this.#observers = new Observers(machine);

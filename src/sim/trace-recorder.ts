@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { RaftReport } from '../store/node/trace/reporter.js';
 import type { TraceEvent } from '../store/node/trace/trace.js';
 
 const LAST = 60;
@@ -35,6 +36,11 @@ export class TraceRecorder {
     this.#onLine?.(formatEvent(atMs, node, event));
   }
 
+  /** A report only serves the replay, so the hash leaves it out. */
+  report(atMs: number, node: number, report: RaftReport): void {
+    this.#onLine?.(formatEvent(atMs, node, { ev: 'report', ...report }));
+  }
+
   lastLines(): string[] {
     const first = Math.max(0, this.#count - LAST);
     return Array.from({ length: this.#count - first }, (_, i) => {
@@ -54,5 +60,5 @@ export class TraceRecorder {
   }
 }
 
-const formatEvent = (atMs: number, node: number, event: TraceEvent): string =>
+const formatEvent = (atMs: number, node: number, event: { readonly ev: string }): string =>
   JSON.stringify({ t: Math.round(atMs * 1e6), node, ...event });

@@ -3,7 +3,7 @@ import '../helpers/virtual/clock.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.js';
+import { isWon, type RecordedElection } from '../../src/cluster/common/actions/recorded-election.js';
 import { electionStages } from '../../src/explain/view/election-stages.js';
 import type { Cluster } from '../../src/index.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
@@ -61,13 +61,12 @@ test('after K, ten nodes show who asked, who voted, and the count up to the majo
     screen.press('K');
     const { frames } = await watched(screen);
     const { leader, term, nodes } = await cluster.status();
-    const counts = [2, 3, 4, 5].map(votes => `n${leader} has only ${votes} of the 6 votes`);
     const story = [
       `n${leader}.* heard no leader for too long`,
       `would vote for n${leader}`,
       `n${leader} starts term ${term}`,
       `vote for n${leader} in term ${term}`,
-      ...counts,
+      `The votes are on their way to n${leader}`,
       String.raw`n${leader} has the votes of a majority \(6 of 10\)`,
       `n${leader} sends its first heartbeat`,
     ];
@@ -168,8 +167,8 @@ test('a refused vote is shown with its reason, and the other failed rounds are c
     screen.press('K');
     const { frames, record } = await watched(screen);
     const refusal = `n${ahead} refuses to vote for n${behind}, because its own log is more up to date`;
-    assert.match(storyOf(frames), new RegExp(`${refusal}[\\s\\S]*At least \\d+ other rounds have failed`));
-    assert.is(record.won, null);
+    assert.match(storyOf(frames), new RegExp(`${refusal}[\\s\\S]*\\d+ other rounds have failed`));
+    assert.not.ok(record.episodes.some(isWon));
   }));
 
 test('a lost vote is shown with its cause, and does not count', () =>

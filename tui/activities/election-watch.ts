@@ -4,6 +4,7 @@
  * @module
  */
 import { messageOf } from '../../src/base/text/errors.js';
+import { isFailed, isWon } from '../../src/cluster/common/actions/recorded-election.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
 import { beginRecording, readRecording } from '../../src/explain/view/record-election.js';
 import { replayOf } from '../state/election-replay.js';
@@ -34,8 +35,8 @@ export function watchElection({ handle, show }: ElectionWatchContext): Poll {
     stop();
     if (record === null) return;
     // The failed pre-votes of a few nodes are no election while a leader stays in office.
-    const hasFailed = record.failed !== null && !record.hasLeader;
-    if (record.won !== null || hasFailed) show({ election: replayOf(record, Date.now()) });
+    const hasFailed = record.episodes.some(isFailed) && !record.hasLeader;
+    if (record.episodes.some(isWon) || hasFailed) show({ election: replayOf(record, Date.now()) });
   });
   return { stop };
 }

@@ -60,15 +60,10 @@ function wordingOf(part: Part, quorum: number, glyphs: Glyphs): Wording {
   }
 }
 
-/** The record has no roles of the voters. But a node that still leads in an older term has also led during the election. */
-function roleOf(node: NodeStatus, { record, stage }: ElectionMoment): Activity {
-  const kind = stage.parts.get(node.node)?.kind;
-  if (kind === 'timed-out') return 'pre-candidate';
-  if (kind === 'pre-candidate' || kind === 'candidate' || kind === 'leader') return kind;
-  const now = activityOf(node);
-  const term = (record.won ?? record.failed)?.[0]?.term ?? 0;
-  const isOldLeader = now === 'leader' && (node.raft?.term ?? term) < term;
-  return node.state !== 'up' || isOldLeader ? now : 'follower';
+function roleOf(node: NodeStatus, { stage }: ElectionMoment): Activity {
+  const recorded = stage.nodes.get(node.node);
+  if (recorded === undefined || node.state === 'paused') return activityOf(node);
+  return recorded.isUp ? recorded.role : 'down';
 }
 
 export function electionLabelRows(

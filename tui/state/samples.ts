@@ -46,6 +46,7 @@ export const MAX_SAMPLES = 240;
 export function activityOf(node: NodeStatus): Activity {
   switch (node.state) {
     case 'up':
+      if (node.lacksRole === true) return 'serving';
       // Only external programs have output lines, and they need not report a role.
       return node.raft?.role ?? node.inferred?.role ?? (node.lines === undefined ? 'starting' : 'serving');
     case 'starting':

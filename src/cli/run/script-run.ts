@@ -8,6 +8,7 @@ import { OperationFailed } from '../../base/console/cli-error.js';
 import { BugWatch } from '../../base/text/bug-log.js';
 import { bugText } from '../../base/text/bug-text.js';
 import { controlsOf } from '../../cluster/chaos/harness-controls.js';
+import { withoutTry } from '../../cluster/chaos/language/command-table.js';
 import { print } from '../../cluster/chaos/language/print.js';
 import { noteText } from '../../cluster/chaos/script/outcome-text.js';
 import {
@@ -17,6 +18,7 @@ import {
   type ScriptOutcome,
 } from '../../cluster/chaos/script/run-on-cluster.js';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
+import { commandsIn } from '../../cluster/chaos/script/script.js';
 import type { ScriptReply } from '../../cluster/chaos/script/script-clients.js';
 import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import type { ClusterOptions } from '../../cluster/library/cluster-options.js';
@@ -146,8 +148,11 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
     beforeEnd: async ({ elapsedMs }, sender) => {
       if (observer === null) return;
       const timeline = await observer.stop();
-      // A running workload has not written all of its calls. If none is running, the command is refused, which does no harm.
-      await cluster.execute('workload stop', sender);
+      // A running workload has not written all of its calls.
+      const hasWorkload = commandsIn(file.script.statements).some(
+        ({ action }) => withoutTry(action).kind === 'workload',
+      );
+      if (hasWorkload) await cluster.execute('workload stop', sender);
       observed = { timeline, measurements: scriptLoad(steps, startedMs, elapsedMs) };
     },
   }).catch(async error => {

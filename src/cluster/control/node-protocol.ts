@@ -12,6 +12,7 @@ import type { HostList } from '../../store/kv/host-list.js';
 import type { BatchIdentity } from '../../store/node/apply/executed-batches.js';
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
 import type { Observation, ObservationQuery } from '../../store/node/status/observation.js';
+import type { RaftReport } from '../../store/node/trace/reporter.js';
 import type { RaftId } from '../../store/raft/types/ids.js';
 import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/shared-memory-disk.js';
 import type { ClusterAction, DiskFault } from '../common/actions/action.js';
@@ -91,6 +92,8 @@ export interface ClockFault {
 export type NodeSignal =
   | { readonly kind: 'report'; readonly report: NodeReport }
   | { readonly kind: 'event'; readonly detail: EventDetail }
+  /** `atMs` is the time on the clock that all threads share. */
+  | { readonly kind: 'raft'; readonly report: RaftReport; readonly atMs: number }
   /** Commands and replies of clients, while they are being recorded. */
   | { readonly kind: 'calls'; readonly reports: readonly CallReport[] }
   /** The node has opened its files. It has not sent or received a message yet. */

@@ -50,6 +50,10 @@ export function driverEnvironment(resources: NodeResources, callbacks: Callbacks
     diskProblem: () => (disk.lacksFiles ? healthOf('data-missing').cause : null),
     trace: trace === null && rig?.trace == null ? null : traceEvent,
     ...(rig !== undefined && { verifiesEntry: rig.verifiesEntry }),
+    report: report => {
+      trace?.add(spec.node, { ev: 'report', ...report });
+      place.emit({ kind: 'raft', report, atMs: place.time.sharedMs() });
+    },
     event: detail => place.emit({ kind: 'event', detail }),
     wake: callbacks.wake,
     fault: error => {

@@ -217,6 +217,7 @@ export class ClusterRuntime {
       api: { execute, status: () => this.status() },
       addresses: () => this.view.addresses(),
       onSignal: (node, signal) => this.#onSignal(node, signal),
+      onExit: node => this.narrator?.elections.nodeEnded(node),
     });
   }
 
@@ -482,6 +483,7 @@ export class ClusterRuntime {
       router: this.router,
       time: this.time,
       now: this.#time.runningMs,
+      sharedMs: this.#time.sharedMs,
       later: this.#time.later,
       status: () => this.view.status(),
       runningNode: node => {
@@ -526,6 +528,9 @@ export class ClusterRuntime {
       }
       case 'event':
         this.board.event(node, signal.detail);
+        return;
+      case 'raft':
+        this.narrator?.elections.report(node, signal.report, signal.atMs);
         return;
       case 'file':
         applySharedChange(this.roster.get(node).files, signal.change);

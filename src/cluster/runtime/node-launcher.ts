@@ -50,6 +50,7 @@ export interface LauncherParts {
   readonly api: NodeClusterApi;
   readonly addresses: () => readonly NodeAddress[];
   readonly onSignal: (node: number, signal: ClusterSignal) => void;
+  readonly onExit: (node: number) => void;
 }
 
 export class NodeLauncher {
@@ -106,6 +107,7 @@ export class NodeLauncher {
           this.#serving.delete(process);
           this.#parts.sleeps.remove(process.sleeper);
           this.#parts.board.restarted(node);
+          this.#parts.onExit(node);
           if (exit.reason !== 'stopped') this.#parts.trace?.node(node, 'crash');
         },
       },

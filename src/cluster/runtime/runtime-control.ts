@@ -100,7 +100,8 @@ export class RuntimeControl extends SupervisedControl {
     if (variable === 'conn_mat') return this.matrix();
     if (variable === 'flights') return this.#runtime.router.tap.latest(MAX_FLIGHTS);
     if (variable === 'followed') return this.#narrator().watch();
-    if (variable === 'next-election') return this.#narrator().elections.begin();
+    if (variable === 'next-election') return this.#narrator().elections.begin('election');
+    if (variable === 'next-lesson') return this.#narrator().elections.begin('lesson');
     if (variable === 'election') return this.#narrator().elections.read();
     if (variable === 'fates') return this.#runtime.fates.list();
     if (variable === 'roll-call') return beginRollCall(this.#runtime, node);

@@ -95,6 +95,8 @@ export interface NodeStatus extends NodeFigures {
   readonly health?: NodeHealth;
   /** Raft state from the node's last report. For a dead or paused node, this is the state before the fault. */
   readonly raft: RaftStatus | null;
+  /** Present in the replay of an old trace, which says only that the node does not lead. `raft.role` is then `follower`. */
+  readonly lacksRole?: true;
   /** Present only while the `leaderSource` of the cluster is `inferred`. */
   readonly inferred?: InferredState;
   readonly sinceMs: number;

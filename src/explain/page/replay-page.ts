@@ -85,13 +85,19 @@ const GUIDE = [
     'Colour',
     'A node or an entry is filled with the colour of its term. A thick outline or bar is a leader, a dashed outline or thin bar a candidate, and red a node that is down.',
   ],
-  ['★ ◐ ‖ ✖', 'Leader, candidate, paused, down.'],
+  [
+    '★ ◐ ◌ ‖ ✖',
+    'Leader, candidate, pre-candidate, paused, down. A pre-candidate only asks who would vote for it.',
+  ],
   ['Ring', 'Remaining election timeout, if it was recorded.'],
   [
     'Cells',
-    'Log entries with their term. Solid entries are committed as far as the node knows, dashed ones are not. An entry with a dotted frame differs from the entry of the current leader.',
+    'Log entries with their term. Solid entries are committed as far as the node knows, dashed ones are not. An entry with a dotted frame differs from the entry of the current leader. A grey cell with a dot is in the snapshot, and no longer in the log.',
   ],
-  ['Dots', 'Messages. A red cross marks a lost message. Heartbeats are not shown.'],
+  [
+    'Dots',
+    'Messages. A square belongs to a pre-vote, and is no vote. A red cross marks a lost message. Heartbeats are not shown.',
+  ],
   ['Lines', 'Links. Red links are cut, yellow links have faults, and dotted links lose some messages.'],
   ['Boxes', 'The islands of a partition. No message passes between them.'],
   [
@@ -100,7 +106,7 @@ const GUIDE = [
   ],
   [
     'Keys',
-    'Enter, → and Page Down go one step on; ← and Page Up go back. In a tour, a step leads to the next text, and with Shift to the next event. Space starts and stops, Home and End jump to the beginning and the end, + and - change the speed. ↑ and ↓ move in the list of events.',
+    'Enter, → and Page Down go one step on; ← and Page Up go back. In a tour or a lesson, a step leads to the next text, and with Shift to the next event. Space starts and stops, Home and End jump to the beginning and the end, + and - change the speed. ↑ and ↓ move in the list of events.',
   ],
   ['Address', 'It contains the current moment: copy the address to share it.'],
 ] as const;

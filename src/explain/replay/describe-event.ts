@@ -69,9 +69,7 @@ export function describeEvent(event: TracedEvent): Described | null {
     case 'crash':
       return of({ code: 'crashed', error: null });
     case 'vote':
-      return event.vote === event.node
-        ? of({ code: 'campaign', term, isTransfer: false })
-        : of({ code: 'vote', voter: event.node, term }, event.vote);
+      return event.vote === event.node ? of({ code: 'campaign', term, isTransfer: false }) : null;
     case 'leader':
       return of({ code: 'leader', term });
     case 'step-down':
@@ -82,6 +80,7 @@ export function describeEvent(event: TracedEvent): Described | null {
       return of({ code: 'log-compacted', index });
     case 'install':
       return of({ code: 'log-replaced', index });
+    case 'report':
     case 'term':
     case 'append':
     case 'commit':

@@ -1,12 +1,17 @@
 /**
- * Reconstructs the state of the cluster at one moment of a trace, event by event.
+ * Reconstructs the state of the cluster at one moment of a trace, event by event. Roles, terms and votes come from the history of the
+ * nodes' reports.
  *
  * @module
  */
 
+import { History, type Standing } from '../../cluster/common/history/history.js';
+import type { Fact } from '../../cluster/common/reasons/fact.js';
 import { PERFECT_LINK } from '../../contract/link-faults.js';
 import { type ClientCall, withCall } from '../../contract/status/client-call.js';
 import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
+import type { RaftReport } from '../../store/node/trace/reporter.js';
+import { reportsOfOld } from './old-reports.js';
 import { type ClusterFact, callAt, type TracedEvent, type TraceKind } from './trace-events.js';
 
 interface PastNode {
@@ -14,16 +19,14 @@ interface PastNode {
   isPaused: boolean;
   hasStarted: boolean;
   isRemoved: boolean;
-  /** Whether the node existed before the first log entry. A node that starts later counts as a member once it has a part of the log. */
+  /** Whether the node existed before the first log entry. Only a trace in which no node reports the members needs this. */
   isFounder: boolean;
   sinceMs: number;
   restarts: number;
-  role: 'leader' | 'candidate' | 'follower';
-  term: number;
-  vote: number | null;
-  /** Terms by index. Entries before `first` are unknown. */
+  /** The newest vote of the node. */
+  vote: { readonly term: number; readonly candidate: number } | null;
+  /** Terms by index. The trace lacks those of the entries that the node had before it began. */
   terms: number[];
-  first: number;
   last: number;
   commit: number;
   applied: number;
@@ -31,6 +34,10 @@ interface PastNode {
   stateHash: string;
   /** Whether the node has reported its Raft state. raftkv nodes always do. */
   reportsRaft: boolean;
+  /** Whether the node writes reports. Up to 0.14.0, no node did. */
+  hasReports: boolean;
+  /** Set from the report `started` until the event `start`, which follows it. */
+  isAnnounced: boolean;
   /** For an external program: the last lines of its standard error. */
   lines: readonly string[];
 }
@@ -50,23 +57,23 @@ function newNode(): PastNode {
     isFounder: false,
     sinceMs: 0,
     restarts: 0,
-    role: 'follower',
-    term: 0,
     vote: null,
     terms: [],
-    first: 1,
     last: 0,
     commit: 0,
     applied: 0,
     snapshot: 0,
     stateHash: '',
     reportsRaft: false,
+    hasReports: false,
+    isAnnounced: false,
     lines: [],
   };
 }
 
 export class Past {
   readonly #nodes: readonly PastNode[];
+  #history: History;
   #links: readonly LinkStatus[];
   #calls: readonly ClientCall[] = [];
   #speed = 1;
@@ -76,6 +83,7 @@ export class Past {
   constructor(nodes: number | Past) {
     if (typeof nodes === 'number') {
       this.#nodes = Array.from({ length: nodes }, newNode);
+      this.#history = new History();
       this.#links = Array.from({ length: nodes * nodes }, (_, at) => ({
         from: Math.floor(at / nodes),
         to: at % nodes,
@@ -84,6 +92,7 @@ export class Past {
       }));
     } else {
       this.#nodes = nodes.#nodes.map(node => ({ ...node, terms: [...node.terms] }));
+      this.#history = new History(nodes.#history);
       this.#links = nodes.#links;
       this.#program = nodes.#program;
       this.#speed = nodes.#speed;
@@ -91,12 +100,44 @@ export class Past {
     }
   }
 
+  get isProgram(): boolean {
+    return this.#program !== '';
+  }
+
+  reports(node: number): boolean {
+    return this.#nodes[node]?.hasReports === true;
+  }
+
+  /** Returns what the next event would tell, without applying it. */
+  factsOf(event: TracedEvent): readonly Fact[] {
+    const reports = this.#reportsOf(event);
+    if (reports.length === 0) return [];
+    const history = new History(this.#history);
+    return reports.flatMap(report => history.take(event.node, report));
+  }
+
+  #reportsOf(event: TracedEvent): readonly RaftReport[] {
+    if (event.report !== undefined) return [event.report];
+    if (event.kind === 'start' && this.#nodes[event.node]?.isAnnounced !== true)
+      return [{ kind: 'started', term: event.term, compacted: event.snapshot }];
+    const standing = this.#history.standings.get(event.node);
+    return this.reports(event.node) || event.node < 0 ? [] : reportsOfOld(event, standing);
+  }
+
   apply(event: TracedEvent): void {
     if (event.cluster !== null) this.#applyToCluster(event.cluster, event.atMs);
     const node = this.#nodes[event.node];
     if (node === undefined) return;
     node.reportsRaft ||= CONSENSUS.has(event.kind);
+    for (const report of this.#reportsOf(event)) {
+      this.#history.take(event.node, report);
+      applyReport(node, event.node, report);
+    }
     switch (event.kind) {
+      case 'report':
+        Object.assign(node, { hasReports: true, reportsRaft: true });
+        node.isAnnounced ||= event.report?.kind === 'started';
+        break;
       case 'start':
         node.isFounder ||= this.#nodes.every(({ last }) => last === 0);
         start(node, event);
@@ -118,26 +159,17 @@ export class Past {
       case 'caption':
       case 'speed':
       case 'verdict':
+      case 'term':
+      case 'vote':
+      case 'leader':
+      case 'step-down':
         break;
       case 'told':
         node.isRemoved ||= event.cluster?.kind === 'told' && REMOVALS.includes(event.cluster.detail?.code);
         break;
       case 'crash':
-        Object.assign(node, { isUp: false, isPaused: false, sinceMs: event.atMs, role: 'follower' });
-        break;
-      case 'term':
-        Object.assign(node, { term: event.term, vote: null, role: 'follower' });
-        break;
-      case 'vote':
-        node.vote = event.vote;
-        node.term = event.term;
-        if (event.vote === event.node && node.role === 'follower') node.role = 'candidate';
-        break;
-      case 'leader':
-        Object.assign(node, { role: 'leader', term: event.term });
-        break;
-      case 'step-down':
-        node.role = 'follower';
+        Object.assign(node, { isUp: false, isPaused: false, sinceMs: event.atMs });
+        this.#history.end(event.node);
         break;
       case 'append':
         node.terms[event.index] = event.term;
@@ -175,6 +207,7 @@ export class Past {
     if (fact.kind !== 'links') return;
     if (fact.begins) {
       for (const node of this.#nodes) Object.assign(node, newNode());
+      this.#history = new History();
       this.#calls = [];
       this.#speed = 1;
       this.#program = '';
@@ -189,8 +222,8 @@ export class Past {
 
   status(atMs: number): ClusterStatus {
     const leader = this.#leader();
-    const nodes = this.#nodes.map((node, at) => this.#nodeStatus(node, at, leader));
-    const quorum = Math.floor(this.#voters.length / 2) + 1;
+    const nodes = this.#nodes.map((node, at) => this.#nodeStatus(node, at));
+    const quorum = Math.floor(this.voters.length / 2) + 1;
     const byCommit = this.#nodes.map(({ commit }) => commit);
     return {
       atMs,
@@ -204,7 +237,7 @@ export class Past {
       nodes,
       links: this.#links,
       leader,
-      term: Math.max(0, ...this.#nodes.map(({ term }) => term)),
+      term: Math.max(0, ...[...this.#history.standings.values()].map(({ term }) => term)),
       commit: Math.max(0, ...byCommit),
       quorum,
       writesPerSecond: 0,
@@ -225,6 +258,7 @@ export class Past {
       Object.assign(grown.#nodes[at] ?? {}, node);
     });
     grown.#links = grown.#links.map(link => ({ ...link, faults: this.#faultsOf(link) }));
+    grown.#history = this.#history;
     grown.#calls = this.#calls;
     grown.#speed = this.#speed;
     grown.#program = this.#program;
@@ -235,19 +269,19 @@ export class Past {
     return this.#links.find(link => link.from === from && link.to === to)?.faults ?? PERFECT_LINK;
   }
 
-  get #voters(): readonly number[] {
+  get voters(): readonly number[] {
+    const { members } = this.#history;
+    if (members !== null) return members.voters;
     return this.#nodes.flatMap(({ hasStarted, isRemoved, isFounder, last }, index) =>
       hasStarted && !isRemoved && (isFounder || last > 0) ? [index] : [],
     );
   }
 
   #leader(): number | null {
-    let found: number | null = null;
-    this.#nodes.forEach((node, at) => {
-      const best = found === null ? -1 : (this.#nodes[found]?.term ?? -1);
-      if (node.isUp && !node.isPaused && node.role === 'leader' && node.term > best) found = at;
-    });
-    return found;
+    const leaders = [...this.#history.standings].filter(
+      ([node, { role }]) => role === 'leader' && this.#nodes[node]?.isPaused === false,
+    );
+    return leaders.sort(([, one], [, other]) => other.term - one.term)[0]?.[0] ?? null;
   }
 
   /** A node that has not started by the first commit joins later, and is no member until then. */
@@ -258,13 +292,15 @@ export class Past {
     return this.#nodes.every(({ commit }) => commit === 0) ? 'starting' : 'removed';
   }
 
-  #nodeStatus(node: PastNode, at: number, leader: number | null): NodeStatus {
+  #nodeStatus(node: PastNode, at: number): NodeStatus {
+    const standing = node.reportsRaft ? this.#history.standings.get(at) : undefined;
     return {
       node: at,
       host: '',
       port: 0,
       state: this.#stateOf(node),
-      raft: node.hasStarted && node.reportsRaft ? this.#raft(node, at, leader) : null,
+      raft: standing === undefined ? null : this.#raft(node, standing),
+      ...(standing !== undefined && !node.hasReports && standing.role !== 'leader' && { lacksRole: true }),
       sinceMs: node.sinceMs,
       restarts: node.restarts,
       lastError: null,
@@ -286,43 +322,52 @@ export class Past {
     };
   }
 
-  #raft(node: PastNode, at: number, leader: number | null): RaftStatus {
-    const from = Math.max(node.first, node.last - TAIL_ENTRIES + 1);
-    const length = Math.max(0, node.last - from + 1);
-    const tailTerms = Array.from({ length }, (_, offset) => node.terms[from + offset] ?? 0);
-    const voters = this.#voters;
-    const granted = voters.filter(index => {
-      const other = this.#nodes[index];
-      return other?.term === node.term && other.vote === at;
-    });
-    const leads = leader !== null && this.#nodes[leader]?.term === node.term ? leader : null;
+  #raft(node: PastNode, { role, term, leader, votes, compacted }: Standing): RaftStatus {
+    // An older trace does not say which of the entries in a snapshot the log has kept.
+    const first = Math.max(compacted, node.hasReports ? 0 : node.snapshot) + 1;
+    const last = Math.max(node.last, first - 1);
+    let from = last + 1;
+    while (from > Math.max(first, last - TAIL_ENTRIES + 1) && node.terms[from - 1] !== undefined) from--;
     return {
-      role: node.role,
-      term: node.term,
-      vote: node.vote,
-      leader: node.role === 'leader' ? at : leads,
-      firstIndex: node.first,
-      lastIndex: node.last,
-      lastTerm: node.terms[node.last] ?? 0,
+      role,
+      term,
+      vote: node.vote?.term === term ? node.vote.candidate : null,
+      leader,
+      firstIndex: first,
+      lastIndex: last,
+      lastTerm: node.terms[last] ?? 0,
       commit: node.commit,
       applied: node.applied,
       snapshotIndex: node.snapshot,
       electionElapsedMs: 0,
       electionTimeoutMs: 0,
-      voters,
-      learners: [],
+      voters: this.voters,
+      learners: this.#history.members?.learners ?? [],
       joint: false,
       progress: [],
-      tailTerms,
-      votesGranted: node.role === 'candidate' ? granted : [],
+      tailTerms: node.terms.slice(from, last + 1),
+      votesGranted: votes,
     };
   }
+}
+
+function applyReport(node: PastNode, at: number, report: RaftReport): void {
+  if (report.kind === 'granted' && !report.isPreVote) node.vote = report;
+  if (report.kind === 'became' && report.role === 'candidate')
+    node.vote = { term: report.term, candidate: at };
+  if (report.kind === 'snapshot-accepted') Object.assign(node, { last: report.index, commit: report.index });
 }
 
 function start(node: PastNode, { atMs, term, index, vote, snapshot }: TracedEvent): void {
   // Known commits stay valid, as far as the log contains them after the restart.
   const commit = Math.max(snapshot, Math.min(node.commit, index));
-  const known = { term, vote, last: index, snapshot, commit, applied: snapshot };
+  const known = {
+    vote: vote === null ? null : { term, candidate: vote },
+    last: index,
+    snapshot,
+    commit,
+    applied: snapshot,
+  };
   const restarts = node.restarts + (node.hasStarted ? 1 : 0);
   Object.assign(node, {
     isUp: true,
@@ -331,7 +376,8 @@ function start(node: PastNode, { atMs, term, index, vote, snapshot }: TracedEven
     isRemoved: false,
     sinceMs: atMs,
     restarts,
-    role: 'follower',
+    hasReports: node.isAnnounced,
+    isAnnounced: false,
     ...known,
   });
   node.terms.length = Math.min(node.terms.length, index + 1);
@@ -342,7 +388,6 @@ function install(node: PastNode, { index, term }: TracedEvent): void {
   if (node.terms[index] !== term || node.last < index) {
     node.terms = [];
     node.terms[index] = term;
-    node.first = index;
     node.last = index;
   }
   node.snapshot = index;

@@ -6,17 +6,19 @@
 
 import { printableLine } from '../../base/text/printable.js';
 import { nameOfFile, readUnpackedText } from '../../base/text/read-text.js';
-import { checkedDetail } from '../../cluster/common/events/checked-detail.js';
+import { checkedDetail, checkedReport } from '../../cluster/common/events/checked-detail.js';
 import type { MessageFields } from '../../cluster/router/message-language.js';
 import type { LinkFaults } from '../../contract/link-faults.js';
 import type { CallReply, ClientCall } from '../../contract/status/client-call.js';
 import type { EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterEventKind } from '../../contract/status/status.js';
+import type { RaftReport } from '../../store/node/trace/reporter.js';
 import type { TourView } from '../view/activity-views.js';
 
 export const TRACE_KINDS = [
   'start',
   'crash',
+  'report',
   'term',
   'vote',
   'leader',
@@ -62,6 +64,8 @@ export interface TracedEvent {
   /** For `start`: the external program that the node runs, if any. For `log`: a line that the program wrote. */
   readonly text: string;
   readonly message: TracedMessage | null;
+  /** For `report`: what the node has reported. */
+  readonly report?: RaftReport;
   /** For `step-down`: the event with its reason; null if the trace has a malformed one. */
   readonly stepDown?: EventDetail | null;
   /** Details of an event that concerns the whole cluster. Its `node` may be -1. */
@@ -84,9 +88,14 @@ export type ClusterFact =
   | { readonly kind: 'call'; readonly call: TracedCall }
   /**
    * A caption. `tour` is the view of the tour from now on. It is null if the tour is over, or if the author of the trace
-   * wrote a caption in `text`. An introduction describes the whole recording.
+   * wrote a caption in `text`. An introduction describes the whole recording. The captions of a lesson come from `say`.
    */
-  | { readonly kind: 'caption'; readonly tour: TourView | null; readonly isIntroduction: boolean }
+  | {
+      readonly kind: 'caption';
+      readonly tour: TourView | null;
+      readonly isIntroduction: boolean;
+      readonly isLesson: boolean;
+    }
   /** The verdict about the recorded events, in `text`. `ok` is null if it could not be decided. */
   | { readonly kind: 'verdict'; readonly ok: boolean | null }
   /** Speed of the time between the nodes. */
@@ -171,6 +180,13 @@ function callOf({ id, client, to, command, outcome, reply }: Raw): TracedCall {
   };
 }
 
+/** Up to 0.14.0, the record of an election had no episodes, and its counts could be wrong. */
+function tourOf(raw: unknown): TourView | null {
+  if (raw === undefined || raw === null) return null;
+  const { election, ...tour } = raw as TourView;
+  return Array.isArray(election?.episodes) ? { ...tour, election } : tour;
+}
+
 function clusterFactOf(raw: Raw): ClusterFact | null {
   const { ev, links, begins, kind, tour, speed, ok, isIntroduction, detail } = raw;
   switch (ev) {
@@ -189,7 +205,12 @@ function clusterFactOf(raw: Raw): ClusterFact | null {
     case 'call':
       return { kind: ev, call: callOf(raw) };
     case 'caption':
-      return { kind: ev, tour: (tour ?? null) as TourView | null, isIntroduction: isIntroduction === true };
+      return {
+        kind: ev,
+        tour: tourOf(tour),
+        isIntroduction: isIntroduction === true,
+        isLesson: raw.isLesson === true,
+      };
     case 'speed':
       return { kind: ev, speed: numberOf(speed) };
     case 'verdict':
@@ -220,6 +241,11 @@ export function parseLine(text: string, line: number, onUnknown: (kind: string) 
     if (!HIDDEN_KINDS.has(raw.ev)) onUnknown(raw.ev);
     return null;
   }
+  const report = raw.ev === 'report' ? checkedReport(raw) : undefined;
+  if (report === null) {
+    onUnknown('report');
+    return null;
+  }
   return {
     atMs: raw.t / 1e6,
     node: raw.node,
@@ -231,10 +257,30 @@ export function parseLine(text: string, line: number, onUnknown: (kind: string) 
     state: textOf(raw.state),
     text: textOf(raw.program, raw.line, raw.text),
     message: messageOf(raw),
+    ...(report !== undefined && { report }),
     ...(raw.ev === 'step-down' && raw.reason !== undefined
       ? { stepDown: checkedDetail({ code: raw.ev, term: raw.term, reason: raw.reason }) }
       : {}),
     cluster: clusterFactOf(raw),
+  };
+}
+
+/** Pause between two runs in one file. */
+const RUN_GAP_MS = 500;
+
+/**
+ * Moves each run of a file to the end of the run before it. All simulated runs begin at the same time, and days may lie between two real
+ * ones. Pass the events in the order of the file.
+ */
+export function runsInOrder(): (event: TracedEvent) => TracedEvent {
+  let endMs: number | null = null;
+  let shiftMs = 0;
+  return event => {
+    const begins = event.cluster?.kind === 'links' && event.cluster.begins;
+    if (begins && endMs !== null) shiftMs = endMs + RUN_GAP_MS - event.atMs;
+    const atMs = event.atMs + shiftMs;
+    endMs = Math.max(endMs ?? atMs, atMs);
+    return shiftMs === 0 ? event : { ...event, atMs };
   };
 }
 
@@ -254,6 +300,7 @@ export interface LeftOut {
 export function parseTrace(text: string, reported: LeftOut = {}): readonly TracedEvent[] {
   const events: TracedEvent[] = [];
   const unknown = new Set<string>();
+  const inOrder = runsInOrder();
   const rows = text.split('\n');
   for (const [index, row] of rows.entries()) {
     if (row.trim() === '') continue;
@@ -263,7 +310,7 @@ export function parseTrace(text: string, reported: LeftOut = {}): readonly Trace
       break;
     }
     const event = parseLine(row, index + 1, kind => unknown.add(kind));
-    if (event !== null) events.push(event);
+    if (event !== null) events.push(inOrder(event));
   }
   if (events.length === 0) throw new TraceError('there are no events in this file');
   if (unknown.size > 0) reported.onUnknown?.([...unknown]);

@@ -1,46 +1,40 @@
 /**
  * Adds the states of a trace to a recording. Each listed event gets a moment of its own. Growing logs get a moment for
- * several changes together.
+ * several changes together, and so do nodes that do the same, such as the voters of one candidate.
  *
  * @module
  */
 
 import { commandText } from '../../cluster/common/events/event-text.js';
+import { joinFacts } from '../../cluster/common/history/history.js';
+import type { Fact } from '../../cluster/common/reasons/fact.js';
+import { longestDelayMs } from '../../contract/link-faults.js';
 import { PlaybackRecorder } from '../page/recorder/recorder.js';
 import type { FlightMessage, Note, Verdict } from '../page/recording/recording.js';
+import { factLine, isAboutPreVote } from '../view/fact-lines.js';
 import { messagePoints, numberOf } from '../view/messages.js';
 import { describeEvent } from './describe-event.js';
 import { Past } from './past.js';
 import type { TracedEvent, TracedMessage, TraceKind } from './trace-events.js';
 
-/** Changes of the logs within this time are shown in one moment. */
+/** Changes of the logs, and equal facts, within this time are shown in one moment. */
 const TOGETHER_MS = 30;
-/** Events that change the logs. Other silent changes are shown together with the next event, such as a new term with the vote in it. */
 const LOG_KINDS: ReadonlySet<TraceKind> = new Set(['append', 'commit', 'apply']);
-/** Kinds that the nodes' own events report too, with the exact time. The lines of the event log are then left out. */
-const REPORTED_BY_NODES: ReadonlySet<string> = new Set([
-  'election',
-  'vote',
-  'leader',
-  'step-down',
-  'restart',
-  'snapshot',
-]);
+/** Events that the facts of the history tell. */
+const TOLD_AS_FACTS: ReadonlySet<string> = new Set(['election', 'vote', 'leader', 'step-down']);
 const MAX_NODES = 255;
-/** Time after which a message without a `deliver` event counts as lost. */
-const LOST_AFTER_MS = 10_000;
 
-interface Sent {
-  readonly atMs: number;
-  readonly from: number;
-  readonly message: TracedMessage;
-}
+/** Other silent changes are shown together with the next event, such as a new term with the vote in it. */
+const isSilentChange = ({ kind, report }: TracedEvent): boolean =>
+  LOG_KINDS.has(kind) || report?.kind === 'counted';
 
 export class TraceProjector {
   readonly #recorder = new PlaybackRecorder();
-  /** Messages in flight, in the order in which they were sent. */
-  readonly #sent = new Map<number, Sent>();
-  readonly #campaigns = new Set<string>();
+  /** The drawn messages that have not arrived, by their id. */
+  readonly #sent = new Map<
+    number,
+    { readonly atMs: number; readonly from: number; readonly to: number; readonly flight: number }
+  >();
   #caption = '';
   #isInTour = false;
   #past = new Past(0);
@@ -48,10 +42,12 @@ export class TraceProjector {
   #atMs = 0;
   /** Time of the first change that is not in the recording yet; null: there is none. */
   #sinceMs: number | null = null;
+  /** The facts that are not in the recording yet, because another node may still do the same. */
+  #facts: readonly Fact[] = [];
   /** Whether the trace contains lines of the event log. */
   #hasLog = false;
 
-  /** Verdict about the recorded events; null: they were not judged. */
+  /** Verdict about the recorded events; null: they were not judged. Of several runs, the worst counts. */
   verdict: Verdict | null = null;
 
   /** Introduction to the whole recording; empty: there is none. */
@@ -59,6 +55,9 @@ export class TraceProjector {
 
   /** Number of nodes, including removed ones. */
   nodes = 0;
+
+  /** Whether a node was in a term without reporting its role. */
+  lacksRoles = false;
 
   get endMs(): number {
     return this.#atMs;
@@ -70,7 +69,8 @@ export class TraceProjector {
     this.#startMs ??= event.atMs;
     const atMs = Math.max(this.#atMs, event.atMs - this.#startMs);
     if (event.cluster?.kind === 'verdict') {
-      this.verdict = { ok: event.cluster.ok, text: event.text };
+      const { ok } = event.cluster;
+      if (this.verdict?.ok !== false || ok === false) this.verdict = { ok, text: event.text };
       return;
     }
     if (event.cluster?.kind === 'caption' && event.cluster.isIntroduction) {
@@ -81,44 +81,52 @@ export class TraceProjector {
       this.#message(event, event.message, atMs);
       return;
     }
-    const isReported = event.kind === 'vote' && this.#campaign(event);
-    const notes = isReported ? [] : this.#notesOf(event);
-    if (this.#sinceMs !== null && (notes.length > 0 || atMs - this.#sinceMs >= TOGETHER_MS)) this.#record([]);
-    this.#atMs = atMs;
     if (event.node >= this.nodes) {
       this.nodes = event.node + 1;
       this.#past = this.#past.grown(this.nodes);
     }
+    const notes = this.#notesOf(event);
+    // A scene of the tour chooses its candidates by dropping pre-votes, which is no part of what it tells.
+    const facts = this.#past.factsOf(event).filter(fact => !this.#isInTour || !isAboutPreVote(fact));
+    const [last, next] = [this.#facts.at(-1), facts.length === 1 ? facts[0] : undefined];
+    const isLate = atMs - (this.#sinceMs ?? atMs) >= TOGETHER_MS;
+    const joined = last === undefined || next === undefined || isLate ? null : joinFacts(last, next);
+    const isNews = notes.length > 0 || (facts.length > 0 && joined === null);
+    // A sentence must not share its picture with the entries that follow from it.
+    const endsFacts = last !== undefined && event.kind === 'append' && last.kind !== 'follows';
+    if (this.#sinceMs !== null && (isLate || isNews || endsFacts)) this.#record([]);
+    this.#atMs = atMs;
     this.#past.apply(event);
+    this.lacksRoles ||= event.kind === 'term' && !this.#past.reports(event.node) && !this.#past.isProgram;
+    this.#facts = joined === null ? [...this.#facts, ...facts] : [...this.#facts.slice(0, -1), joined];
     if (notes.length > 0) this.#record(notes);
-    else if (LOG_KINDS.has(event.kind)) this.#sinceMs ??= atMs;
+    else if (facts.length > 0 || isSilentChange(event)) this.#sinceMs ??= atMs;
   }
 
+  /** A message that has not arrived is lost, unless its link or its receiver may still hold it. */
   end(): PlaybackRecorder {
     this.#record([]);
     this.#recorder.end(this.#atMs);
-    this.#loseBefore(Number.POSITIVE_INFINITY);
+    const { nodes, links } = this.#past.status(this.#atMs);
+    for (const { atMs, from, to, flight } of this.#sent.values()) {
+      const faults = links[from * nodes.length + to]?.faults;
+      const isHeld = faults?.clogged === true || nodes[to]?.state === 'paused';
+      const dueMs = atMs + TOGETHER_MS + (faults === undefined ? 0 : longestDelayMs(faults));
+      if (isHeld || dueMs > this.#atMs)
+        this.#recorder.landFlight(flight, Math.max(dueMs, this.#atMs + TOGETHER_MS) - atMs);
+    }
     return this.#recorder;
-  }
-
-  /**
-   * Shows a candidate from its first received vote on. A candidate requests votes while its own vote is still being
-   * written to the disk.
-   *
-   * @returns true for the candidate's own vote if the candidate is already shown
-   */
-  #campaign(event: TracedEvent): boolean {
-    const { vote, node, term } = event;
-    const campaign = `${vote} ${term}`;
-    const isKnown = this.#campaigns.has(campaign);
-    if (vote === null || isKnown) return vote === node;
-    if (vote === node) this.#campaigns.add(campaign);
-    else this.show({ ...event, node: vote });
-    return false;
   }
 
   #notesOf(event: TracedEvent): readonly Note[] {
     const { text, cluster } = event;
+    if (cluster?.kind === 'links' && cluster.begins && this.nodes > 0) {
+      this.#caption = '';
+      return [
+        ...(this.#isInTour ? [] : [['caption', -1, ''] as const]),
+        ['restart', -1, 'Another run begins, with new nodes.'],
+      ];
+    }
     if (cluster?.kind !== 'caption') {
       const note = this.#noteOf(event);
       return note === null ? [] : [note];
@@ -126,6 +134,7 @@ export class TraceProjector {
     const before = this.#caption;
     this.#caption = text;
     this.#isInTour = cluster.tour !== null;
+    if (cluster.isLesson) this.#recorder.stepByCaption();
     const own: readonly Note[] = text === before ? [] : [['caption', -1, text]];
     return text === '' ? [...own, ...this.#recorder.followTour(cluster.tour)] : own;
   }
@@ -134,40 +143,42 @@ export class TraceProjector {
     const { kind } = event;
     this.#hasLog ||= kind === 'told';
     const reported = describeEvent(event);
-    if (reported === null || (kind === 'told' && REPORTED_BY_NODES.has(reported.kind))) return null;
+    if (reported === null || TOLD_AS_FACTS.has(reported.kind)) return null;
+    // The nodes' own events have the exact time of a start or a snapshot.
+    if (kind === 'told' && ['restart', 'snapshot'].includes(reported.kind)) return null;
+    const { node, text, detail } = reported;
     // Every node stops at the end of the program, so these lines are left out.
-    if (reported.detail?.code === 'stopped') return null;
+    if (detail?.code === 'stopped') return null;
+    if (this.#past.reports(event.node) && (kind === 'install' || detail?.code === 'voters')) return null;
     // The event log contains the reason for the crash.
     if (kind === 'crash' && this.#hasLog) return null;
-    const { node, text, detail } = reported;
     if (detail?.code !== 'command') return [reported.kind, node ?? -1, text];
-    if (this.#isInTour && ['wait-until', 'expect'].includes(detail.action)) return null;
-    // Commands that prepare a scene are left out, because their effect is visible on the links.
-    return detail.action === 'filter' ? null : [reported.kind, -1, commandText(detail)];
+    // A scene of the tour tells neither how it is prepared, nor what it waits for.
+    if (this.#isInTour && ['wait-until', 'expect', 'filter'].includes(detail.action)) return null;
+    const isIdle = ['wait-until', 'wait', 'let'].includes(detail.action) && detail.failure === null;
+    return [isIdle ? 'wait' : reported.kind, -1, commandText(detail)];
   }
 
   #message({ node, kind }: TracedEvent, message: TracedMessage, atMs: number): void {
-    this.#loseBefore(atMs - LOST_AFTER_MS);
+    const { id, to } = message;
+    const sent = this.#sent.get(id);
     if (kind === 'message') {
-      this.#sent.set(message.id, { atMs, from: node, message });
-      return;
-    }
-    const sent = this.#sent.get(message.id);
-    if (sent === undefined) return;
-    this.#sent.delete(message.id);
-    this.#recorder.addFlight(sent.atMs, atMs - sent.atMs, sent.from, node, flightMessage(sent.message));
-  }
-
-  #loseBefore(atMs: number): void {
-    for (const [id, sent] of this.#sent) {
-      if (sent.atMs >= atMs) return;
+      const flight = this.#recorder.addFlight(atMs, node, to, flightMessage(message));
+      if (flight !== null) this.#sent.set(id, { atMs, from: node, to, flight });
+    } else if (sent !== undefined) {
       this.#sent.delete(id);
-      this.#recorder.addFlight(sent.atMs, -1, sent.from, sent.message.to, flightMessage(sent.message));
+      this.#recorder.landFlight(sent.flight, atMs - sent.atMs);
     }
   }
 
   #record(notes: readonly Note[]): void {
-    this.#recorder.add(this.#atMs, this.#past.status(this.#atMs), notes);
+    const status = this.#past.status(this.#atMs);
+    const told = this.#facts.map((fact): Note => {
+      const { kind, text } = factLine(fact, this.#past.voters.length);
+      return [kind, -1, text];
+    });
+    this.#recorder.add(this.#atMs, status, [...told, ...notes]);
+    this.#facts = [];
     this.#sinceMs = null;
   }
 }

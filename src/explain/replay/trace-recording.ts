@@ -10,7 +10,7 @@ import { readLines } from '../../base/text/read-lines.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import type { PlaybackRecorder } from '../page/recorder/recorder.js';
 import type { LogLine, Verdict } from '../page/recording/recording.js';
-import { parseLine, type TracedEvent, TraceError } from './trace-events.js';
+import { parseLine, runsInOrder, type TracedEvent, TraceError } from './trace-events.js';
 import { TraceProjector } from './trace-projector.js';
 
 interface Timed {
@@ -87,6 +87,7 @@ export async function recordTrace(path: string): Promise<TraceRecording> {
     else
       written.push([round(event.atMs - beganMs), event.node, printable(event.text.slice(0, LONGEST_LINE))]);
   });
+  const inOrder = runsInOrder();
   let lines = 0;
   /** Error of an invalid line. Only the last line may be invalid, because the program was killed while writing it. */
   let broken: Error | null = null;
@@ -97,7 +98,7 @@ export async function recordTrace(path: string): Promise<TraceRecording> {
       if (broken !== null) throw named(path, broken);
       try {
         const event = parseLine(row, lines, kind => unknown.add(kind));
-        if (event !== null) reorder.add(event);
+        if (event !== null) reorder.add(inOrder(event));
       } catch (error) {
         if (!(error instanceof TraceError) || !row.startsWith('{')) throw named(path, error);
         broken = error;
@@ -109,6 +110,10 @@ export async function recordTrace(path: string): Promise<TraceRecording> {
   if (nodes === 0) throw named(path, broken ?? new TraceError('there are no events in this file'));
   const notes = broken === null ? [] : ['The last line of the trace is incomplete and was ignored.'];
   if (unknown.size > 0) notes.push(`Ignored events of a newer version: ${[...unknown].join(', ')}.`);
+  if (projector.lacksRoles)
+    notes.push(
+      'This trace of an older version does not say who is a candidate, or which votes have arrived.',
+    );
   if (left > 0) notes.push(`Of the logs, only the first ${MAX_LOG_LINES} lines are here.`);
   return { recorder: projector.end(), nodes, endMs, verdict, introduction, lines: written, notes };
 }

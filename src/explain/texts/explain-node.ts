@@ -124,6 +124,7 @@ function roleText(node: NodeStatus, raft: RaftStatus, status: ClusterStatus): st
 }
 
 function votesText({ node }: NodeStatus, raft: RaftStatus, status: ClusterStatus): string {
+  if (raft.votesGranted.length === 0) return `it needs ${votingOf(status).quorum}`;
   const votes = votesOf(node, raft);
   return `it has the votes of ${nodeNames(votes)}, ${votes.length} of ${votingOf(status).quorum} needed`;
 }

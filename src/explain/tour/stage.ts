@@ -5,7 +5,7 @@
  */
 
 import { messageOf } from '../../base/text/errors.js';
-import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
+import { isFailed, isWon, type RecordedElection } from '../../cluster/common/actions/recorded-election.js';
 import { undoLines } from '../../cluster/common/actions/undo.js';
 import type { ClusterHandle, CommandResult } from '../../cluster/control/handle.js';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
@@ -135,8 +135,8 @@ export class Stage {
     const id = await beginRecording(execute);
     await action();
     const record = id === null ? null : await readRecording(execute, id);
-    if (record === null || (record.won ?? record.failed) === null) return null;
-    return record.won === null ? record : { ...record, failed: null, otherFailures: 0 };
+    const round = record?.episodes.findLast(isWon) ?? record?.episodes.findLast(isFailed);
+    return record === null || round === undefined ? null : { ...record, episodes: [round] };
   }
 
   /** Whether the condition is met within a few seconds. */

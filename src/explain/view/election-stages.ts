@@ -6,19 +6,22 @@
 import {
   type Ballot,
   type Campaign,
+  type Episode,
   hasArrived,
-  hasWon,
+  isWon,
+  type NodeRole,
   type RecordedElection,
   type RecordedMessage,
   type Round,
 } from '../../cluster/common/actions/recorded-election.js';
+import { voteCount } from '../../cluster/common/history/history.js';
 import type { Fact } from '../../cluster/common/reasons/fact.js';
 import { factText } from '../../cluster/common/reasons/step-text.js';
 
 /** What a node has done in the round so far. */
 export type Part =
   | { readonly kind: 'timed-out' | 'unreached' | 'vote-lost' }
-  /** `votes` includes the node's own vote. */
+  /** `votes` includes the node's own vote. It is 0 if the node reports no votes. */
   | { readonly kind: 'pre-candidate' | 'candidate' | 'leader'; readonly votes: number }
   | { readonly kind: 'would-vote' | 'voted' | 'refused'; readonly candidate: number };
 
@@ -29,7 +32,9 @@ export interface ElectionStage {
   readonly travelling: readonly RecordedMessage[];
   readonly arrived: readonly RecordedMessage[];
   readonly parts: ReadonlyMap<number, Part>;
-  /** The candidate that the round is mainly about. */
+  /** The role and the term of each node at this stage. A node that has never reported them is absent. */
+  readonly nodes: ReadonlyMap<number, NodeRole>;
+  /** The node that the stage is mainly about. */
   readonly focus: number;
   /** Whether the stage changes only a number or a name in a neighbouring sentence, and so needs little time. */
   readonly isBrief: boolean;
@@ -43,6 +48,12 @@ const sendersOf = (messages: readonly RecordedMessage[]): readonly number[] =>
 const yesesOf = ({ answers }: Ballot): readonly RecordedMessage[] =>
   answers.filter(({ purpose }) => purpose === 'yes');
 
+const textOf = (facts: readonly Fact[], { voters, isInferred }: RecordedElection): string =>
+  `${facts.map(fact => factText(fact, voters)).join(' ')}${isInferred === true ? ' (inferred)' : ''}`;
+
+const byNode = (nodes: readonly NodeRole[]): Map<number, NodeRole> =>
+  new Map(nodes.map(one => [one.node, one]));
+
 /** Collects the stages of one round. */
 class RoundStages {
   readonly stages: ElectionStage[] = [];
@@ -50,26 +61,48 @@ class RoundStages {
   readonly #record: RecordedElection;
   readonly #focus: number;
   readonly #parts = new Map<number, Part>();
+  readonly #nodes: Map<number, NodeRole>;
 
-  constructor(round: Round, record: RecordedElection) {
+  constructor(
+    { campaigns: round, nodes, otherFailures }: Episode & { kind: 'round' },
+    record: RecordedElection,
+  ) {
     this.#round = round;
     this.#record = record;
-    const winner = round.find(hasWon);
-    this.#focus = (winner ?? round[0])?.candidate ?? 0;
-    const phase = round.some(({ vote }) => vote.requests.length > 0) ? 'vote' : 'preVote';
+    this.#nodes = byNode(nodes);
+    const [best] = round.toSorted((one, other) => other.vote.votes.length - one.vote.votes.length);
+    const main = round.find(({ hasWon }) => hasWon) ?? best;
+    this.#focus = main?.candidate ?? 0;
+    const phase = round.some(({ hasWon, vote }) => hasWon || vote.requests.length > 0) ? 'vote' : 'preVote';
     this.#askForPreVotes();
     if (phase === 'vote') this.#askForVotes();
-    else for (const { candidate, preVote } of round) this.#count(candidate, 'pre-candidate', preVote);
+    else for (const { candidate, preVote } of round) this.#count(candidate, 'pre-candidate', preVote.votes);
     this.#refuse(phase);
     this.#lose(phase);
-    if (winner !== undefined) this.#win(winner);
-    else for (const campaign of round.slice(0, 1)) this.#fail(campaign, phase);
+    if (main?.hasWon === true) this.#win(main);
+    else if (main !== undefined) this.#fail(main, phase);
+    if (otherFailures > 0) this.#add([{ kind: 'rounds-failed', count: otherFailures }]);
   }
 
   #add(facts: readonly Fact[], { travelling = [], arrived = [], isBrief = false }: Drawn = {}): void {
-    const text = facts.map(fact => factText(fact, this.#record.voters)).join(' ');
-    const parts = new Map(this.#parts);
-    this.stages.push({ facts, text, travelling, arrived, parts, focus: this.#focus, isBrief });
+    const text = textOf(facts, this.#record);
+    const [parts, nodes] = [new Map(this.#parts), new Map(this.#nodes)];
+    this.stages.push({ facts, text, travelling, arrived, parts, nodes, focus: this.#focus, isBrief });
+  }
+
+  /** The stages group the answers by their kind and not by time, so a later stage may bring an older term of a node. */
+  #setRole(node: number, role: NodeRole['role'], term: number): void {
+    const before = this.#nodes.get(node);
+    if (term >= (before?.term ?? 0))
+      this.#nodes.set(node, { node, role, term, isUp: true, isLearner: before?.isLearner === true });
+  }
+
+  /** Gives voters the roles that they had when they answered. The candidates of the round keep theirs. */
+  #setVoters(answering: readonly number[], { voters }: Ballot): void {
+    for (const { node, role, term } of voters) {
+      const isCandidate = this.#round.some(({ candidate }) => candidate === node);
+      if (answering.includes(node) && !isCandidate) this.#setRole(node, role, term);
+    }
   }
 
   /** A candidate keeps its own part while it answers another one, and a voter keeps its vote while it refuses another one. */
@@ -80,10 +113,8 @@ class RoundStages {
     }
   }
 
-  /** Shows all votes of a node that has not won. */
-  #count(node: number, kind: 'pre-candidate' | 'candidate', ballot: Ballot): void {
-    const votes = Math.min(this.#record.quorum, 1 + yesesOf(ballot).filter(hasArrived).length);
-    this.#parts.set(node, { kind, votes });
+  #count(node: number, kind: 'pre-candidate' | 'candidate' | 'leader', votes: readonly number[]): void {
+    this.#parts.set(node, { kind, votes: voteCount(node, votes) });
   }
 
   /** After a transfer of the leadership, there is no pre-vote. */
@@ -91,12 +122,16 @@ class RoundStages {
     const asking = this.#round.filter(({ preVote }) => preVote.requests.length > 0);
     if (asking.length === 0) return;
     const nodes = asking.map(({ candidate }) => candidate);
-    for (const node of nodes) this.#parts.set(node, { kind: 'timed-out' });
+    for (const { candidate, term } of asking) {
+      this.#parts.set(candidate, { kind: 'timed-out' });
+      this.#setRole(candidate, 'pre-candidate', term - 1);
+    }
     // The requests of all candidates at once would cover the picture.
     const { candidate, preVote } = asking.find(one => one.candidate === this.#focus) ?? {};
     this.#add([{ kind: 'timed-out', nodes }], { travelling: preVote?.requests ?? [] });
     const yeses = preVote === undefined ? [] : yesesOf(preVote);
-    if (candidate === undefined || yeses.length === 0) return;
+    if (candidate === undefined || preVote === undefined || yeses.length === 0) return;
+    this.#setVoters(sendersOf(yeses), preVote);
     this.#mark(sendersOf(yeses), { kind: 'would-vote', candidate });
     this.#add([{ kind: 'pre-vote-granted', nodes: sendersOf(yeses), candidate }], { travelling: yeses });
   }
@@ -104,22 +139,29 @@ class RoundStages {
   #askForVotes(): void {
     for (const [node, { kind }] of this.#parts) if (kind === 'would-vote') this.#parts.delete(node);
     for (const { candidate, term, vote } of this.#round) {
-      this.#parts.set(candidate, { kind: 'candidate', votes: 1 });
+      this.#count(candidate, 'candidate', vote.votes.length === 0 ? [] : [candidate]);
+      this.#setRole(candidate, 'candidate', term);
       this.#add([{ kind: 'campaigns', node: candidate, term }], {
         travelling: vote.requests,
         isBrief: candidate !== this.#focus,
       });
     }
-    for (const campaign of this.#round) {
-      const { candidate, term, vote } = campaign;
+    for (const { term, deposed } of this.#round) {
+      for (const fact of deposed) {
+        for (const node of fact.nodes) this.#setRole(node, 'follower', term);
+        this.#add([fact]);
+      }
+    }
+    for (const { candidate, term, vote, hasWon } of this.#round) {
       const yeses = yesesOf(vote);
       if (yeses.length === 0) continue;
       this.#mark(sendersOf(yeses), { kind: 'voted', candidate });
+      this.#setVoters(sendersOf(yeses), vote);
       const facts = [{ kind: 'vote-granted', nodes: sendersOf(yeses), candidate, term }] as const;
       // The votes of the winner arrive one by one, in stages of their own.
-      if (hasWon(campaign)) this.#add(facts, { arrived: vote.requests.filter(hasArrived) });
+      if (hasWon) this.#add(facts, { arrived: vote.requests.filter(hasArrived) });
       else {
-        this.#count(candidate, 'candidate', vote);
+        this.#count(candidate, 'candidate', vote.votes);
         this.#add(facts, { travelling: yeses });
       }
     }
@@ -139,6 +181,11 @@ class RoundStages {
     for (const why of new Set(refusals.map(({ reason }) => reason.why))) {
       const alike = refusals.filter(({ reason }) => reason.why === why);
       for (const { nodes, candidate } of alike) this.#mark(nodes, { kind: 'refused', candidate });
+      for (const { [phase]: ballot } of this.#round)
+        this.#setVoters(
+          alike.flatMap(({ nodes }) => nodes),
+          ballot,
+        );
       const [worded] = alike.toSorted((one, other) => other.nodes.length - one.nodes.length);
       if (worded === undefined) continue;
       const answers =
@@ -156,60 +203,78 @@ class RoundStages {
       for (const cause of new Set(lost.flatMap(message => message.cause ?? []))) {
         const messages = lost.filter(message => message.cause === cause);
         for (const { from, to, purpose } of messages) {
-          if (purpose === 'yes') this.#parts.set(from, { kind: 'vote-lost' });
-          else if (!this.#parts.has(to)) this.#mark([to], { kind: 'unreached' });
+          if (purpose === 'yes' && phase === 'vote') this.#parts.set(from, { kind: 'vote-lost' });
+          else if (purpose !== 'yes' && !this.#parts.has(to)) this.#mark([to], { kind: 'unreached' });
         }
         this.#add([{ kind: 'lost', messages, stopped: [], cause }], { travelling: messages });
       }
     }
   }
 
-  #win({ candidate, term, vote, announcements }: Campaign): void {
+  #win({ candidate, term, vote, announcements, followers }: Campaign): void {
     const { quorum } = this.#record;
-    const counted = yesesOf(vote)
-      .filter(hasArrived)
-      .slice(0, quorum - 1);
-    for (const [at, yes] of counted.entries()) {
-      const count = at + 2;
-      const votes = [candidate, ...sendersOf(counted)];
-      this.#parts.set(candidate, { kind: 'candidate', votes: count });
-      const fact: Fact =
-        count < quorum
-          ? { kind: 'votes-counted', node: candidate, votes: { count, quorum }, isPreVote: false }
-          : { kind: 'majority-voted', nodes: [candidate], votes, term };
-      this.#add([fact], { travelling: [yes], arrived: counted.slice(0, at), isBrief: count < quorum });
+    const { votes } = vote;
+    const counted = votes
+      .filter(voter => voter !== candidate)
+      .map((from): RecordedMessage => ({ from, to: candidate, purpose: 'yes', fate: 'arrived' }));
+    for (const [at, yes] of counted.slice(0, -1).entries()) {
+      this.#count(candidate, 'candidate', sendersOf(counted.slice(0, at + 1)));
+      const drawn = { travelling: [yes], arrived: counted.slice(0, at), isBrief: at > 0 };
+      this.#add([{ kind: 'votes-travel', node: candidate, quorum }], drawn);
     }
-    this.#parts.set(candidate, { kind: 'leader', votes: 1 + counted.length });
-    const nodes = announcements.filter(hasArrived).map(({ to }) => to);
-    for (const rival of this.#round) if (nodes.includes(rival.candidate)) this.#parts.delete(rival.candidate);
+    this.#count(candidate, 'candidate', votes);
+    const travelling = votes.length === 0 ? yesesOf(vote) : counted.slice(-1);
+    this.#add([{ kind: 'leads', nodes: [candidate], votes, term }], {
+      travelling,
+      arrived: counted.slice(0, -1),
+    });
+    this.#count(candidate, 'leader', votes);
+    this.#setRole(candidate, 'leader', term);
+    for (const node of followers) this.#setRole(node, 'follower', term);
+    for (const rival of this.#round)
+      if (followers.includes(rival.candidate)) this.#parts.delete(rival.candidate);
     const follows: readonly Fact[] =
-      nodes.length === 0 ? [] : [{ kind: 'follows', nodes, leader: candidate, term }];
-    this.#add([{ kind: 'announces', leader: candidate }, ...follows], { travelling: announcements });
+      followers.length === 0 ? [] : [{ kind: 'follows', nodes: followers, leader: candidate, term }];
+    if (announcements.length > 0)
+      this.#add([{ kind: 'announces', leader: candidate }, ...follows], { travelling: announcements });
   }
 
-  #fail({ candidate, preVote, vote }: Campaign, phase: 'preVote' | 'vote'): void {
-    const { quorum, otherFailures } = this.#record;
-    const isPreVote = phase === 'preVote';
-    const arrived = yesesOf(isPreVote ? preVote : vote).filter(hasArrived);
-    const count = 1 + arrived.length;
-    // A candidate can get a majority after it has given up. No sentence may then say that it lacks votes.
-    if (count < quorum) {
-      this.#add([{ kind: 'votes-counted', node: candidate, votes: { count, quorum }, isPreVote }], {
-        arrived,
-      });
-    }
-    if (otherFailures > 0) this.#add([{ kind: 'rounds-failed', count: otherFailures }]);
+  #fail(campaign: Campaign, phase: 'preVote' | 'vote'): void {
+    const { candidate, [phase]: ballot } = campaign;
+    const votes = { count: voteCount(candidate, ballot.votes), quorum: this.#record.quorum };
+    // A candidate can give up with a majority, while its own vote is not on its disk. It then lacks no votes.
+    if (votes.count === 0 || votes.count >= votes.quorum) return;
+    const arrived = yesesOf(ballot).filter(({ from }) => ballot.votes.includes(from));
+    this.#add([{ kind: 'round-failed', node: candidate, votes, isPreVote: phase === 'preVote' }], {
+      arrived,
+    });
   }
+}
+
+function momentStage({ fact, nodes }: Episode & { kind: 'moment' }, record: RecordedElection): ElectionStage {
+  const [focus = 0] = 'nodes' in fact ? fact.nodes : [];
+  const snapshot = (from: number, to: number): readonly RecordedMessage[] => [
+    { from, to, purpose: 'snapshot', fate: fact.kind === 'snapshot-sent' ? 'in-flight' : 'arrived' },
+  ];
+  return {
+    facts: [fact],
+    text: textOf([fact], record),
+    travelling: fact.kind === 'snapshot-sent' ? snapshot(focus, fact.follower) : [],
+    arrived: fact.kind === 'snapshot-accepted' ? snapshot(fact.leader, focus) : [],
+    parts: new Map(),
+    nodes: byNode(nodes),
+    focus,
+    isBrief: false,
+  };
 }
 
 const knownStages = new WeakMap<RecordedElection, readonly ElectionStage[]>();
 
-/** Returns the stages of the failed round, and then those of the round that has a winner. */
 export function electionStages(record: RecordedElection): readonly ElectionStage[] {
   const stages =
     knownStages.get(record) ??
-    [record.failed, record.won].flatMap(round =>
-      round === null ? [] : new RoundStages(round, record).stages,
+    record.episodes.flatMap(episode =>
+      episode.kind === 'round' ? new RoundStages(episode, record).stages : momentStage(episode, record),
     );
   knownStages.set(record, stages);
   return stages;
@@ -218,7 +283,7 @@ export function electionStages(record: RecordedElection): readonly ElectionStage
 /** Returns the position of the stage that decides the election: the vote that makes a majority, or else the last refusal. */
 export function decisiveStage(record: RecordedElection): number {
   const stages = electionStages(record);
-  const kind = record.won === null ? 'vote-refused' : 'majority-voted';
+  const kind = record.episodes.some(isWon) ? 'leads' : 'vote-refused';
   const at = stages.findLastIndex(({ facts }) => facts.some(fact => fact.kind === kind));
   return at < 0 ? stages.length - 1 : at;
 }

@@ -216,6 +216,7 @@ export class Machine {
       },
       onSignal: signal => {
         if (signal.kind === 'event') this.#heard(node, signal.detail);
+        if (signal.kind === 'raft') this.#tell(listener => listener.reported?.(node, signal.report));
         hooks.onSignal(signal);
       },
     });

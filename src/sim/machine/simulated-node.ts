@@ -18,6 +18,7 @@ import { sharedProgress } from '../../store/kv/progress.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import type { NodeDriver } from '../../store/node/driver.js';
 import { type NodeIndex, nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
+import type { RaftReport } from '../../store/node/trace/reporter.js';
 import type { TraceEvent } from '../../store/node/trace/trace.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import type { RaftId } from '../../store/raft/types/ids.js';
@@ -44,6 +45,7 @@ export interface NodeListener {
   /** The node's port is open. */
   started?(node: SimulatedNode, driver: NodeDriver): void;
   traced?(node: SimulatedNode, event: TraceEvent): void;
+  reported?(node: SimulatedNode, report: RaftReport): void;
   turned?(node: SimulatedNode): void;
   /** Called just before a running node ends, while its state can still be read. */
   ending?(node: SimulatedNode, gateway: NodeGateway): void;

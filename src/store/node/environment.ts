@@ -8,6 +8,7 @@ import type { StepDownReason } from '../raft/types/decision.js';
 import type { RaftId } from '../raft/types/ids.js';
 import type { NodeIndex } from './peer-id.js';
 import type { Outcome } from './requests/outcome.js';
+import type { RaftReport } from './trace/reporter.js';
 import type { Trace } from './trace/trace.js';
 import type { Frame } from './wire/frame.js';
 
@@ -94,6 +95,8 @@ export interface Environment {
   readonly verifiesEntry?: (index: number) => boolean;
   /** Receives trace events. If null, no events are created. */
   readonly trace: Trace | null;
+  /** Receives what the pictures of the cluster show about this node. */
+  readonly report?: (report: RaftReport) => void;
   /** Writes to the event log. */
   event(event: DriverEvent): void;
   /** Called when work finished outside a turn, so `turn()` is due. May also be called during a turn. */

@@ -1,10 +1,8 @@
 /**
- * Draws election timeouts, and records what an election looks like from outside: the ticks since the last message from a leader, and the nodes
- * that granted their vote.
+ * Draws election timeouts, and records what an election looks like from outside: the ticks since the last message from a leader.
  *
  * @module
  */
-import type { RaftId } from './types/ids.js';
 
 export class ElectionWatch {
   readonly #electionTicks: number;
@@ -12,7 +10,6 @@ export class ElectionWatch {
   readonly #random: () => number;
   #timeoutTicks: number;
   #elapsedTicks = 0;
-  #granted = new Set<RaftId>();
   /** The leader has transferred its leadership to this node, so the next election does not mean that a leader is missing. */
   isCalled = false;
 
@@ -32,10 +29,6 @@ export class ElectionWatch {
     return this.#elapsedTicks;
   }
 
-  get votesGranted(): ReadonlySet<RaftId> {
-    return this.#granted;
-  }
-
   /** Draws an election timeout for the core, uniformly from the smallest to the largest value, both included. */
   draw(): number {
     const choices = this.#electionTicksMax - this.#electionTicks + 1;
@@ -52,12 +45,7 @@ export class ElectionWatch {
     if (fromLeader) this.#elapsedTicks = 0;
   }
 
-  granted(by: RaftId): void {
-    this.#granted.add(by);
-  }
-
   roleChanged(): void {
     this.isCalled = false;
-    this.#granted.clear();
   }
 }

@@ -148,7 +148,9 @@ export function answerVote(state: RaftState, request: RequestVote): void {
     return;
   }
   state.sendAfterAppend(reply(state, request, request.term, false));
-  if (request.type === 'RequestVote') {
+  const isPreVote = request.type === 'PreVote';
+  state.listener.stepped({ kind: 'granted', candidate: request.from, term: request.term, isPreVote });
+  if (!isPreVote) {
     state.electionElapsed = 0;
     state.vote = request.from;
   } else {
@@ -219,8 +221,11 @@ function hastenCampaign(state: RaftState): void {
 
 /** Counts a reply to a candidate or pre-candidate. The reply belongs to the current phase of the election. */
 export function countVote(state: RaftState, answer: RequestVoteReply): void {
-  const hasBecomeDurable = answer.from === state.id && !state.tracker.hasReplied(state.id);
+  const isFirstReply = !state.tracker.hasReplied(answer.from);
   const outcome = state.tracker.recordVote(answer.from, !answer.reject);
+  if (isFirstReply && !answer.reject)
+    state.listener.stepped({ kind: 'counted', votes: state.tracker.grantedVotes });
+  const hasBecomeDurable = isFirstReply && answer.from === state.id;
   if (hasBecomeDurable && holdsVoteRequests(state)) {
     // The voters get a whole timeout for their own fsync.
     if (state.role === 'candidate') {

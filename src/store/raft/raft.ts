@@ -90,6 +90,11 @@ export class Raft {
     return this.#state.leader;
   }
 
+  /** The voters whose votes or pre-votes count in the current round. Empty unless this node campaigns. */
+  get votes(): readonly RaftId[] {
+    return this.#state.tracker.grantedVotes;
+  }
+
   /** Whether this leader drops all proposals, because it transfers its leadership. */
   get isTransferring(): boolean {
     return this.#state.transferee !== NONE;

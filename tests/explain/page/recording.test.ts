@@ -45,11 +45,12 @@ test('figure 8 of the Raft paper: each of its pictures is there, on the way on a
         ...[0, 1, 2, 3, 4].map(node => logOf(moments.at(at), node)),
       ];
     });
+  // The trace has the format of 0.14.0, which says only who leads.
   const expected = [
-    ['(a)', 'leader 2: 12 1', 'follower 2: 12 1', 'follower 2: 1 1', 'follower 1: 1 1', 'follower 1: 1 1'],
-    ['(b)', 'down 2: 12 1', 'follower 2: 12 1', 'follower 3: 1 1', 'follower 3: 1 1', 'leader 3: 13 1'],
-    ['(c)', 'leader 4: 124 1', 'follower 4: 12 1', 'follower 4: 12 1', 'follower 3: 1 1', 'down 3: 13 1'],
-    ['(d)', 'down 4: 124 1', 'follower 5: 13 2', 'follower 5: 13 2', 'follower 5: 13 2', 'leader 5: 13 2'],
+    ['(a)', 'leader 2: 12 1', 'serving 2: 12 1', 'serving 2: 1 1', 'serving 1: 1 1', 'serving 1: 1 1'],
+    ['(b)', 'down 2: 12 1', 'serving 2: 12 1', 'serving 3: 1 1', 'serving 3: 1 1', 'leader 3: 13 1'],
+    ['(c)', 'leader 4: 124 1', 'serving 4: 12 1', 'serving 4: 12 1', 'serving 3: 1 1', 'down 3: 13 1'],
+    ['(d)', 'down 4: 124 1', 'serving 5: 13 2', 'serving 5: 13 2', 'serving 5: 13 2', 'leader 5: 13 2'],
   ];
   assert.equal(pictures(), expected);
   moments.at(moments.last);
@@ -61,39 +62,25 @@ test('figure 8 of the Raft paper: each of its pictures is there, on the way on a
   assert.equal(verdict, { ok: true, text: 'nobody was told that entry 2 was safe' });
 });
 
-test('steps tell votes one by one, with the messages that brought them about', async () => {
-  const { moments } = await filmOf(FIGURE_8);
+test('an old trace tells the votes that were cast, and neither counts nor draws them as received', async () => {
+  const { moments, notes } = await filmOf(FIGURE_8);
+  assert.match(notes.join(), 'does not say who is a candidate');
+  assert.ok(moments.times.every((_, at) => moments.at(at).nodes.every(({ voteCount }) => voteCount === 0)));
   const from = moments.before(2_005);
   const told: string[] = [];
-  for (let at = moments.stepFrom(from, 1); told.length < 5; at = moments.stepFrom(at, 1)) {
+  for (let at = moments.stepFrom(from, 1); told.length < 3; at = moments.stepFrom(at, 1)) {
     const arrows = arrowsOf(moments.at(at - 1), moments.at(at), []);
     told.push(
       [activityAt(moments, at), ...arrows.map(({ from, to, text }) => `${from}>${to} ${text}`)].join(' | '),
     );
   }
   assert.equal(told, [
-    'n4 campaigns in term 3',
-    'n4 gets the vote of n2 in term 3 | 4>2 vote for me | 2>4 yes',
-    'n4 gets the vote of n3 in term 3 | 4>3 vote for me | 3>4 yes',
-    'n4 leads in term 3',
+    'n2, n3 and n4 vote for n4 in term 3. | 4>2 vote for me | 4>3 vote for me',
+    'n4 leads in term 3.',
     'n4 writes up to entry 2 into its log',
   ]);
   assert.is(moments.stepFrom(0, -1), 0);
   assert.is(moments.stepFrom(moments.last, 1), moments.last);
-});
-
-test('who campaigns is told before those who vote, however slow its own disk is', async () => {
-  const votes = [1, 2, 0].map(node => ({ ev: 'vote', node, term: 1, for: 1 }));
-  const starts = [0, 1, 2].map(node => ({ ev: 'start', node, term: 0, vote: 0, last: 0, snap: 0 }));
-  const { moments } = await filmOf(
-    [...starts, ...votes].map((line, t) => JSON.stringify({ t: t * 1e6, ...line })).join('\n'),
-  );
-  const notes = moments.times.flatMap((_, at) => moments.notesAt(at));
-  assert.equal(notes.slice(3), [
-    ['election', 0, 'campaigns in term 1'],
-    ['vote', 0, 'gets the vote of n1 in term 1'],
-    ['vote', 0, 'gets the vote of n2 in term 1'],
-  ]);
 });
 
 test('messages that the trace tells are under way, arrive or are lost', async () => {
@@ -106,7 +93,7 @@ test('messages that the trace tells are under way, arrive or are lost', async ()
       at(10, 1, 'message', { id: 2, to: 0, kind: 'PreVote', fields: { term: 1 } }),
       at(20, 0, 'vote', { term: 1, for: 1 }),
       at(30, 1, 'deliver', { id: 1 }),
-      at(40, 1, 'vote', { term: 1, for: 1 }),
+      at(60, 1, 'vote', { term: 1, for: 1 }),
     ].join('\n'),
   );
   const arrowsAt = (atMs: number) => {
@@ -123,7 +110,7 @@ test('messages that the trace tells are under way, arrive or are lost', async ()
     [0, 1, 'RequestVote', 0.5],
     [1, 0, 'PreVote', 'lost'],
   ]);
-  assert.equal(arrowsAt(40), [[0, 1, 'RequestVote', 1]]);
+  assert.equal(arrowsAt(60), [[0, 1, 'RequestVote', 1]]);
 });
 
 test('a session under load is thinned out: its events all stay, and its logs end where they did', async () => {

@@ -56,13 +56,11 @@ watch('the ticks count from the last draw or the last message of a leader', () =
   assert.deepEqual([elections.elapsedTicks, elections.timeoutTicks], [0, 5]);
 });
 
-watch('a change of role forgets the votes and the call of the leader', () => {
+watch('a change of role forgets the call of the leader', () => {
   const elections = new ElectionWatch(3, () => 0, 5);
-  elections.granted(raftId(2));
-  assert.deepEqual([[...elections.votesGranted], elections.isCalled], [[2], false]);
   elections.isCalled = true;
   elections.roleChanged();
-  assert.deepEqual([[...elections.votesGranted], elections.isCalled], [[], false]);
+  assert.equal(elections.isCalled, false);
 });
 
 watch.run();

@@ -72,12 +72,16 @@ export function changesOf(
   const changes: TraceFields[] = [];
   const ledBefore = before?.role === 'leader';
   const isSameReign = ledBefore && role === 'leader' && before.term === term;
+  if (role !== before?.role || term !== before.term)
+    changes.push({ ev: 'report', kind: 'became', role, term, leader: role === 'leader' ? node : null });
   if (ledBefore && !isSameReign) changes.push({ ev: 'step-down', term: before.term });
   if (term !== (before?.term ?? 0)) changes.push({ ev: 'term', term });
   const candidate = vote === null ? (role === 'follower' ? null : node) : Number(vote.slice(1));
   const isNewVote = vote !== before?.vote || term !== before.term || role !== before.role;
   // The event contains the raft id of the candidate, which is the node number + 1.
   if (candidate !== null && isNewVote) changes.push({ ev: 'vote', term, for: candidate + 1 });
+  if (candidate !== null && candidate !== node && (vote !== before?.vote || term !== before.term))
+    changes.push({ ev: 'report', kind: 'granted', candidate, term, isPreVote: false });
   if (role === 'leader' && !isSameReign) changes.push({ ev: 'leader', term });
   const old = before?.terms ?? LogTerms.NONE;
   const same = old.match(terms);

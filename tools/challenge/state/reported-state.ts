@@ -125,7 +125,8 @@ export function raftStatusOf(node: number, states: readonly (ReportedState | nul
         ? voters.filter(other => other !== node).map(other => progressOf(other, terms, states))
         : [],
     tailTerms: terms.tail(TAIL_ENTRIES),
-    votesGranted: role === 'candidate' ? votersFor(node, term, states) : [],
+    // A vote that another node has cast may be lost on its way.
+    votesGranted: [],
   };
 }
 
@@ -133,15 +134,6 @@ const nodeOf = (id: string | null): number | null => {
   const number = /^n(\d{1,3})$/.exec(id ?? '')?.[1];
   return number === undefined ? null : Number(number);
 };
-
-const votersFor = (
-  node: number,
-  term: number,
-  states: readonly (ReportedState | null)[],
-): readonly number[] =>
-  states.flatMap((other, voter) =>
-    voter === node || (other?.term === term && nodeOf(other.vote) === node) ? [voter] : [],
-  );
 
 /** Compares the logs that both nodes have reported. */
 function progressOf(

@@ -1,14 +1,26 @@
 /**
- * The record of an election that has run at full speed. It contains only the messages that the router has seen, and the reasons that
- * the voters have reported.
+ * The record of an election that has run at full speed, or of a part of a lesson. It contains only what the nodes have reported, and the
+ * messages that the router has seen.
  *
  * @module
  */
 import type { RefusalReason } from '../../../store/raft/types/decision.js';
-import type { FollowedMessage, LossCause } from '../reasons/fact.js';
+import type { Role } from '../../../store/raft/types/ready.js';
+import type { Decided, Fact, FollowedMessage, LossCause } from '../reasons/fact.js';
 
 export interface RecordedMessage extends FollowedMessage {
   readonly cause?: LossCause;
+}
+
+/** `election` ends with the next winner. `lesson` goes on until it is replaced, and also has snapshots and learners. */
+export type RecordingKind = 'election' | 'lesson';
+
+export interface NodeRole {
+  readonly node: number;
+  readonly role: Role;
+  readonly term: number;
+  readonly isUp: boolean;
+  readonly isLearner: boolean;
 }
 
 /** One request for votes or pre-votes to all voters. */
@@ -18,6 +30,10 @@ export interface Ballot {
   /** At most one answer of each voter, in the order of their arrival. */
   readonly answers: readonly RecordedMessage[];
   readonly refusals: readonly { readonly voter: number; readonly reason: RefusalReason<number> }[];
+  /** The votes that the candidate has counted, in their order. Empty if the candidate reports none. */
+  readonly votes: readonly number[];
+  /** The role of each voter when it answered. */
+  readonly voters: readonly NodeRole[];
 }
 
 /** One attempt of a node to become the leader of a term. */
@@ -26,29 +42,46 @@ export interface Campaign {
   readonly term: number;
   readonly preVote: Ballot;
   readonly vote: Ballot;
+  /** The leaders that have stepped down because of the candidate's term. */
+  readonly deposed: readonly Decided<'stepped-down'>[];
+  readonly hasWon: boolean;
   /** The first message of the winner to each node. Empty if the candidate has not won. */
   readonly announcements: readonly RecordedMessage[];
+  readonly followers: readonly number[];
 }
 
 /** The campaigns of all candidates of one term, or one campaign that has not passed the pre-vote. */
 export type Round = readonly Campaign[];
+
+export type Episode =
+  /** `nodes` are the roles before the round. A failed round also stands for the `otherFailures` since the previous winner. */
+  | {
+      readonly kind: 'round';
+      readonly nodes: readonly NodeRole[];
+      readonly campaigns: Round;
+      readonly otherFailures: number;
+    }
+  /** Something outside a round, such as the transfer of a snapshot. `nodes` are the roles afterwards. */
+  | { readonly kind: 'moment'; readonly nodes: readonly NodeRole[]; readonly fact: Fact };
 
 export interface RecordedElection {
   /** Increases with each recording. */
   readonly id: number;
   readonly voters: number;
   readonly quorum: number;
-  /** The last of the failed rounds that have come furthest; null: none has failed. */
-  readonly failed: Round | null;
-  /** Number of the other failed rounds. It is a minimum, because a new pre-vote that nobody answers looks like a repetition. */
-  readonly otherFailures: number;
-  readonly won: Round | null;
+  /** In the order of time. */
+  readonly episodes: readonly Episode[];
   /** Whether a majority follows a leader now. That may still be the old one. */
   readonly hasLeader: boolean;
   /** Whether nothing more will be recorded. */
   readonly isOver: boolean;
+  /** Set if the nodes run a program that logs no state, so that all roles come from its messages. */
+  readonly isInferred?: true;
 }
 
-export const hasWon = ({ announcements }: Campaign): boolean => announcements.length > 0;
+export const isWon = (episode: Episode): boolean =>
+  episode.kind === 'round' && episode.campaigns.some(({ hasWon }) => hasWon);
+
+export const isFailed = (episode: Episode): boolean => episode.kind === 'round' && !isWon(episode);
 
 export const hasArrived = ({ fate }: FollowedMessage): boolean => fate === 'arrived';

@@ -1,9 +1,10 @@
 /**
- * Checks the detail of an event in a trace. Anybody can write such a file.
+ * Checks the details of events and the reports of nodes in a trace. Anybody can write such a file.
  *
  * @module
  */
 import type { DetailOf, EventCode, EventDetail } from '../../../contract/status/event-detail.js';
+import type { RaftReport } from '../../../store/node/trace/reporter.js';
 
 type Check = (value: unknown) => boolean;
 
@@ -54,11 +55,68 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   },
 };
 
+type Checks = Readonly<Record<string, Check>>;
+
+/** Returns the checks that one field of an object selects, such as its `kind`; null if there are none, or the object fails one. */
+function checksFor(raw: unknown, field: string, table: Readonly<Record<string, Checks>>): Checks | null {
+  const values = (raw ?? {}) as Readonly<Record<string, unknown>>;
+  const name = values[field];
+  const checks = typeof name === 'string' && Object.hasOwn(table, name) ? table[name] : undefined;
+  return checks !== undefined && Object.entries(checks).every(([key, check]) => check(values[key]))
+    ? checks
+    : null;
+}
+
+const entry: Check = value => ['index', 'term'].every(name => number(Object(value)[name]));
+
+const REFUSALS: Readonly<Record<string, Checks>> = {
+  'newer-term': { term: number },
+  'has-voted': { votedFor: number },
+  'has-leader': { leader: number },
+  'log-behind': { own: entry, candidate: entry },
+  'hears-leader': { leader: number },
+  'just-started': {},
+};
+
+const REPORTS: {
+  readonly [Kind in RaftReport['kind']]: Record<
+    Exclude<keyof Extract<RaftReport, { kind: Kind }>, 'kind'>,
+    Check
+  >;
+} = {
+  started: { term: number, compacted: number },
+  became: {
+    role: value => ['follower', 'pre-candidate', 'candidate', 'leader'].includes(value as string),
+    term: number,
+    leader: value => value === null || number(value),
+  },
+  granted: { candidate: number, term: number, isPreVote: flag },
+  counted: { votes: nodes },
+  'vote-refused': {
+    candidate: number,
+    term: number,
+    isPreVote: flag,
+    reason: value => checksFor(value, 'why', REFUSALS) !== null,
+  },
+  defeated: {},
+  withdrew: { term: number, from: number },
+  'stepped-down': { term: number, reason: value => value !== undefined && stepDownReason(value) },
+  'snapshot-sent': { follower: number, index: number },
+  'snapshot-accepted': { leader: number, index: number },
+  compacted: { index: number },
+  members: { voters: nodes, learners: nodes },
+};
+
+/** Returns the report in a line of a trace, without the other fields of the line; null if the report is malformed or unknown. */
+export function checkedReport(line: Readonly<Record<string, unknown>>): RaftReport | null {
+  const checks = checksFor(line, 'kind', REPORTS);
+  return (
+    checks &&
+    (Object.fromEntries(['kind', ...Object.keys(checks)].map(name => [name, line[name]])) as RaftReport)
+  );
+}
+
 /** Returns null if the detail is malformed, or if no reader needs it. */
 export function checkedDetail(raw: unknown): EventDetail | null {
-  const detail = (raw ?? {}) as Readonly<Record<string, unknown>>;
-  const { code } = detail;
-  if (typeof code !== 'string' || !Object.hasOwn(FIELDS, code)) return null;
-  const checks = Object.entries<Check>(FIELDS[code as EventCode] ?? {});
-  return checks.every(([name, check]) => check(detail[name])) ? (raw as EventDetail) : null;
+  return checksFor(raw, 'code', FIELDS) === null ? null : (raw as EventDetail);
 }

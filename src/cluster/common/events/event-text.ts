@@ -33,18 +33,18 @@ export const commandText = ({ isTry, line, failure }: CommandDetail): string =>
   shortened(`${isTry ? 'try ' : ''}${line}${failure === null ? '' : ` — ${failure}`}`);
 
 const listed = (label: string, nodes: readonly number[]): string =>
-  nodes.length === 0 ? '' : `, ${label} ${nodes.join(' ')}`;
+  nodes.length === 0 ? '' : `${label} ${nodes.map(node => `n${node}`).join(' ')}`;
 
 const message = (detail: { readonly message: string }): string => detail.message;
 
 function lossCause({ message: kind, to, reason }: LossDetail): string {
   switch (reason) {
     case 'filter':
-      return `a filter drops its ${kind} to n${to}`;
+      return `loses its ${kind} to n${to} in a filter`;
     case 'overflow':
-      return `its link to n${to} is full and loses messages`;
+      return `loses messages to n${to}, because their link is full`;
     case 'mailbox-full':
-      return `n${to} does not keep up and loses its messages`;
+      return `loses messages to n${to}, which does not keep up`;
     default:
       return `loses messages to n${to}`;
   }
@@ -71,7 +71,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   voters: [
     'membership',
     ({ voters, outgoing, learners }) =>
-      `voters ${voters.join(' ')}${listed('before', outgoing)}${listed('learners', learners)}`,
+      `${listed('has the voters', voters)}${listed(', instead of', outgoing)}${listed(', and the learners', learners)}`,
   ],
   'data-damaged': [
     'alarm',

@@ -7,7 +7,7 @@
 import { isPassable } from '../../../contract/link-faults.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
 import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
-import type { NodeDecision, Refusal } from '../../../store/node/trace/decision-log.js';
+import type { NodeDecision } from '../../../store/node/trace/decision-log.js';
 import type { Decided, Stall } from '../../common/reasons/fact.js';
 import type { Timers } from '../../common/time/cluster-time.js';
 import type { RunningNode } from '../../supervisor/running-node.js';
@@ -62,14 +62,6 @@ export const canElect = (status: ClusterStatus): boolean =>
   status.nodes.some(
     ({ node, state }) => state === 'up' && majorityOf({ ...status, leader: node }).leader !== null,
   );
-
-/** Returns the refusals among the decisions that a node still keeps, oldest first; none if the node does not reply. */
-export async function refusalsOf(cluster: ObservedCluster, node: number): Promise<readonly Refusal[]> {
-  const query = { decisionsAfter: { epoch: -1, number: 0 } };
-  const call = cluster.runningNode(node)?.rpc.call('observe', [query], REPLY_LIMIT_MS);
-  const report = await call?.catch(() => undefined);
-  return report?.decisions.filter(decision => decision.kind === 'vote-refused') ?? [];
-}
 
 export class ClusterObserver {
   readonly #cluster: ObservedCluster;

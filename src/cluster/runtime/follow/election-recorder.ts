@@ -1,26 +1,27 @@
 /**
- * Records the election that a fault may cause, while time runs. The recorder only listens: it holds no message back, and asks the
- * voters for their reasons afterwards.
+ * Records the election that a fault may cause, or what happens between two captions of a lesson. The recorder only listens: it holds no
+ * message back, and asks no node.
  *
  * All frames pass the router during a recording, so a recording ends as soon as the election is decided or is no longer expected.
  *
  * @module
  */
-import type { Refusal } from '../../../store/node/trace/decision-log.js';
+import type { RaftReport } from '../../../store/node/trace/reporter.js';
 import { decodeMessage } from '../../../store/node/wire/codec.js';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
 import {
-  type Ballot,
   type Campaign,
-  hasArrived,
+  type Episode,
+  isWon,
   type RecordedElection,
   type RecordedMessage,
-  type Round,
+  type RecordingKind,
 } from '../../common/actions/recorded-election.js';
+import { Episodes } from '../../common/history/episodes.js';
+import { History } from '../../common/history/history.js';
 import type { PackedMessage } from '../../router/frame-pack.js';
 import type { MessageFate, MessageTap } from '../../router/message-tap.js';
-import { Campaigns } from './campaigns.js';
-import { canElect, majorityOf, type ObservedCluster, refusalsOf } from './cluster-observer.js';
+import { canElect, majorityOf, type ObservedCluster } from './cluster-observer.js';
 
 const POLL_MS = 50;
 /** A leader notices within this number of the longest election timeouts that it has lost its majority, and is then replaced. */
@@ -28,12 +29,22 @@ const AWAITED_TIMEOUTS = 3;
 /** Under random loss, a leader can last for some seconds, and its successor can need many rounds. */
 const MIN_AWAITED_MS = 5_000;
 const LEADERLESS_LIMIT_MS = 20_000;
+const LESSON_LIMIT_MS = 120_000;
+/** A record keeps only its last episodes, because each takes some seconds to play. */
+const MAX_EPISODES = 12;
 
-export interface ElectionRecorderParts extends ObservedCluster {
+/** What a message does in an election. `term` is that of the election; null: the message does not tell it. */
+export type Meaning = Pick<RecordedMessage, 'purpose' | 'isPreVote'> & { readonly term: number | null };
+
+export interface ElectionRecorderParts extends Pick<ObservedCluster, 'status' | 'later'> {
   readonly tap: MessageTap;
   /** The time between the nodes. */
   readonly passedMs: () => number;
+  /** The clock by which the nodes date their reports. */
+  readonly sharedMs: () => number;
   readonly timeouts: { readonly electionTimeoutMinMs: number; readonly electionTimeoutMaxMs: number };
+  /** Reads the messages of another program. Returns null for a message that belongs to no election. */
+  readonly meaningOf?: (message: PackedMessage, from: number, to: number) => Meaning | null;
 }
 
 function fateOf(fate: MessageFate): Pick<RecordedMessage, 'fate' | 'cause'> {
@@ -43,34 +54,26 @@ function fateOf(fate: MessageFate): Pick<RecordedMessage, 'fate' | 'cause'> {
   return { fate: 'lost', cause: isFull ? 'overflow' : fate };
 }
 
-/** Returns the voters that have received the request, and have not agreed. */
-const dissentersOf = ({ requests, answers }: Ballot): readonly number[] =>
-  requests
-    .filter(hasArrived)
-    .map(({ to }) => to)
-    .filter(voter => !answers.some(({ from, purpose }) => from === voter && purpose === 'yes'));
+/** A lesson chooses its candidates by dropping the pre-votes of all other nodes. That is no part of what it tells. */
+const isFiltered = ({ preVote }: Campaign): boolean =>
+  preVote.requests.length > 0 && preVote.requests.every(({ cause }) => cause === 'filter');
 
-function withReasons(campaign: Campaign, reported: ReadonlyMap<number, readonly Refusal[]>): Campaign {
-  const { candidate, term, preVote, vote, announcements } = campaign;
-  const explained = (ballot: Ballot): Ballot => ({
-    requests: ballot.requests,
-    answers: ballot.answers,
-    refusals: dissentersOf(ballot).flatMap(voter => {
-      const refusal = reported
-        .get(voter)
-        ?.findLast(
-          one => one.candidate === candidate && one.term === term && one.isPreVote === (ballot === preVote),
-        );
-      return refusal === undefined ? [] : [{ voter, reason: refusal.reason }];
-    }),
-  });
-  return { candidate, term, preVote: explained(preVote), vote: explained(vote), announcements };
+/** Without a lesson, a record ends with its winner, and says nothing about logs and members. */
+function ofElection(episodes: readonly Episode[]): readonly Episode[] {
+  const end = episodes.findLastIndex(isWon) + 1 || episodes.length;
+  return episodes.slice(0, end).filter(one => one.kind === 'round' || one.fact.kind === 'stepped-down');
 }
 
 export class ElectionRecorder {
   readonly #parts: ElectionRecorderParts;
+  readonly #history = new History();
   #id = 0;
-  #campaigns = new Campaigns(0);
+  #kind: RecordingKind = 'election';
+  #episodes = new Episodes(this.#history);
+  /** Reports and messages take different ways, so they wait here until they can be sorted by time. */
+  #waiting: { readonly atMs: number; readonly add: () => void }[] = [];
+  /** Until a node is a candidate, the messages of leaders need no look. */
+  #hasCandidate = false;
   #startMs = 0;
   #wonAtMs: number | null = null;
   /** Null while nothing is recorded. */
@@ -81,13 +84,28 @@ export class ElectionRecorder {
     this.#parts = parts;
   }
 
+  /** Call this for each report of a node, also while nothing is recorded. */
+  report(node: number, report: RaftReport, atMs: number): void {
+    this.#hasCandidate ||= report.kind === 'became' && report.role === 'candidate';
+    if (this.#stopListening === null) this.#history.take(node, report);
+    else this.#waiting.push({ atMs, add: () => this.#episodes.take(node, report) });
+  }
+
+  /** Call this when a node stops running. */
+  nodeEnded(node: number): void {
+    if (this.#stopListening === null) this.#history.end(node);
+    else this.#waiting.push({ atMs: this.#parts.sharedMs(), add: () => this.#history.end(node) });
+  }
+
   /** Replaces the previous recording. Returns the id of the new one. */
-  begin(): number {
-    const { tap, passedMs, timeouts } = this.#parts;
+  begin(kind: RecordingKind): number {
+    const { tap, passedMs } = this.#parts;
     this.end();
-    this.#campaigns = new Campaigns(timeouts.electionTimeoutMinMs);
+    this.#kind = kind;
+    this.#episodes = new Episodes(this.#history);
     this.#startMs = passedMs();
     this.#wonAtMs = null;
+    this.#hasCandidate = false;
     this.#stopListening = tap.listen((from, to, message, fate) => this.#hear(from, to, message, fate));
     this.#pollLater();
     return ++this.#id;
@@ -97,58 +115,85 @@ export class ElectionRecorder {
     this.#cancelPoll();
     this.#stopListening?.();
     this.#stopListening = null;
+    this.#addUntil(Number.POSITIVE_INFINITY);
   }
 
   /** Returns what the newest recording has so far. */
-  async read(): Promise<RecordedElection> {
-    const { failed, won, otherFailures } = this.#campaigns.rounds;
-    const { voters, quorum, leader } = majorityOf(this.#parts.status());
-    const facts = {
+  read(): RecordedElection {
+    this.#addUntil(Number.POSITIVE_INFINITY);
+    const status = this.#parts.status();
+    const { voters, quorum, leader } = majorityOf(status);
+    const episodes = this.#episodes.list(campaign => this.#kind === 'lesson' && isFiltered(campaign));
+    return {
       id: this.#id,
       voters: voters.length,
       quorum,
+      episodes: (this.#kind === 'lesson' ? episodes : ofElection(episodes)).slice(-MAX_EPISODES),
       hasLeader: leader !== null,
       isOver: this.#stopListening === null,
+      ...(status.leaderSource !== undefined && { isInferred: true }),
     };
-    const ballots = [...(failed ?? []), ...(won ?? [])].flatMap(({ preVote, vote }) => [preVote, vote]);
-    const dissenters = [...new Set(ballots.flatMap(dissentersOf))];
-    const reported = new Map(
-      await Promise.all(dissenters.map(async node => [node, await refusalsOf(this.#parts, node)] as const)),
-    );
-    const explained = (round: Round | null): Round | null =>
-      round?.map(campaign => withReasons(campaign, reported)) ?? null;
-    return { ...facts, failed: explained(failed), otherFailures, won: explained(won) };
   }
 
-  #hear(from: number, to: number, { kind, bytes }: PackedMessage, fate: MessageFate): void {
-    const name = MESSAGE_KINDS[kind] ?? '';
-    const mayAnnounce = (name === 'AppendEntries' || name === 'Heartbeat') && this.#campaigns.hasCandidate;
-    if (!mayAnnounce && !name.includes('Vote')) return;
-    this.#campaigns.add({ from, to, ...fateOf(fate) }, decodeMessage(kind, bytes), this.#parts.passedMs());
+  #hear(from: number, to: number, packed: PackedMessage, fate: MessageFate): void {
+    const { meaningOf, sharedMs } = this.#parts;
+    const meaning =
+      meaningOf === undefined ? raftMeaningOf(packed, this.#hasCandidate) : meaningOf(packed, from, to);
+    if (meaning === null) return;
+    const { term, ...purpose } = meaning;
+    const message = { from, to, ...purpose, ...fateOf(fate) };
+    this.#waiting.push({ atMs: sharedMs(), add: () => this.#episodes.hear({ message, term }) });
+  }
+
+  #addUntil(atMs: number): void {
+    const sorted = this.#waiting.sort((one, other) => one.atMs - other.atMs);
+    this.#waiting = sorted.filter(item => item.atMs > atMs);
+    for (const item of sorted) if (item.atMs <= atMs) item.add();
   }
 
   #pollLater(): void {
-    this.#cancelPoll = this.#parts.later(() => (this.#isDone() ? this.end() : this.#pollLater()), POLL_MS);
+    const { later, sharedMs } = this.#parts;
+    const sinceMs = sharedMs();
+    this.#cancelPoll = later(() => {
+      this.#addUntil(sinceMs);
+      if (this.#isDone()) this.end();
+      else this.#pollLater();
+    }, POLL_MS);
   }
 
   #isDone(): boolean {
     const { passedMs, timeouts, status } = this.#parts;
     const nowMs = passedMs();
-    const { winner } = this.#campaigns;
+    const waitedMs = nowMs - this.#startMs;
+    if (this.#kind === 'lesson') return waitedMs >= LESSON_LIMIT_MS;
+    const { winner } = this.#episodes;
     if (winner !== undefined) {
       this.#wonAtMs ??= nowMs;
-      const { vote, announcements } = winner;
+      const { vote, followers } = winner;
       const isSettled = (voter: number): boolean =>
         vote.answers.some(({ from, fate }) => from === voter && fate !== 'in-flight') &&
-        announcements.some(message => message.to === voter && hasArrived(message));
+        followers.includes(voter);
       const areAllSettled = vote.requests.every(({ to, fate }) => fate === 'lost' || isSettled(to));
       return areAllSettled || nowMs - this.#wonAtMs >= timeouts.electionTimeoutMinMs;
     }
-    const waitedMs = nowMs - this.#startMs;
     const awaitedMs = AWAITED_TIMEOUTS * timeouts.electionTimeoutMaxMs;
     if (waitedMs < awaitedMs) return false;
     const now = status();
     if (majorityOf(now).leader !== null) return waitedMs >= MIN_AWAITED_MS;
     return !canElect(now) || waitedMs >= awaitedMs + LEADERLESS_LIMIT_MS;
   }
+}
+
+function raftMeaningOf({ kind, bytes }: PackedMessage, hasCandidate: boolean): Meaning | null {
+  const name = MESSAGE_KINDS[kind] ?? '';
+  const mayAnnounce = hasCandidate && (name === 'AppendEntries' || name === 'Heartbeat');
+  if (!mayAnnounce && !name.includes('Vote')) return null;
+  const message = decodeMessage(kind, bytes);
+  const { type, term } = message;
+  if (type === 'PreVote' || type === 'RequestVote')
+    return { purpose: type === 'PreVote' ? 'pre-vote-request' : 'vote-request', term };
+  if (type !== 'PreVoteReply' && type !== 'RequestVoteReply') return { purpose: 'announcement', term };
+  const phase = type === 'PreVoteReply' ? ({ isPreVote: true } as const) : {};
+  // A yes has the term of its request, but a no has the term of the voter.
+  return message.reject ? { purpose: 'no', term: null, ...phase } : { purpose: 'yes', term, ...phase };
 }

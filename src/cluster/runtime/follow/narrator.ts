@@ -40,7 +40,7 @@ const BLOCKED_STEP_LIMIT_MS = 500;
 const WAIT_LIMIT_MS = 60_000;
 const MAX_TEXT_LENGTH = 60;
 
-export interface NarratorParts extends ObservedCluster, Pick<ElectionRecorderParts, 'timeouts'> {
+export interface NarratorParts extends ObservedCluster, Pick<ElectionRecorderParts, 'timeouts' | 'sharedMs'> {
   readonly router: Router;
   readonly time: TimeControl;
   /** Milliseconds of the machine's monotonic clock. */

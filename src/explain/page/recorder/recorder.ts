@@ -6,6 +6,7 @@
 
 import { count } from '../../../base/text/count.js';
 import { printableLine } from '../../../base/text/printable.js';
+import { voteCount } from '../../../cluster/common/history/history.js';
 import type { LinkFaults } from '../../../contract/link-faults.js';
 import { isPerfect } from '../../../contract/link-faults.js';
 import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.js';
@@ -67,15 +68,19 @@ export class PlaybackRecorder {
   #nodes = 0;
   #calls = '[]';
   readonly #tourNotes = new TourNotes();
-  #isTour = false;
+  #stepsByCaption = false;
   /** Id of the last call before the current scene of the tour. */
   #afterCall = 0;
 
   /** Returns the notes for a view of the tour. A new scene clears the lines of the clients. */
   followTour(tour: TourView | null): readonly Note[] {
-    this.#isTour ||= tour !== null;
+    this.#stepsByCaption ||= tour !== null;
     this.#afterCall = tour?.afterCall ?? this.#afterCall;
     return this.#tourNotes.next(tour);
+  }
+
+  stepByCaption(): void {
+    this.#stepsByCaption = true;
   }
 
   /** Adds the state of the cluster at `atMs`, in milliseconds since the beginning of the recording, with the events of this moment. */
@@ -115,19 +120,20 @@ export class PlaybackRecorder {
     if (atMs > (this.#moments.at(-1)?.atMs ?? atMs)) this.#moments.push({ atMs, changes: [], notes: [] });
   }
 
-  /** @param tookMs duration in milliseconds; -1: the message was lost */
-  addFlight(
-    atMs: number,
-    tookMs: number,
-    from: number,
-    to: number,
-    [name, points, entries]: FlightMessage,
-  ): void {
+  /** Adds a message, which counts as lost until it lands. Returns its number; null: there are too many messages to draw it. */
+  addFlight(atMs: number, from: number, to: number, [name, points, entries]: FlightMessage): number | null {
     const second = Math.floor(atMs / 1_000);
     const count = this.#flightsIn.get(second) ?? 0;
     this.#flightsIn.set(second, count + 1);
-    if (count < MAX_IN_SECOND)
-      this.#flights.push([tenths(atMs), tenths(tookMs), from, to, shown(name), points.map(shown), entries]);
+    if (count >= MAX_IN_SECOND) return null;
+    return this.#flights.push([tenths(atMs), -1, from, to, shown(name), points.map(shown), entries]) - 1;
+  }
+
+  landFlight(number: number, tookMs: number): void {
+    const flight = this.#flights[number];
+    if (flight === undefined) return;
+    const [atMs, , ...rest] = flight;
+    this.#flights[number] = [atMs, tenths(tookMs), ...rest];
   }
 
   /** Returns the recording. `leftOut` explains in sentences what was left out. */
@@ -145,7 +151,7 @@ export class PlaybackRecorder {
           ];
     const { items: shapes } = this.#shapes;
     const { items: faults } = this.#faults;
-    const tour = this.#isTour ? { isTour: true as const } : {};
+    const tour = this.#stepsByCaption ? { stepsByCaption: true as const } : {};
     return { recording: { nodes: this.#nodes, moments, flights, shapes, faults, ...tour }, leftOut };
   }
 
@@ -158,7 +164,7 @@ export class PlaybackRecorder {
     set(cellOf(node, 'first'), raft.firstIndex);
     set(cellOf(node, 'last'), raft.lastIndex);
     set(cellOf(node, 'commit'), raft.commit);
-    set(cellOf(node, 'snapshot'), raft.snapshotIndex);
+    set(cellOf(node, 'votes'), status.state === 'up' ? voteCount(node, raft.votesGranted) : 0);
     set(cellOf(node, 'shape'), this.#shapeOf(raft, this.#table.get(cellOf(node, 'shape')) ?? 0));
     set(cellOf(node, 'timer'), timerOf(status));
   }
@@ -169,7 +175,13 @@ export class PlaybackRecorder {
     const before = this.#shapes.items[known - 1] ?? [];
     // Terms never decrease along a log. If two entries have the same term, all entries between them have it too.
     const newest = tailTerms.at(-1);
-    if (newest !== undefined && newest === before.at(-1) && newest === tailTerms[0]) return known;
+    if (
+      newest !== undefined &&
+      newest === before.at(-1) &&
+      newest === tailTerms[0] &&
+      (before.at(-2) ?? 0) <= tailFrom
+    )
+      return known;
     const shape: number[] = [];
     const begin = (index: number, term: number): void => {
       if (shape.at(-1) !== term) shape.push(index, term);
@@ -195,9 +207,11 @@ const cut = (text: string, max: number): string =>
 
 const shown = (text: string): string => cut(text, MAX_TEXT);
 
-function roleOf({ state, raft, lines }: NodeStatus): PageRole {
+function roleOf({ node, state, raft, lines, lacksRole }: NodeStatus): PageRole {
   if (state !== 'up') return state;
-  return raft?.role ?? (lines === undefined ? 'starting' : 'serving');
+  if (raft === null) return lines === undefined ? 'starting' : 'serving';
+  if (lacksRole === true) return 'serving';
+  return raft.role === 'follower' && raft.learners.includes(node) ? 'learner' : raft.role;
 }
 
 function timerOf({ state, raft }: NodeStatus): number {

@@ -5,6 +5,7 @@
  * @module
  */
 import { termIn } from '../../view/log-columns.js';
+import { ROUNDED_MS } from './moments.js';
 import type { Flight } from './recording.js';
 import type { NodeView, View } from './view.js';
 
@@ -14,7 +15,7 @@ export interface Arrow {
   readonly text: string;
   /** Label next to the arrow, two or three words long. */
   readonly label: string;
-  readonly kind: 'vote' | 'yes' | 'entries' | 'other';
+  readonly kind: 'vote' | 'pre-vote' | 'yes' | 'entries' | 'other';
   /** Determines the colour. */
   readonly term: number;
   readonly isLost: boolean;
@@ -38,10 +39,8 @@ export function arrowsOf(before: View | null, now: View, flights: readonly Fligh
 function votes(earlier: NodeView, { node, vote, term }: NodeView, now: View): readonly Arrow[] {
   const isNew = vote !== null && vote !== node && (earlier.vote !== vote || earlier.term !== term);
   if (!isNew || !now.nodes.some(other => other.node === vote)) return [];
-  return [
-    { from: vote, to: node, text: ASKS, label: ASKS, kind: 'vote', term, ...WHOLE_WAY },
-    { from: node, to: vote, text: 'yes', label: 'yes', kind: 'yes', term, ...WHOLE_WAY },
-  ];
+  // The vote proves that the request has arrived, but not that the answer has.
+  return [{ from: vote, to: node, text: ASKS, label: ASKS, kind: 'vote', term, ...WHOLE_WAY }];
 }
 
 function entries(earlier: NodeView, node: NodeView, now: View): readonly Arrow[] {
@@ -65,7 +64,7 @@ const LOST_MS = 1;
 function flown(flights: readonly Flight[], before: View, now: View): readonly Arrow[] {
   const arrows = new Map<string, Arrow>();
   for (const [atMs, tookMs, from, to, name, points, entryCount] of flights) {
-    if (atMs > now.atMs) break;
+    if (atMs > now.atMs + ROUNDED_MS) break;
     const isLost = tookMs < 0;
     const wayMs = isLost ? LOST_MS : Math.max(tookMs, 0.1);
     if (atMs + wayMs <= before.atMs) continue;
@@ -92,11 +91,16 @@ function flown(flights: readonly Flight[], before: View, now: View): readonly Ar
 function labelOf(name: string, [point = name]: readonly string[]): string {
   if (name === 'RequestVote') return ASKS;
   if (name === 'PreVote') return 'would you vote?';
+  if (name === 'PreVoteReply') return point === 'yes' ? 'I would' : 'I would not';
+  if (name === 'SnapshotChunk') return 'snapshot';
+  if (name === 'SnapshotChunkReply') return point === 'refused' ? point : 'received';
   // The fields of another program's message are one long point.
   return point.split(',', 1)[0] ?? name;
 }
 
 function kindOf(name: string, entryCount: number): Arrow['kind'] {
+  if (name.startsWith('PreVote')) return 'pre-vote';
+  if (name === 'SnapshotChunk') return 'entries';
   if (name.endsWith('Reply')) return 'yes';
   if (name.endsWith('Vote')) return 'vote';
   return entryCount > 0 ? 'entries' : 'other';

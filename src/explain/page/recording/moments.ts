@@ -17,9 +17,12 @@ import { type View, viewOf } from './view.js';
 const KEEP_EVERY = 100;
 /** A moment without events counts as a step only if there are at most this many moments around it. */
 const QUIET_MOMENTS = 12;
-/** Kind of events for commands that only wait or read. Commands that change something have another kind. */
-const IDLE_KIND = 'command';
+/** Kind of events for commands that only wait. */
+const IDLE_KIND = 'wait';
 const QUIET_MS = 1_000;
+
+/** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
+export const ROUNDED_MS = 0.05;
 
 export class Moments {
   readonly recording: Recording;
@@ -69,6 +72,21 @@ export class Moments {
       else high = middle;
     }
     return Math.max(0, low - 1);
+  }
+
+  /** Returns the time of a moment in seconds. If later moments have the same time, their number follows, as in `1.2500-2`. */
+  addressOf(at: number): string {
+    const atMs = this.times[at] ?? 0;
+    const later = this.before(atMs + ROUNDED_MS) - at;
+    return `${(atMs / 1_000).toFixed(4)}${later === 0 ? '' : `-${later}`}`;
+  }
+
+  /** Returns the moment of an address; null if the text is none. */
+  find(address: string): number | null {
+    const [, seconds, later = 0] = /^(\d*\.?\d+)(?:-(\d+))?$/.exec(address) ?? [];
+    return seconds === undefined
+      ? null
+      : Math.max(0, this.before(Number(seconds) * 1_000 + ROUNDED_MS) - Number(later));
   }
 
   /** Returns the next or previous step. If there is none, returns the last or first moment. */

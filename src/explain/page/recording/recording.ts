@@ -18,11 +18,12 @@ export const FIELDS = [
   'first',
   'last',
   'commit',
-  'snapshot',
   /** Position in `Recording.shapes`, starting at 1. */
   'shape',
   /** Remaining sixths of the election timeout, plus 1. 0: unknown, or no timeout. */
   'timer',
+  /** The votes or pre-votes that a candidate has counted, with its own. 0: unknown. */
+  'votes',
 ] as const;
 export type Field = (typeof FIELDS)[number];
 
@@ -37,8 +38,10 @@ export const ROLES = [
   'paused',
   'starting',
   'faulty',
-  /** A third-party program that reports no role. */
+  /** A third-party program that reports no role, or a node of an old trace that does not lead. */
   'serving',
+  /** A follower without a vote. */
+  'learner',
 ] as const;
 export type PageRole = (typeof ROLES)[number];
 
@@ -105,8 +108,8 @@ export interface Verdict {
 
 export interface Recording {
   readonly nodes: number;
-  /** Set if the captions are those of the tour. The page then goes from text to text. */
-  readonly isTour?: true;
+  /** Set if the captions are those of the tour or of a lesson. The page then goes from text to text. */
+  readonly stepsByCaption?: true;
   /** The first moment contains the whole state. */
   readonly moments: readonly Delta[];
   /** The terms in a log, as alternating first index and term. */

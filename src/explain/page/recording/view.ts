@@ -21,6 +21,9 @@ export interface NodeView {
   readonly term: number;
   /** The node that received this node's vote in the current term; null: none. */
   readonly vote: number | null;
+  /** The votes or pre-votes that a candidate has counted, with its own. 0 or absent: unknown. */
+  readonly voteCount?: number;
+  /** A snapshot covers the entries before this one. */
   readonly first: number;
   readonly last: number;
   readonly commit: number;
@@ -51,10 +54,6 @@ export interface View {
 
 export const isUp = ({ role }: NodeView): boolean => !['removed', 'down', 'faulty'].includes(role);
 
-/** Returns the nodes that voted for the candidate, including the candidate itself. */
-export const votersOf = (candidate: NodeView, { nodes }: View): readonly NodeView[] =>
-  nodes.filter(({ term, vote }) => term === candidate.term && vote === candidate.node);
-
 export function viewOf(recording: Recording, table: ReadonlyMap<number, number>, atMs: number): View {
   const read = (node: number, field: Field): number => table.get(cellOf(node, field)) ?? 0;
   const nodes = Array.from({ length: recording.nodes }, (_, node): NodeView => {
@@ -65,6 +64,7 @@ export function viewOf(recording: Recording, table: ReadonlyMap<number, number>,
       role: ROLES[read(node, 'activity')] ?? 'removed',
       term: read(node, 'term'),
       vote: vote === 0 ? null : vote - 1,
+      voteCount: read(node, 'votes'),
       first: read(node, 'first'),
       last: read(node, 'last'),
       commit: read(node, 'commit'),

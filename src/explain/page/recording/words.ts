@@ -11,7 +11,7 @@ import type { NodeView, View } from './view.js';
 
 const CAPTION = 'caption';
 /** Kinds of events that a user caused. */
-const ASKED: readonly string[] = ['command', 'kv', 'fault', 'you'];
+const ASKED: readonly string[] = ['command', 'wait', 'kv', 'fault', 'you'];
 
 export const isCaption = ([kind]: Note): boolean => kind === CAPTION;
 /** Whether the note is a caption, or the result below one. */
@@ -40,9 +40,9 @@ export function resultAt(moments: Moments, at: number): string {
 
 /** Describes the events at this moment. Without events, describes the changes of the logs. Between two steps, describes the last step. */
 export function activityAt(moments: Moments, at: number): string {
-  const step = moments.stepFrom(at + 1, -1);
+  const step = moments.notesAt(at).length > 0 ? at : moments.stepFrom(at + 1, -1);
   const notes = moments.notesAt(step).filter(note => !isText(note));
-  if (notes.length > 0 || step === 0) return notes.map(noteText).join(' · ');
+  if (notes.length > 0 || step === 0) return notes.map(noteText).join(' · ').replaceAll('. · ', '. ');
   return logText(moments.at(step - 1), moments.at(step));
 }
 

@@ -63,8 +63,11 @@ export class EventList {
     this.element.addEventListener('keydown', event => {
       if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return;
       event.preventDefault();
-      const focused = this.#lines.findIndex(({ button }) => button === event.target);
-      const line = this.#lines[focused + (event.key === 'ArrowDown' ? 1 : -1)];
+      // Other keys move the player, and leave the focus behind.
+      const focused = this.#lines.find(({ button }) => button === event.target);
+      const from = focused?.at === this.#current?.at ? focused : this.#current;
+      const place = from == null ? -1 : this.#lines.indexOf(from);
+      const line = this.#lines[place + (event.key === 'ArrowDown' ? 1 : -1)];
       // In a tour, the next line is hidden until the click.
       line?.button.click();
       line?.button.focus();

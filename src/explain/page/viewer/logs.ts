@@ -102,15 +102,18 @@ function scaleElements(columns: readonly TableColumn[]): readonly HTMLElement[] 
   });
 }
 
-function logLabel({ last, commit, shape }: NodeView): string {
+function logLabel({ first, last, commit, shape }: NodeView): string {
   if (last === 0) return 'empty';
   const terms = shape.filter((_, at) => at % 2 === 1).slice(-5);
-  return `entries up to ${last}, of terms ${terms.join(', ')}; committed up to ${commit}`;
+  const snapshot = first > 1 ? `a snapshot up to ${first - 1}; ` : '';
+  return `${snapshot}entries up to ${last}, of terms ${terms.join(', ')}; committed up to ${commit}`;
 }
 
 /** Returns a cell without text. Its classes and its title say what is known about the entry. */
 export function logCell(node: NodeView, index: number, { leader }: View): HTMLElement {
   const term = termIn(node, index);
+  if (index < node.first)
+    return html('span', { class: 'packed', title: `entry ${index} of the snapshot` }, '·');
   if (term === null) return html('span', { class: index <= node.last ? 'packed' : '' });
   const leaders = leader === null ? null : termIn(leader, index);
   const differs = leaders !== null && leaders !== term;

@@ -5,7 +5,7 @@
  * @module
  */
 import { arrowsOf } from '../recording/arrows.js';
-import { Moments } from '../recording/moments.js';
+import { Moments, ROUNDED_MS } from '../recording/moments.js';
 import type { CallLine, LogLine, Recording } from '../recording/recording.js';
 import type { View } from '../recording/view.js';
 import {
@@ -26,8 +26,6 @@ import { Ring } from './ring.js';
 import { toggleTheme } from './theme.js';
 import { Timeline } from './timeline.js';
 
-/** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
-const ROUNDED_MS = 0.05;
 const TOUR_HINT = 'Press → or Enter to go on, and ← to go back.';
 const MAX_PICTURES = 12;
 const TURNING_POINTS: readonly string[] = ['leader', 'crash', 'restart'];
@@ -92,8 +90,8 @@ const changes = moments.roleChanges();
 const marksMs = moments.times.filter((_, at) =>
   moments.notesAt(at).some(note => isCaption(note) && note[2] !== ''),
 );
-/** The moments at which a tour waits for its reader. */
-const texts = recording.isTour
+/** The moments at which a tour or a lesson waits for its reader. */
+const texts = recording.stepsByCaption
   ? moments.steps.filter(at => moments.notesAt(at).some(note => isText(note) && note[2] !== ''))
   : [];
 const speed = byId('speed') as HTMLSelectElement;
@@ -115,11 +113,11 @@ function show(at: number, isPlaying: boolean): void {
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
   byId('play').setAttribute('aria-label', isPlaying ? 'Stop' : 'Play');
   byId('play').classList.toggle('playing', isPlaying);
-  // Later events and texts would answer the question of a tour.
+  // Later events and texts would answer the question of a caption.
   eventList.hideAfter(texts.length > 0 && captionAt(moments, at) !== '' ? at : moments.last);
   eventList.show(at);
   lines.show(now.atMs);
-  const address = `#${(now.atMs / 1_000).toFixed(4)}`;
+  const address = `#${moments.addressOf(at)}`;
   if (!isPlaying && address !== location.hash) history.replaceState(null, '', address);
 }
 
@@ -150,7 +148,7 @@ const callElement = ([state, call, reply]: CallLine): HTMLElement =>
     html('b', { class: state }, foreignText(reply)),
   );
 
-/** In a tour, plays the events up to the next text. Elsewhere, and with Shift, goes to the next event. */
+/** In a tour or a lesson, plays the events up to the next text. Elsewhere, and with Shift, goes to the next event. */
 function advance({ shiftKey }: KeyboardEvent | MouseEvent): void {
   const next = texts.find(at => at > player.at);
   if (shiftKey || next === undefined || captionAt(moments, player.at) === '') player.step(1);
@@ -198,10 +196,9 @@ addEventListener('keydown', event => {
 
 /** Returns false if the URL contains no time. */
 function moveToAddress(): boolean {
-  const seconds = Number(location.hash.slice(1));
-  if (location.hash === '' || !Number.isFinite(seconds)) return false;
-  player.goTo(moments.before(seconds * 1_000 + ROUNDED_MS));
-  return true;
+  const at = moments.find(location.hash.slice(1));
+  if (at !== null) player.goTo(at);
+  return at !== null;
 }
 
 /** Starts with the first leader, because there is nothing to see before the nodes have started. */

@@ -17,6 +17,7 @@ export const GLYPHS: Readonly<Record<PageRole, string>> = {
   paused: '‖',
   starting: '…',
   serving: '',
+  learner: '',
   removed: '',
 };
 

@@ -6,7 +6,7 @@
 
 import type { Arrow } from '../recording/arrows.js';
 import { namesOf, partsOf } from '../recording/split.js';
-import { type LinkView, type View, votersOf } from '../recording/view.js';
+import type { LinkView, View } from '../recording/view.js';
 import { ClusterPicture } from './cluster.js';
 import { svg } from './elements.js';
 import { type Box, between, type Way, wayOf } from './geometry.js';
@@ -119,8 +119,14 @@ function labelElements(view: View, arrows: readonly PlacedArrow[], layout: Layou
     layout,
     view.nodes.map(({ node }) => node),
   );
-  for (const node of view.nodes.filter(({ role }) => role === 'candidate'))
-    labels.addToNode(node.node, `${votersOf(node, view).length} of ${view.quorum} votes`);
+  for (const { node, role, voteCount = 0 } of view.nodes) {
+    if (role === 'learner') labels.addToNode(node, 'learner');
+    if (voteCount > 0)
+      labels.addToNode(
+        node,
+        `${voteCount} of ${view.quorum} ${role === 'candidate' ? 'votes' : 'pre-votes'}`,
+      );
+  }
   for (const { from, way, isLost, end, label } of arrows.length > MAX_LABELS ? [] : arrows)
     labels.addToMessage(from, isLost ? [way[0], between(way, end)] : way, label);
   return labels.elements;
@@ -132,7 +138,9 @@ function arrowElements(arrow: Arrow, way: Way, isMoving: boolean): readonly SVGE
   const path = lineElement([way[0], end], `arrow ${name}`);
   const dot = arrow.isLost
     ? crossElement(end)
-    : svg('circle', { class: `dot ${name}`, r: 8, cx: end.x, cy: end.y });
+    : arrow.kind === 'pre-vote'
+      ? svg('rect', { class: `dot ${name}`, x: end.x - 6, y: end.y - 6, width: 12, height: 12 })
+      : svg('circle', { class: `dot ${name}`, r: 8, cx: end.x, cy: end.y });
   dot.append(svg('title', {}, arrow.isLost ? `${arrow.text}: lost` : arrow.text));
   if (isMoving) {
     const begin = between(way, arrow.start);

@@ -87,12 +87,9 @@ export class Inbound {
   }
 
   #granted({ type, from, term }: NodeMessage): void {
-    const { watch, raft, environment } = this.#parts;
-    // A late pre-vote reply does not count as a vote.
-    const isVote = type === 'RequestVoteReply';
-    if (raft.role !== (isVote ? 'candidate' : 'pre-candidate') || (isVote && term !== raft.term)) return;
-    watch.granted(from);
-    if (isVote) environment.event({ code: 'vote', voter: nodeOf(from), term });
+    const { raft, environment } = this.#parts;
+    if (type === 'RequestVoteReply' && raft.role === 'candidate' && term === raft.term)
+      environment.event({ code: 'vote', voter: nodeOf(from), term });
   }
 
   #clockRead(message: ClockReading): void {

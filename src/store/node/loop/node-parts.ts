@@ -30,6 +30,7 @@ import type { Outcome } from '../requests/outcome.js';
 import { Resender } from '../resend/resender.js';
 import { Snapshots } from '../snapshots/snapshots.js';
 import { DecisionLog } from '../trace/decision-log.js';
+import { Reporter } from '../trace/reporter.js';
 import { Tracer } from '../trace/tracer.js';
 import { Proposals } from '../writes/proposals.js';
 import { Proposer } from '../writes/proposer.js';
@@ -56,6 +57,7 @@ export interface NodeParts extends DriverParts {
   readonly inputs: InputQueue;
   readonly outbox: Outbox;
   readonly tracer: Tracer;
+  readonly reporter: Reporter;
   readonly watch: ElectionWatch;
   readonly proposals: Proposals;
   readonly reads: ReadService;
@@ -86,7 +88,8 @@ export function assembleParts(
   const { node, raftId, epoch, electionTicks, electionTicksMax, heartbeatTicks, limits } = options;
   const watch = new ElectionWatch(electionTicks, () => environment.random(), electionTicksMax);
   const raft = createRaft(options, given, watch);
-  const decisions = new DecisionLog(epoch);
+  const reporter = new Reporter(raft, report => environment.report?.(report));
+  const decisions = new DecisionLog(epoch, reporter);
   raft.listener = decisions;
   const outbox = new Outbox(node, environment);
   const tracer = createTracer(given);
@@ -221,6 +224,7 @@ export function assembleParts(
     phases,
     inputs: new InputQueue(limits.mailboxFrames, heartbeatTicks),
     outbox,
+    reporter,
     tracer,
     watch,
     proposals,

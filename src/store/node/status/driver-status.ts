@@ -61,7 +61,7 @@ export interface RaftStatus {
   readonly tailTerms: readonly number[];
   /** Terms of the entries before `tailTerms`, as alternating first index and term. Absent if there are none, or they are unknown. */
   readonly olderTerms?: readonly number[];
-  /** Nodes that voted for this candidate. */
+  /** The nodes whose votes or pre-votes this candidate has counted in its current round. Empty if it reports none. */
   readonly votesGranted: readonly number[];
   /** The newest refusal for each candidate in this term or for the next one, with its reason. Absent if there is none. */
   readonly refusals?: readonly Refusal[];
@@ -154,7 +154,7 @@ function describeRaft(parts: NodeParts): RaftStatus {
     progress: status.progress.map(progress => describeFollower(progress, snapshots)),
     tailTerms,
     ...(olderTerms.length === 0 ? {} : { olderTerms }),
-    votesGranted: nodesOf([...watch.votesGranted]),
+    votesGranted: nodesOf(raft.votes),
     ...(refusals.length === 0 ? {} : { refusals }),
     checkpoints: checkpoints.recent,
   };

@@ -43,7 +43,7 @@ export interface Observation {
   /** The decisions after the one that the query names, oldest first, and the mark of the newest one. */
   readonly decisions: readonly NodeDecision[];
   readonly decisionMark: DecisionMark;
-  /** The other nodes whose votes or pre-votes this candidate has received. */
+  /** The nodes whose votes or pre-votes this candidate has counted. */
   readonly votes: readonly number[];
   /** The entries of this node's log that contain the batch. A batch that was sent again can be in several entries. */
   readonly entries: readonly EntryPosition[];

@@ -7,10 +7,12 @@ import type {
   Decision,
   DecisionListener,
   DecisionOf,
+  ElectionStep,
   RefusalReason,
   StepDownReason,
 } from '../../raft/types/decision.js';
 import { nodeOf } from '../peer-id.js';
+import type { Reporter } from './reporter.js';
 
 const MAX_DECISIONS = 128;
 
@@ -68,17 +70,24 @@ export class DecisionLog implements DecisionListener {
   watchesRequests = false;
   #lastStepDown: DecisionOf<'stepped-down', number> | null = null;
   readonly #epoch: number;
+  readonly #reporter: Reporter;
   readonly #newest: NodeDecision[] = [];
   #count = 0;
   #countAtLastRead = 0;
   readonly #refusals = new Map<number, Refusal>();
 
-  constructor(epoch: number) {
+  constructor(epoch: number, reporter: Reporter) {
     this.#epoch = epoch;
+    this.#reporter = reporter;
+  }
+
+  stepped(step: ElectionStep): void {
+    this.#reporter.stepped(step);
   }
 
   decided(given: Decision): void {
     const decision = withNodes(given);
+    this.#reporter.decided(decision);
     this.#count += 1;
     if (this.#newest.push(decision) > MAX_DECISIONS) this.#newest.shift();
     if (this.#count - this.#countAtLastRead >= MAX_DECISIONS) this.watchesRequests = false;

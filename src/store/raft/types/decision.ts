@@ -6,6 +6,7 @@
  * @module
  */
 import type { RaftId } from './ids.js';
+import type { Role } from './ready.js';
 
 export interface EntryPosition {
   readonly index: number;
@@ -88,11 +89,26 @@ export type DecisionOf<Kind extends Decision['kind'], Member = RaftId> = Extract
   { readonly kind: Kind }
 >;
 
+/** A step of an election that needs no reason. Pictures of the cluster are drawn from these steps. */
+export type ElectionStep<Member = RaftId> =
+  /** The role, the term or the leader has changed. A pre-candidate or a candidate reports this for each of its rounds. */
+  | { readonly kind: 'became'; readonly role: Role; readonly term: number; readonly leader: Member | null }
+  /** The node has agreed to a request. `term` is the term that the candidate asks for. */
+  | {
+      readonly kind: 'granted';
+      readonly candidate: Member;
+      readonly term: number;
+      readonly isPreVote: boolean;
+    }
+  /** A vote or a pre-vote has arrived. `votes` are all that count in this round. The node's own vote counts once it is durable. */
+  | { readonly kind: 'counted'; readonly votes: readonly Member[] };
+
 /** Receives the decisions of one core. It must not call the core. */
 export interface DecisionListener {
   /** Whether the core also reports the decisions that every write or read causes: `committed`, `commit-withheld` and `read-confirmed`. */
   readonly watchesRequests: boolean;
   decided(decision: Decision): void;
+  stepped(step: ElectionStep): void;
 }
 
-export const NO_LISTENER: DecisionListener = { watchesRequests: false, decided: () => {} };
+export const NO_LISTENER: DecisionListener = { watchesRequests: false, decided: () => {}, stepped: () => {} };

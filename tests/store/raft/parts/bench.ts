@@ -46,7 +46,11 @@ export class Bench {
     state.term = term ?? state.log.lastTerm;
     state.vote = raftId(vote ?? 0);
     state.electionTimeout = DRAWN_TICKS;
-    state.listener = { watchesRequests: true, decided: decision => this.decisions.push(decision) };
+    state.listener = {
+      watchesRequests: true,
+      decided: decision => this.decisions.push(decision),
+      stepped: () => {},
+    };
     this.state = state;
   }
 

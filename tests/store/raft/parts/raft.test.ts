@@ -1,9 +1,11 @@
 /** @module Tests the calls by which a driver asks the core about its state, or gives it a hint. */
+
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodeConfChange, type Message, type Role, raftId } from '../../../../src/store/raft/index.js';
 import { assert as check } from '../../../../src/store/raft/types/assert.js';
 import type { Decision } from '../../../../src/store/raft/types/decision.js';
+import { NO_LISTENER } from '../../../../src/store/raft/types/decision.js';
 import { change } from '../group.js';
 import { appendReply, codeOf, confState, heartbeat, ofType, SingleNode } from '../single-node.js';
 import { inRole, leader } from '../standing-nodes.js';
@@ -130,7 +132,7 @@ test('a catch-up takes the messages with the commit index, and leaves other mess
 test('the listener that a driver sets learns the decisions', () => {
   const node = leader();
   const kinds: Decision['kind'][] = [];
-  node.core.listener = { watchesRequests: false, decided: ({ kind }) => kinds.push(kind) };
+  node.core.listener = { ...NO_LISTENER, decided: ({ kind }) => kinds.push(kind) };
   node.step(heartbeat(2, 5));
   assert.equal(kinds, ['stepped-down']);
 });
@@ -155,7 +157,7 @@ test('advance hides no violated invariant', () => {
   const node = new SingleNode({ voters: [1] });
   node.core.campaign();
   node.core.ready();
-  node.core.listener = { watchesRequests: false, decided: () => check(false, 'the listener is broken') };
+  node.core.listener = { ...NO_LISTENER, decided: () => check(false, 'the listener is broken') };
   assert.is(
     codeOf(() => node.core.advance()),
     'invariant-violated',

@@ -1,0 +1,246 @@
+/**
+ * Sorts the reports of the nodes and the messages of elections into the episodes of a replay.
+ *
+ * The reports say where a round begins, which votes have counted, and who has won. The messages add only what the network has done.
+ *
+ * @module
+ */
+import type { RaftReport } from '../../../store/node/trace/reporter.js';
+import {
+  type Ballot,
+  type Campaign,
+  type Episode,
+  hasArrived,
+  type NodeRole,
+  type RecordedMessage,
+  type Round,
+} from '../actions/recorded-election.js';
+import type { Fact } from '../reasons/fact.js';
+import { type History, joinFacts } from './history.js';
+
+/** A message of an election. `term` is null if the message does not say to which term it belongs. */
+export interface Heard {
+  readonly message: RecordedMessage;
+  readonly term: number | null;
+}
+
+type Open<Closed> = { -readonly [Field in keyof Closed]: Closed[Field] };
+
+interface OpenCampaign extends Open<Campaign> {
+  readonly preVote: Open<Ballot>;
+  readonly vote: Open<Ballot>;
+}
+
+interface Begun {
+  readonly campaign: OpenCampaign;
+  /** The roles just before the campaign. */
+  readonly nodes: readonly NodeRole[];
+  /** Whether the node has left the pre-vote behind. */
+  isCandidate: boolean;
+  isOver: boolean;
+}
+
+type Moment = Extract<Episode, { readonly kind: 'moment' }>;
+
+/** The other facts belong to a round. */
+const MOMENTS: ReadonlySet<Fact['kind']> = new Set([
+  'stepped-down',
+  'compacted',
+  'snapshot-sent',
+  'snapshot-accepted',
+  'learner-added',
+  'promoted',
+]);
+
+const newBallot = (): Ballot => ({ requests: [], answers: [], refusals: [], votes: [], voters: [] });
+
+/** Adds a message, or replaces an earlier copy that has not arrived. */
+function withMessage(
+  messages: readonly RecordedMessage[],
+  message: RecordedMessage,
+): readonly RecordedMessage[] {
+  const earlier = messages.find(({ from, to }) => from === message.from && to === message.to);
+  if (earlier !== undefined && hasArrived(earlier)) return messages;
+  return [...messages.filter(other => other !== earlier), message];
+}
+
+/**
+ * Returns the failed round that teaches most: one with candidates, or else a pre-vote that somebody has received. Among those, it takes
+ * the last one with most votes. A round that still runs may lack messages, so it comes last.
+ */
+function furthestOf(rounds: readonly (readonly Begun[])[]): readonly Begun[] | undefined {
+  const rankOf = (round: readonly Begun[]): readonly number[] => [
+    Number(round.some(({ isCandidate }) => isCandidate)),
+    Number(round.some(({ campaign }) => campaign.preVote.requests.some(hasArrived))),
+    Number(round.every(({ isOver }) => isOver)),
+    round.length,
+    Math.max(
+      ...round.map(({ campaign, isCandidate }) => campaign[isCandidate ? 'vote' : 'preVote'].votes.length),
+    ),
+  ];
+  const compare = (one: readonly number[], other: readonly number[]): number =>
+    one.map((value, at) => value - (other[at] ?? 0)).find(difference => difference !== 0) ?? 0;
+  return rounds.toSorted((one, other) => compare(rankOf(one), rankOf(other))).at(-1);
+}
+
+export class Episodes {
+  readonly #history: History;
+  /** In the order in which they have begun. */
+  readonly #items: (Begun | Moment)[] = [];
+  /** The campaigns of each node, oldest first. */
+  readonly #campaigns = new Map<number, Begun[]>();
+  #winner: Campaign | undefined;
+
+  constructor(history: History) {
+    this.#history = history;
+  }
+
+  /** The newest campaign that has won. */
+  get winner(): Campaign | undefined {
+    return this.#winner;
+  }
+
+  /** Returns the rounds with a winner, the furthest of the failed rounds between them, and the other moments. */
+  list(isHidden: (campaign: Campaign) => boolean): readonly Episode[] {
+    const byTerm = new Map<number, Begun[]>();
+    const rounds: Begun[][] = [];
+    for (const item of this.#items) {
+      if ('kind' in item) continue;
+      const rivals = item.isCandidate ? byTerm.get(item.campaign.term) : undefined;
+      if (rivals !== undefined) rivals.push(item);
+      else rounds.push([item]);
+      if (item.isCandidate) byTerm.set(item.campaign.term, rivals ?? rounds.at(-1) ?? []);
+    }
+    const shown = new Map<Begun | undefined, Episode>();
+    const show = (round: readonly Begun[], otherFailures: number): void => {
+      const campaigns: Round = structuredClone(round.map(({ campaign }) => campaign));
+      shown.set(round[0], { kind: 'round', nodes: round[0]?.nodes ?? [], campaigns, otherFailures });
+    };
+    let failed: Begun[][] = [];
+    for (const round of [...rounds, null]) {
+      if (round !== null && !round.some(({ campaign }) => campaign.hasWon)) {
+        if (!round.every(({ campaign }) => isHidden(campaign))) failed.push(round);
+        continue;
+      }
+      const furthest = furthestOf(failed);
+      const others = failed.filter(other => other !== furthest && other.every(({ isOver }) => isOver));
+      if (furthest !== undefined) show(furthest, others.length);
+      if (round !== null) show(round, 0);
+      failed = [];
+    }
+    return this.#items.flatMap(item => ('kind' in item ? item : (shown.get(item) ?? [])));
+  }
+
+  /** Passes the report on to the history. Reports and messages must come in the order of time. */
+  take(node: number, report: RaftReport): void {
+    if (report.kind === 'became') this.#became(node, report);
+    const facts = this.#history.take(node, report);
+    const own = this.#campaigns.get(node)?.at(-1);
+    if (report.kind === 'started' && own !== undefined) own.isOver = true;
+    if (report.kind === 'counted' && own?.isOver === false) {
+      const ballot = own.campaign[own.isCandidate ? 'vote' : 'preVote'];
+      ballot.votes = [...new Set([...ballot.votes, ...report.votes])];
+    }
+    if (report.kind === 'granted' || report.kind === 'vote-refused') this.#answered(node, report);
+    for (const fact of facts) this.#tell(fact);
+  }
+
+  hear({ message, term }: Heard): void {
+    const { from, to, purpose, isPreVote } = message;
+    if (purpose === 'yes' || purpose === 'no') {
+      const phase = isPreVote === true ? 'preVote' : 'vote';
+      const isAsked = ({ campaign }: Begun): boolean =>
+        campaign[phase].requests.some(request => request.to === from && request.fate !== 'lost');
+      const ballot = this.#newest(to, term, isAsked)?.[phase];
+      if (ballot !== undefined) ballot.answers = withMessage(ballot.answers, message);
+      return;
+    }
+    const campaign = this.#newest(from, term);
+    if (campaign === undefined) return;
+    const ballot = purpose === 'pre-vote-request' ? campaign.preVote : campaign.vote;
+    if (purpose !== 'announcement') ballot.requests = withMessage(ballot.requests, message);
+    else if (campaign.hasWon) campaign.announcements = withMessage(campaign.announcements, message);
+  }
+
+  #newest(node: number, term: number | null, fits = (_: Begun): boolean => true): OpenCampaign | undefined {
+    return this.#campaigns
+      .get(node)
+      ?.findLast(one => one.campaign.term === (term ?? one.campaign.term) && fits(one))?.campaign;
+  }
+
+  #roles(): readonly NodeRole[] {
+    const { standings, members } = this.#history;
+    return [...standings].map(([node, { role, term, isUp }]) => {
+      return { node, role, term, isUp, isLearner: members?.learners.includes(node) === true };
+    });
+  }
+
+  #became(node: number, { role, term }: Extract<RaftReport, { readonly kind: 'became' }>): void {
+    const earlier = this.#campaigns.get(node) ?? [];
+    const running = earlier.at(-1)?.isOver === false ? earlier.at(-1) : undefined;
+    if (role === 'candidate' && running?.isCandidate === false && running.campaign.term === term) {
+      running.isCandidate = true;
+      // A pre-vote that seemed overtaken has succeeded after all.
+      if (!this.#items.includes(running)) this.#items.push(running);
+      return;
+    }
+    if (running !== undefined) running.isOver = true;
+    if (role === 'leader' && running?.campaign.term === term) this.#won(running);
+    if (role === 'leader' || role === 'follower') return;
+    const isCandidate = role === 'candidate';
+    const campaign = {
+      candidate: node,
+      term: isCandidate ? term : term + 1,
+      preVote: newBallot(),
+      vote: newBallot(),
+      hasWon: false,
+      deposed: [],
+      announcements: [],
+      followers: [],
+    };
+    const begun = { campaign, nodes: this.#roles(), isCandidate, isOver: false };
+    this.#items.push(begun);
+    earlier.push(begun);
+    this.#campaigns.set(node, earlier);
+  }
+
+  #won(begun: Begun): void {
+    const { campaign } = begun;
+    campaign.hasWon = true;
+    this.#winner = campaign;
+    for (const later of this.#items.splice(this.#items.indexOf(begun) + 1)) {
+      const fact = 'kind' in later && later.fact.kind === 'stepped-down' ? later.fact : null;
+      if (fact?.reason.why === 'newer-term' && fact.reason.term === campaign.term)
+        campaign.deposed = [...campaign.deposed, fact];
+      // A pre-vote that has begun after that of the winner has not delayed the election.
+      else if ('kind' in later || later.isCandidate) this.#items.push(later);
+    }
+  }
+
+  /** The last answer of a voter counts, because a candidate repeats a request that the voter has ignored. */
+  #answered(voter: number, report: Extract<RaftReport, { readonly kind: 'granted' | 'vote-refused' }>): void {
+    const ballot = this.#newest(report.candidate, report.term)?.[report.isPreVote ? 'preVote' : 'vote'];
+    const hasAgreed = ballot?.answers.some(({ from, purpose }) => from === voter && purpose === 'yes');
+    if (ballot === undefined || hasAgreed === true) return;
+    const refusal = report.kind === 'granted' ? [] : [{ voter, reason: report.reason }];
+    ballot.refusals = [...ballot.refusals.filter(other => other.voter !== voter), ...refusal];
+    const own = this.#roles().filter(({ node }) => node === voter);
+    ballot.voters = [...ballot.voters.filter(({ node }) => node !== voter), ...own];
+  }
+
+  #tell(fact: Fact): void {
+    const followed = fact.kind === 'follows' ? this.#newest(fact.leader, fact.term) : undefined;
+    if (followed !== undefined && fact.kind === 'follows')
+      followed.followers = [...new Set([...followed.followers, ...fact.nodes])];
+    if (!MOMENTS.has(fact.kind)) return;
+    // Of several compactions in a row, only the last one is told.
+    const last = this.#items.at(-1);
+    const earlier = last !== undefined && 'kind' in last && last.fact.kind === 'compacted' ? last.fact : null;
+    if (earlier !== null && fact.kind === 'compacted') this.#items.pop();
+    this.#items.push({
+      kind: 'moment',
+      nodes: this.#roles(),
+      fact: (earlier && joinFacts(earlier, fact)) ?? fact,
+    });
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * Turns the facts of the history into lines of a list of events, for the replay page and the lab.
+ *
+ * @module
+ */
+import type { Fact } from '../../cluster/common/reasons/fact.js';
+import { factText } from '../../cluster/common/reasons/step-text.js';
+import type { ClusterEventKind } from '../../contract/status/status.js';
+
+const KINDS: Partial<Record<Fact['kind'], ClusterEventKind>> = {
+  'pre-vote-granted': 'vote',
+  'vote-granted': 'vote',
+  'vote-refused': 'vote',
+  leads: 'leader',
+  'stepped-down': 'step-down',
+  compacted: 'snapshot',
+  'snapshot-sent': 'snapshot',
+  'snapshot-accepted': 'snapshot',
+  'learner-added': 'membership',
+  promoted: 'membership',
+};
+
+/** @param voters number of voters in the cluster */
+export const factLine = (
+  fact: Fact,
+  voters: number,
+): { readonly kind: ClusterEventKind; readonly text: string } => ({
+  kind: KINDS[fact.kind] ?? 'election',
+  text: factText(fact, voters),
+});
+
+export const isAboutPreVote = (fact: Fact): boolean =>
+  fact.kind === 'timed-out' || fact.kind === 'pre-vote-granted' || ('isPreVote' in fact && fact.isPreVote);

@@ -1,0 +1,80 @@
+/**
+ * Reports what a picture of the cluster shows about a node: its role, its votes, its members, and where its log begins.
+ *
+ * Only elections, snapshots and changes of the members cause reports. A write or a read causes none.
+ *
+ * @module
+ */
+import type { Raft } from '../../raft/raft.js';
+import type { Decision, DecisionOf, ElectionStep } from '../../raft/types/decision.js';
+import type { RaftId } from '../../raft/types/ids.js';
+import type { ConfState } from '../../raft/types/snapshot.js';
+import { nodeOf } from '../peer-id.js';
+
+const REPORTED = [
+  'vote-refused',
+  'defeated',
+  'withdrew',
+  'stepped-down',
+  'snapshot-sent',
+  'snapshot-accepted',
+] as const;
+
+export interface Members {
+  /** During joint consensus, the voters of both configurations. */
+  readonly voters: readonly number[];
+  readonly learners: readonly number[];
+}
+
+export type RaftReport =
+  /** The first report after each start. The node is a follower, and its log begins after the entry `compacted`. */
+  | { readonly kind: 'started'; readonly term: number; readonly compacted: number }
+  | ElectionStep<number>
+  | DecisionOf<(typeof REPORTED)[number], number>
+  /** The node has deleted the entries up to `index`, because its snapshot covers them. */
+  | { readonly kind: 'compacted'; readonly index: number }
+  | ({ readonly kind: 'members' } & Members);
+
+const isReported = (decision: Decision<number>): decision is Decision<number> & RaftReport =>
+  (REPORTED as readonly string[]).includes(decision.kind);
+
+const nodesOf = (ids: readonly RaftId[]): readonly number[] => [...new Set(ids.map(nodeOf))];
+
+export class Reporter {
+  readonly #raft: Raft;
+  readonly #report: (report: RaftReport) => void;
+  #firstIndex: number;
+  #configuration: ConfState | null = null;
+
+  constructor(raft: Raft, report: (report: RaftReport) => void) {
+    this.#raft = raft;
+    this.#report = report;
+    this.#firstIndex = raft.firstIndex;
+    report({ kind: 'started', term: raft.term, compacted: raft.firstIndex - 1 });
+    this.noticeChanges();
+  }
+
+  stepped(step: ElectionStep): void {
+    if (step.kind === 'counted') this.#report({ ...step, votes: nodesOf(step.votes) });
+    else if (step.kind === 'granted') this.#report({ ...step, candidate: nodeOf(step.candidate) });
+    else this.#report({ ...step, leader: step.leader === null ? null : nodeOf(step.leader) });
+  }
+
+  decided(decision: Decision<number>): void {
+    if (decision.kind === 'snapshot-accepted') this.#firstIndex = decision.index + 1;
+    if (isReported(decision)) this.#report(decision);
+  }
+
+  /** Call this at the end of each turn. */
+  noticeChanges(): void {
+    const { firstIndex, configuration } = this.#raft;
+    if (firstIndex !== this.#firstIndex) {
+      this.#firstIndex = firstIndex;
+      this.#report({ kind: 'compacted', index: firstIndex - 1 });
+    }
+    if (configuration === this.#configuration) return;
+    this.#configuration = configuration;
+    const { voters, outgoing, learners } = configuration;
+    this.#report({ kind: 'members', voters: nodesOf([...voters, ...outgoing]), learners: nodesOf(learners) });
+  }
+}

@@ -1,0 +1,259 @@
+/**
+ * Judges the terminal's replay, the replay of a trace and the page against the own state of the nodes in the simulator. The long form
+ * runs every example, and more seeds.
+ */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.js';
+import { type ScriptFile, scriptOfText } from '../../../src/cluster/chaos/script/script-files.js';
+import type { RecordedElection } from '../../../src/cluster/common/actions/recorded-election.js';
+import { voteCount } from '../../../src/cluster/common/history/history.js';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
+import { Moments } from '../../../src/explain/page/recording/moments.js';
+import { Past } from '../../../src/explain/replay/past.js';
+import { parseLine, type TracedEvent } from '../../../src/explain/replay/trace-events.js';
+import { TraceProjector } from '../../../src/explain/replay/trace-projector.js';
+import { electionStages } from '../../../src/explain/view/election-stages.js';
+import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
+import { EXAMPLES } from '../../examples/run-example.js';
+import { isLong } from '../../helpers/long-form.js';
+import { nowMs, type TrueState, Truth } from './truth.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'raftkv-views-'));
+test.after(() => rmSync(folder, { recursive: true, force: true }));
+
+/** The page rounds times to tenths of a millisecond. */
+const ROUNDED_MS = 0.11;
+const RECORDING_MS = 900;
+
+interface Recorded {
+  readonly record: RecordedElection;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+interface Run {
+  readonly truth: Truth;
+  /** With the times of the simulator. */
+  readonly events: readonly TracedEvent[];
+  readonly records: readonly Recorded[];
+  /** Whether a message may arrive twice, late, or at a node that never handles it. */
+  readonly hasStrayMessages: boolean;
+}
+
+/** The kinds of fact that a view has told, and the roles that it has shown. */
+const seen = new Set<string>();
+
+async function run(file: ScriptFile, seed: number): Promise<Run> {
+  const traceFile = join(folder, 'trace.jsonl');
+  rmSync(traceFile, { force: true });
+  const truth = new Truth();
+  const records: Recorded[] = [];
+  await withSimulatedCluster({ plan: scriptPlan(file, seed), traceFile }, async ({ handle, machine }) => {
+    const recorder = machine.runtime.narrator?.elections;
+    let fromMs = nowMs();
+    recorder?.begin('lesson');
+    const timer = setInterval(() => {
+      if (recorder !== undefined) records.push({ record: recorder.read(), fromMs, toMs: nowMs() });
+      recorder?.begin('lesson');
+      fromMs = nowMs();
+    }, RECORDING_MS);
+    await runOnCluster(handle, file, { seed, sleep: machine.time.sleep });
+    clearInterval(timer);
+  }).finally(() => truth.stop());
+  const events = readFileSync(traceFile, 'utf8')
+    .split('\n')
+    .flatMap(line => (line === '' ? [] : (parseLine(line, 0, kind => assert.unreachable(kind)) ?? [])))
+    .sort((one, other) => one.atMs - other.atMs);
+  return {
+    truth,
+    events,
+    records,
+    hasStrayMessages: /\b(?:dup|delay|clog|pause|reorder|disk)/.test(file.text),
+  };
+}
+
+type Shown = Omit<TrueState, 'atMs'>;
+
+/** A turn takes no time, and a view may show each state within it. */
+function assertTrue(shown: Shown, states: readonly TrueState[], where: string): void {
+  const what = `${where}: shows ${JSON.stringify(shown)}, but the node had ${JSON.stringify(states)}`;
+  const isSame = ({ role, term, votes }: Shown): boolean =>
+    role === shown.role && term === shown.term && votes === shown.votes;
+  assert.ok(states.some(isSame) && states.some(({ first }) => first === shown.first), what);
+  const ends = states.map(({ last }) => last);
+  if (shown.last === null || ends.includes(null)) return;
+  assert.ok(shown.last >= Math.min(...ends.map(Number)) && shown.last <= Math.max(...ends.map(Number)), what);
+}
+
+function judgeTraceReplay({ truth, events }: Run): void {
+  const past = new Past(Math.max(...events.map(({ node }) => node)) + 1);
+  for (const [at, event] of events.entries()) {
+    past.apply(event);
+    const { atMs, message } = event;
+    if (message !== null || (events[at + 1]?.atMs ?? atMs) < atMs + ROUNDED_MS) continue;
+    for (const { node, state, raft } of past.status(atMs).nodes) {
+      if (state !== 'up' || raft === null) continue;
+      const { role, term, votesGranted, firstIndex: first, lastIndex: last } = raft;
+      const shown = { role, term, votes: voteCount(node, votesGranted), first, last };
+      const states = truth.between(node, atMs + 0.001, atMs);
+      assertTrue(shown, states, `trace at ${atMs}, n${node}`);
+    }
+  }
+}
+
+function judgePage({ truth, events, hasStrayMessages }: Run): void {
+  const [first] = events;
+  if (first === undefined) throw new Error('the trace is empty');
+  const projector = new TraceProjector();
+  let markMs = first.atMs;
+  for (const event of events) {
+    // The page would cut out a long quiet period, and so shift its times.
+    for (; markMs < event.atMs; markMs += 2_000) {
+      const cluster = { kind: 'told', event: 'alarm', detail: null } as const;
+      projector.show({ ...first, atMs: markMs, kind: 'told', text: 'mark', cluster });
+    }
+    projector.show(event);
+  }
+  const { recording, leftOut } = projector.end().recording();
+  const moments = new Moments(recording);
+  for (const at of moments.times.keys()) {
+    assert.is(moments.find(moments.addressOf(at)), at);
+    const view = moments.at(at);
+    const atMs = first.atMs + view.atMs;
+    // The page has a step between the deletion of entries and their replacement, which the core does at once.
+    const truncating = moments.notesAt(at).find(([, , text]) => text.startsWith('deletes entries'))?.[1];
+    for (const { node, role, term, voteCount: votes = 0, first, last } of view.nodes) {
+      seen.add(role);
+      if (['down', 'paused', 'starting', 'faulty'].includes(role)) continue;
+      const shown = {
+        role: role === 'learner' ? 'follower' : role,
+        term,
+        votes,
+        first,
+        last: node === truncating ? null : last,
+      };
+      assertTrue(
+        shown,
+        truth.between(node, atMs - ROUNDED_MS, atMs + ROUNDED_MS),
+        `page at ${atMs}, n${node}`,
+      );
+    }
+  }
+  if (hasStrayMessages || leftOut.some(text => text.includes('messages'))) return;
+  const arrived = recording.flights
+    .filter(
+      ([atMs, tookMs, , , name]) => tookMs >= 0 && atMs + tookMs <= moments.endMs && name.includes('Vote'),
+    )
+    .map(([, , from, to, name]) => `${name} ${from} ${to}`);
+  assert.equal(arrived.sort(), truth.handled.toSorted(), 'the page draws exactly the other messages as lost');
+}
+
+function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
+  for (const { record, fromMs, toMs } of records) {
+    const rounds = truth.rounds.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+    for (const { facts, nodes, parts, text } of electionStages(record)) {
+      const where = `terminal from ${fromMs}, "${text}"`;
+      for (const { node, role, term, isUp } of nodes.values()) {
+        const states = truth
+          .between(node, fromMs, toMs)
+          .filter(one => one.role === role && one.term === term);
+        assert.ok(!isUp || states.length > 0, `${where}: n${node} was no ${role} in term ${term}`);
+        const part = parts.get(node);
+        if (part?.kind === 'candidate' || part?.kind === 'pre-candidate')
+          assert.ok(
+            states.some(({ votes }) => votes === part.votes),
+            `${where}: n${node} had no ${part.votes} votes`,
+          );
+      }
+      for (const fact of facts) {
+        seen.add(fact.kind);
+        if (fact.kind !== 'leads') continue;
+        const won = rounds.find(({ hasWon, term }) => hasWon && term === fact.term);
+        assert.equal([won?.candidate, won?.votes], [fact.nodes[0], fact.votes.length], where);
+      }
+    }
+    const campaigns = record.episodes.flatMap(episode => (episode.kind === 'round' ? episode.campaigns : []));
+    for (const { candidate, term, preVote, vote } of campaigns) {
+      for (const ballot of [preVote, vote].filter(({ requests }) => requests.length > 0)) {
+        const own = rounds.filter(
+          round =>
+            round.candidate === candidate && round.term === term && round.isPreVote === (ballot === preVote),
+        );
+        // The last round may go on after the record.
+        const isOpen = own.at(-1) === rounds.findLast(round => round.candidate === candidate);
+        if (isOpen && own.length === 1 && own[0]?.hasWon === false) continue;
+        const lost = ballot.requests.filter(({ fate }) => fate === 'lost').map(({ to }) => to);
+        const isIt = ({ votes, reached }: (typeof own)[number]): boolean =>
+          votes === voteCount(candidate, ballot.votes) &&
+          (hasStrayMessages ||
+            (lost.every(node => !reached.has(node)) && ballot.requests.length >= reached.size + lost.length));
+        assert.ok(
+          own.some(isIt),
+          `terminal from ${fromMs}: no round of n${candidate} is ${JSON.stringify(ballot)}`,
+        );
+      }
+    }
+  }
+}
+
+async function judge(file: ScriptFile, seed: number): Promise<void> {
+  const ran = await run(file, seed);
+  judgeTraceReplay(ran);
+  judgePage(ran);
+  judgeTerminal(ran);
+}
+
+const SHORT_EXAMPLES = /^(?:split-vote|figure-8|snapshot-catch-up|membership|even-halves|longest-log)\./;
+
+for (const file of EXAMPLES.filter(({ path }) => isLong || SHORT_EXAMPLES.test(basename(path))))
+  test(basename(file.path), () => judge(file, file.script.seed ?? 1));
+
+const FAULTS = ['kill,isolate,partition,drop', 'kill,pause,partition,drop,delay,duplicate,transfer'];
+
+for (const nodes of [3, 5, 10]) {
+  for (let seed = 1; seed <= (isLong ? 8 : 2); seed++) {
+    const text = `nodes ${nodes}
+config snapshot_entries 10
+config rpc_timeout 1
+config pre_vote ${seed % 4 < 2 ? 'yes' : 'no'}
+random ${FAULTS[(seed + nodes) % 2]} every 300ms for 5s
+repeat 4
+  try loss * * 0.${seed + 1}
+  try kill leader
+  wait 500ms
+  try heal
+  try revive all
+  repeat 6
+    try incr a
+  end
+  wait 300ms
+end
+`;
+    test(`random faults with ${nodes} nodes, seed ${seed}`, () =>
+      judge(scriptOfText('random', text, { config: LOCAL_CONFIG }), seed));
+  }
+}
+
+test('the runs have had each role, and each kind of stage', () => {
+  const roles = ['follower', 'pre-candidate', 'candidate', 'leader', 'learner'];
+  const stages = [
+    'leads',
+    'round-failed',
+    'lost',
+    'vote-refused',
+    'stepped-down',
+    'compacted',
+    'snapshot-accepted',
+  ];
+  assert.equal(
+    [...roles, ...stages].filter(kind => !seen.has(kind)),
+    [],
+  );
+});
+
+test.run();
