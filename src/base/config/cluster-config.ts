@@ -45,6 +45,8 @@ export interface ClusterConfig {
   readonly maxClients: number;
   /** After this many log entries, a node takes a snapshot and truncates its log. */
   readonly snapshotEntries: number;
+  /** Maximum MiB of old log and snapshots that a host keeps for an hour, so that `backup --before` can go back. 0: none. */
+  readonly historyMb: number;
   /** Maximum size of the entries in one AppendEntries message, in bytes. A single larger entry is still sent. */
   readonly messageBytes: number;
   /**
@@ -120,6 +122,7 @@ export const DEFAULT_CONFIG: ClusterConfig = {
   maxScriptMb: 128,
   maxClients: 10_000,
   snapshotEntries: 50_000,
+  historyMb: 900,
   messageBytes: 1024 * 1024,
   dataLimitMb: 'auto',
   afterDiskError: 'stay-down',

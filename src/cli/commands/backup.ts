@@ -1,10 +1,10 @@
 /**
- * `raftkv backup FILE`: stores a consistent copy of a cluster's data, from the running cluster or from the files of a stopped one.
+ * `raftkv backup FILE`: stores a consistent copy of a cluster's data, from the running cluster or from its files, and of its past.
  *
  * @module
  */
 
-import { Command } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { type ClientConnection, ClientError, connect, findNode, plain } from '../../base/client/index.js';
 import { type ClientAccess, clientAccess } from '../../base/config/client-access.js';
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
@@ -12,8 +12,10 @@ import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.
 import { print, printError } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
+import { localTime, parseTime } from '../../base/text/local-time.js';
 import { isDisputed, otherClusterText } from '../../cluster/control/status/other-clusters.js';
 import { DirectoryLocked } from '../../cluster/data/directory-lock.js';
+import { isUndo, type ReplayOptions } from '../../cluster/data/replay.js';
 import { EntryCrashes } from '../../cluster/data/replayed-state.js';
 import { entryLines } from '../../cluster/data/stored-entry.js';
 import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.js';
@@ -30,6 +32,7 @@ interface BackupFlags extends AccessFlags {
   readonly config?: string;
   readonly data?: string;
   readonly skipEntry?: readonly number[];
+  readonly before?: NonNullable<ReplayOptions['before']>;
   readonly unchecked?: true;
   readonly json?: true;
 }
@@ -54,11 +57,16 @@ export const backupCommand = (): Command =>
   )
     .option(
       '--data <directory>',
-      'back up this data directory of a stopped cluster or host, without changing it',
+      'back up this data directory, without changing it; the host must be stopped, except for --before and --skip-entry',
+    )
+    .option(
+      '--before <entry>',
+      'with --data: save the state before this entry of the log: an index, a time such as 14:05, or an ISO time',
+      momentOf,
     )
     .option(
       '--skip-entry <index>',
-      'with --data: leave out this entry, because applying it crashes the nodes (repeatable)',
+      'with --data: leave out this entry, and execute the later ones again (repeatable)',
       (text: string, earlier: readonly number[] = []) => [
         ...earlier,
         wholeNumber(1, Number.MAX_SAFE_INTEGER)(text),
@@ -71,6 +79,17 @@ export const backupCommand = (): Command =>
     .option('--json', 'print JSON')
     .addHelpText('after', '\nIf the cluster has users, log in as an admin.')
     .action(run);
+
+function momentOf(text: string): NonNullable<BackupFlags['before']> {
+  if (/^\d+$/.test(text)) return { index: wholeNumber(1, Number.MAX_SAFE_INTEGER)(text) };
+  const timeMs = parseTime(text, Date.now());
+  if (timeMs === null)
+    throw new InvalidArgumentError(
+      'expected an index, or a time such as 14:05, 14:05:30 or 2027-01-31T14:05',
+    );
+  if (timeMs > Date.now()) throw new InvalidArgumentError(`it is only ${localTime(Date.now())}`);
+  return { timeMs };
+}
 
 /** Prints the result, but never into the backup. */
 const report = (file: string, { json }: BackupFlags, facts: object, text: string): void => {
@@ -98,6 +117,7 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
     return;
   }
   if (flags.skipEntry !== undefined) throw new InvalidOperation('--skip-entry needs --data');
+  if (flags.before !== undefined) throw new InvalidOperation('--before needs --data');
   if (flags.unchecked) throw new InvalidOperation('--unchecked needs --data');
   const config = flags.connect === undefined ? configOf(flags.config).config : null;
   const access = accessOf(flags, config);
@@ -157,23 +177,25 @@ const leaderInPlaceOf = async (
 
 /** Exports from files. Standard error lists data that may be missing, and data that the backup may contain although it was never acknowledged. */
 const fromFiles = async (directory: string, file: string, flags: BackupFlags): Promise<void> => {
-  const exported = await exportData(directory, file, flags.skipEntry, flags.unchecked !== true).catch(
-    (error: unknown) => {
-      if (codeOf(error) === 'state-differs') {
-        throw new OperationFailed(
-          `${messageOf(error)}\nBack up the directory of another host, or add --unchecked to save the newest node anyway`,
-        );
-      }
-      if (error instanceof EntryCrashes) {
-        throw new OperationFailed(
-          `${error.message}\nTo save the data without these commands, add --skip-entry ${error.entry.index}`,
-        );
-      }
-      if (!(error instanceof DirectoryLocked)) throw error;
-      throw new OperationFailed(`${error.message}: to back up a running cluster, use --config or --connect`);
-    },
-  );
+  const { skipEntry: skip = [], before } = flags;
+  const options = { skip, ...(before && { before }), isChecked: flags.unchecked !== true };
+  const exported = await exportData(directory, file, options).catch((error: unknown) => {
+    if (codeOf(error) === 'state-differs') {
+      throw new OperationFailed(
+        `${messageOf(error)}\nBack up the directory of another host, or add --unchecked to save the newest node anyway`,
+      );
+    }
+    if (error instanceof EntryCrashes) {
+      throw new OperationFailed(
+        `${error.message}\nTo save the data without these commands, add --skip-entry ${error.entry.index}`,
+      );
+    }
+    if (!(error instanceof DirectoryLocked)) throw error;
+    throw new OperationFailed(`${error.message}: to back up a running cluster, use --config or --connect`);
+  });
   const { backup, keys, node, commit, voters, wholeVoters, skipped, checkedIndex, differentNodes } = exported;
+  const { expiredKeys, timeMs } = exported;
+  const time = before === undefined || timeMs === 0 ? '' : `, ${localTime(timeMs)}`;
   const check =
     checkedIndex === null
       ? 'not compared with a stored hash'
@@ -181,17 +203,38 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
   report(
     file,
     flags,
-    { keys, node, commit, voters, wholeVoters, backup, skipped, checkedIndex, differentNodes },
-    `${plainCount(keys, 'key')} of node ${node}, everything up to entry ${backup.index} (term ${backup.term}), ${check}`,
+    {
+      keys,
+      expiredKeys,
+      timeMs,
+      node,
+      commit,
+      voters,
+      wholeVoters,
+      backup,
+      skipped,
+      checkedIndex,
+      differentNodes,
+    },
+    `${plainCount(keys, 'key')} of node ${node}, everything up to entry ${backup.index} (term ${backup.term}${time}), ${check}`,
   );
   for (const other of differentNodes)
     printError(`warning: the data of node ${other} differs from that of its peers, and was not used`);
   for (const entry of skipped)
     printError([`left out entry ${entry.index}:`, ...entryLines(entry)].join('\n    '));
+  if (skipped.length > 0)
+    printError(
+      'later commands ran again, and may have had other results: a transaction after WATCH may be missing',
+    );
+  if (isUndo(options) && expiredKeys > 0) {
+    printError(
+      `${plainCount(expiredKeys, 'key')} in the backup expired since. Keys keep their deadlines, so restore and migrate leave those out`,
+    );
+  }
   if (backup.index > commit) {
     printError(`entries ${commit + 1} to ${backup.index} are in the backup, but may not have been committed`);
   }
-  if (wholeVoters * 2 <= voters) {
+  if (before === undefined && wholeVoters * 2 <= voters) {
     printError(
       `warning: ${wholeVoters} of ${voters} members are here. Writes that only the missing members had confirmed are not in the backup`,
     );

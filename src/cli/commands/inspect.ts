@@ -1,17 +1,23 @@
 /**
  * `raftkv inspect DIR`: shows the logs, hard states and snapshots in a data directory. `raftkv inspect FILE` verifies a backup.
+ * With `--log`, it lists the commands in the log.
  *
  * @module
  */
+import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { Command } from 'commander';
 import { DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
 import { LARGEST_KEY_LIMIT, LARGEST_VALUE_LIMIT } from '../../base/config/parse-config.js';
-import { EXIT_FAILED, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
+import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
+import { print, printError, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { messageOf } from '../../base/text/errors.js';
+import { localTime } from '../../base/text/local-time.js';
+import { jsonFor, textFor } from '../../base/text/printable.js';
 import { isStandardInput, nameOfFile } from '../../base/text/read-text.js';
+import { DataDirectoryError } from '../../cluster/data/data-directory-error.js';
+import { HostLog } from '../../cluster/data/host-log.js';
 import {
   type InspectedData,
   type InspectedNode,
@@ -19,13 +25,19 @@ import {
   isDataDirectory,
   problemsOf,
 } from '../../cluster/data/inspect-data.js';
+import { type HistoryRange, historyRanges, rangesText } from '../../cluster/data/log-timeline.js';
+import { entryLines, type FoundEntry, searchLog, textOfArgument } from '../../cluster/data/stored-entry.js';
 import { withLoadedBackup } from '../../ops/backup/backup-thread.js';
 import { fitOf, sizeLines } from '../../ops/backup/fit.js';
 import { rdbWarnings } from '../../ops/backup/rdb-warnings.js';
 import { describeRedisFolder } from '../../ops/backup/wrong-file.js';
+import { DiskError } from '../../store/storage/disk/disk.js';
 import type { EntryRun, SegmentReport, SnapshotReport } from '../../store/storage/inspect.js';
+import { StorageError } from '../../store/storage/storage-error.js';
 
 interface InspectFlags {
+  readonly log?: true;
+  readonly match?: string;
   readonly json?: true;
 }
 
@@ -38,6 +50,8 @@ export const inspectCommand = (): Command =>
       '<path>',
       'data directory of a cluster or of one node, backup, or RDB file; - reads standard input',
     )
+    .option('--log', 'list the index, time and commands of each entry in the log of a data directory')
+    .option('--match <pattern>', "with --log: only commands whose name or key matches, such as 'user:*'")
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -46,10 +60,71 @@ export const inspectCommand = (): Command =>
     .action(run);
 
 const run = async (path: string, flags: InspectFlags): Promise<void> => {
-  const isFile = isStandardInput(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
-  if (isFile) await inspectFile(path, flags);
+  if (flags.match !== undefined && !flags.log) throw new InvalidOperation('--match needs --log');
+  const stats = isStandardInput(path) ? null : statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new OperationFailed(`${path} does not exist`);
+  if (stats?.isDirectory() !== true) {
+    if (flags.log)
+      throw new InvalidOperation(`--log needs a data directory, and ${nameOfFile(path)} is none`);
+    await inspectFile(path, flags);
+    return;
+  }
+  const other = isDataDirectory(path) ? null : describeRedisFolder(path);
+  if (other !== null) throw new OperationFailed(`${path} is no data directory, but ${other}`);
+  if (flags.log) await listLog(path, flags);
   else inspectDirectory(path, flags);
 };
+
+/** Prints each entry as it is found, because a log can have millions. */
+async function listLog(directory: string, { match = '*', json }: InspectFlags): Promise<void> {
+  const { stdout } = process;
+  const log = HostLog.at(directory);
+  let count = 0;
+  if (json) stdout.write('{"entries":[');
+  for (const entry of searchLog(log, match)) {
+    const text = json
+      ? `${count === 0 ? '' : ','}\n${jsonFor(stdout, jsonOf(entry), 0)}`
+      : textFor(stdout, foundText(entry));
+    count++;
+    if (!stdout.write(text)) await once(stdout, 'drain');
+  }
+  const history = historyRanges(HostLog.at(directory));
+  if (json) stdout.write(`\n],"history":${JSON.stringify(history)}}\n`);
+  else printError(`${count === 1 ? '1 entry' : `${count} entries`} found; ${historyLine(history)}`);
+  if (log.wholeNodes.size === 0)
+    throw new OperationFailed(
+      'the log of no node can be read to its end: inspect without --log names the damage',
+    );
+}
+
+const jsonOf = (entry: FoundEntry): object => ({
+  ...entry,
+  time: localTime(entry.timeMs),
+  commands: entry.commands.map(words => words.map(textOfArgument)),
+});
+
+function foundText(entry: FoundEntry): string {
+  const { index, timeMs, database, otherCommands, isCommitted } = entry;
+  const head = `${index}  ${localTime(timeMs)}  ${database === 0 ? '' : `db ${database}  `}`;
+  const notes = [
+    ...(otherCommands === 0 ? [] : [`(and ${plainCount(otherCommands, 'other command')})`]),
+    ...(isCommitted ? [] : ['(not known to be committed)']),
+  ];
+  return [...entryLines(entry), ...notes].map(line => `${head}${line}\n`).join('');
+}
+
+const historyLine = (history: readonly HistoryRange[]): string => `history: ${rangesText(history)}`;
+
+/** Returns null if files cannot be read. The problems of the nodes then name the reason. */
+function historyIn(directory: string): readonly HistoryRange[] | null {
+  try {
+    return historyRanges(HostLog.at(directory));
+  } catch (error) {
+    if (error instanceof DiskError || error instanceof StorageError || error instanceof DataDirectoryError)
+      return null;
+    throw error;
+  }
+}
 
 /** Loads the file as `restore` does. So a file that passes can be restored here as one node, with the lines of the config that are printed. */
 const inspectFile = async (file: string, flags: InspectFlags): Promise<void> => {
@@ -82,12 +157,18 @@ const inspectFile = async (file: string, flags: InspectFlags): Promise<void> => 
 };
 
 const inspectDirectory = (directory: string, flags: InspectFlags): void => {
-  const other = isDataDirectory(directory) ? null : describeRedisFolder(directory);
-  if (other !== null) throw new OperationFailed(`${directory} is no data directory, but ${other}`);
   const data = inspectData(directory);
   const problems = problemsOf(data);
-  if (flags.json) printJson({ ...data, problems });
-  else print(textOf(data, problems));
+  const history = historyIn(directory);
+  if (flags.json) printJson({ ...data, history, problems });
+  else
+    print(
+      [
+        ...dataLines(data),
+        ...(history === null ? [] : [historyLine(history)]),
+        ...problemLines(problems),
+      ].join('\n'),
+    );
   if (problems.length > 0) process.exitCode = EXIT_FAILED;
 };
 
@@ -96,12 +177,12 @@ const problemLines = (problems: readonly string[]): readonly string[] =>
     ? ['no problems']
     : [`${plainCount(problems.length, 'problem')}:`, ...problems.map(text => `  ${text}`)];
 
-const textOf = ({ path, cluster, nodes }: InspectedData, problems: readonly string[]): string => {
+const dataLines = ({ path, cluster, nodes }: InspectedData): readonly string[] => {
   const head =
     cluster === null
       ? path
       : `${path}: cluster ${cluster.clusterId}, begun with ${plainCount(cluster.founders, 'node')}`;
-  return [head, ...nodes.flatMap(nodeLines), ...problemLines(problems)].join('\n');
+  return [head, ...nodes.flatMap(nodeLines)];
 };
 
 const nodeLines = ({ name, record, report }: InspectedNode): string[] => {

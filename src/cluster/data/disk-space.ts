@@ -5,9 +5,10 @@
  */
 import { readdirSync, type StatsFs, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isHistoryName } from '../../store/storage/disk/history-names.js';
 
 export interface DiskSpace {
-  /** Without the space that the file system reserves for root. */
+  /** Without the space that the file system reserves for root. The history gives way, so it counts as free. */
   readonly freeBytes: number;
   /** Size of the folders of current and former nodes, by name. */
   readonly folders: ReadonlyMap<string, number>;
@@ -17,10 +18,12 @@ export interface DiskSpace {
 export function diskSpaceOf(directory: string): DiskSpace | null {
   try {
     const names = readdirSync(directory).filter(name => /^node-\d/.test(name));
-    const folders = new Map(names.sort().map(name => [name, folderBytes(join(directory, name))]));
+    const sizes = names.sort().map(name => ({ name, ...folderBytes(join(directory, name)) }));
+    const folders = new Map(sizes.map(({ name, dataBytes }) => [name, dataBytes]));
+    const historyBytes = sizes.reduce((total, size) => total + size.historyBytes, 0);
     // This comes last, so that a folder that has just been deleted counts as free space.
     const freeBytes = freeBytesAt(directory);
-    return freeBytes === null ? null : { freeBytes, folders };
+    return freeBytes === null ? null : { freeBytes: freeBytes + historyBytes, folders };
   } catch {
     return null;
   }
@@ -42,13 +45,15 @@ export const freeBytesOf = ({ blocks, bavail, bsize, frsize }: BlockCounts): num
   blocks === 0 ? null : bavail * (frsize || bsize);
 
 /** Nodes and operators delete files meanwhile. */
-function folderBytes(folder: string): number {
+function folderBytes(folder: string): { dataBytes: number; historyBytes: number } {
+  const sizes = { dataBytes: 0, historyBytes: 0 };
   try {
-    const sizes = readdirSync(folder).map(
-      name => statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0,
-    );
-    return sizes.reduce((total, size) => total + size, 0);
+    for (const name of readdirSync(folder)) {
+      const bytes = statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0;
+      sizes[isHistoryName(name) ? 'historyBytes' : 'dataBytes'] += bytes;
+    }
+    return sizes;
   } catch {
-    return 0;
+    return { dataBytes: 0, historyBytes: 0 };
   }
 }

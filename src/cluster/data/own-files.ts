@@ -13,7 +13,8 @@ interface Layout {
 }
 
 const NODE: Layout = {
-  files: /^(meta|synced|undelivered|unconfirmed|state-hashes|wal-\d+|snapshot-(\d+|own|received))(\.|$)/,
+  files:
+    /^(meta|synced|undelivered|unconfirmed|state-hashes|wal-\d+|snapshot-(\d+|own|received)|history-[a-z]+-\d+)(\.|$)/,
   folders: [],
 };
 

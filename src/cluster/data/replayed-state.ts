@@ -1,5 +1,5 @@
 /**
- * Replays the log of a stopped cluster in a thread that has the stack and the heap of a node. So an entry that a node can apply succeeds here, and
+ * Replays the log of a data directory in a thread that has the stack and the heap of a node. So an entry that a node can apply succeeds here, and
  * an entry that exhausts the memory of a node fails here.
  *
  * @module
@@ -8,11 +8,14 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { THREAD_FLAGS } from '../../base/system/thread-flags.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
+import { encodeTimeTick } from '../../store/kv/batch/batch.js';
+import type { StateMachine } from '../../store/kv/state-machine.js';
 import { THREAD_STACK_MB } from '../../store/lua/machine.js';
 import { planMemory } from '../common/threads/memory-plan.js';
 import { DataDirectory } from './data-directory.js';
+import { APPLYING, isUndo, type StoredState } from './replay.js';
 import { entryLines, type StoredEntry, storedEntry } from './stored-entry.js';
-import { APPLYING, type StoredState, storedState } from './stored-state.js';
+import { storedState } from './stored-state.js';
 
 const ENTRY = new URL('../../../workers/replay.js', import.meta.url);
 /** Share of the process's memory at which the replay stops. The system would otherwise kill the process before it names the entry. */
@@ -32,6 +35,10 @@ export interface ReplayedState extends Omit<StoredState, 'machine'> {
     readonly index: number;
     readonly term: number;
     readonly keys: number;
+    /** Number of those keys whose TTL has ended by now. */
+    readonly expiredKeys: number;
+    /** Unix time of the last batch. */
+    readonly timeMs: number;
     /** The snapshot of the state. */
     readonly parts: readonly Uint8Array[];
   };
@@ -78,7 +85,8 @@ export async function replayedState(...[path, options]: ReplayTask): Promise<Rep
     await worker.terminate();
     const culprit = culpritOf(applying, error);
     if (culprit === null) throw error;
-    throw new EntryCrashes(storedEntry(path, applying[APPLYING.node] ?? 0, culprit.index), culprit.cause);
+    const node = isUndo(options ?? {}) ? null : (applying[APPLYING.node] ?? 0);
+    throw new EntryCrashes(storedEntry(path, node, culprit.index), culprit.cause);
   } finally {
     clearInterval(watch);
   }
@@ -109,5 +117,14 @@ export function replayHere(task: ReplayTask): ReplayedState {
   const cursor = machine.beginSnapshot();
   for (let part = cursor.next(SLICE_BYTES); part !== null; part = cursor.next(SLICE_BYTES)) parts.push(part);
   const { level, lastApplied: index, lastTerm: term, keyCount: keys } = machine;
-  return { ...facts, state: { level, index, term, keys, parts } };
+  const timeMs = machine.logTimeMs - machine.aheadMs;
+  expireKeys(machine);
+  const expiredKeys = Math.max(0, keys - machine.keyCount);
+  return { ...facts, state: { level, index, term, keys, expiredKeys, timeMs, parts } };
+}
+
+function expireKeys(machine: StateMachine): void {
+  const tick = encodeTimeTick(Date.now() + machine.aheadMs, machine.level);
+  do machine.apply(machine.lastApplied + 1, machine.lastTerm, tick);
+  while (machine.hasExpiredKeys);
 }

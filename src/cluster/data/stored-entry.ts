@@ -1,16 +1,22 @@
 /**
- * Reads the commands of one entry from the log of a stopped node, without executing them.
+ * Reads the commands of entries from the log of a host, without executing them.
  *
  * @module
  */
+import { bytesOfText, printBytes, textOfBytes } from '../../base/stored-text.js';
 import { excerpt } from '../../base/text/found.js';
+import { readHeader } from '../../store/kv/batch/batch.js';
 import { isWellFormed } from '../../store/kv/batch/batch-check.js';
 import { BatchParts, PART, partOf } from '../../store/kv/batch/batch-parts.js';
 import { commandOfOpcode } from '../../store/kv/commands/all-commands.js';
+import { WAIT_OPCODES } from '../../store/kv/commands/log-commands.js';
 import { visitCommands } from '../../store/kv/describe-batch.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
+import { keysOf } from '../../store/kv/execution/command.js';
+import { globMatcher } from '../../store/kv/glob.js';
+import type { Entry } from '../../store/storage/model.js';
 import { DataDirectory } from './data-directory.js';
-import { openReadOnly } from './stored-state.js';
+import { HostLog } from './host-log.js';
+import { timeline } from './log-timeline.js';
 
 export interface StoredEntry {
   readonly index: number;
@@ -18,51 +24,86 @@ export interface StoredEntry {
   readonly commands: readonly (readonly string[])[] | null;
 }
 
+export interface FoundEntry extends StoredEntry {
+  readonly timeMs: number;
+  readonly database: number;
+  /** The commands that match. */
+  readonly commands: readonly (readonly string[])[];
+  /** Number of further commands of clients in the entry. */
+  readonly otherCommands: number;
+  readonly isCommitted: boolean;
+}
+
 /** Maximum number of characters of an argument in a message. */
 const MAX_SHOWN = 200;
+/** Position of the blocking command's opcode among the arguments of `log.wait`. */
+const WAITING_COMMAND_AT = 5;
 
-/** Returns the entry at `index`, which must be in the log of the node. */
-export function storedEntry(path: string, node: number, index: number): StoredEntry {
-  const directory = DataDirectory.salvaged(path);
-  const record = directory.nodes.find(each => each.node === node);
-  if (record === undefined) return { index, commands: null };
-  const storage = openReadOnly(directory, record);
-  try {
-    const batch = batchAt(storage, index);
-    if (batch === null) return { index, commands: null };
-    const commands: (readonly string[])[] = [];
-    if (isWellFormed(batch)) {
-      visitCommands(batch, (opcode, args) =>
-        commands.push([commandOfOpcode(opcode)?.name ?? `opcode ${opcode}`, ...args]),
-      );
+/** @param node node whose log has the entry; null: any node */
+export function storedEntry(path: string, node: number | null, index: number): StoredEntry {
+  const log = HostLog.of(DataDirectory.salvaged(path), each => each === (node ?? each));
+  const batchAfter = (start: number): Uint8Array | null => {
+    const parts = new BatchParts();
+    for (const { entry } of log.entries({ index: start, term: 0 })) {
+      const batch = batchOf(entry, parts);
+      if (entry.index >= index) return entry.index === index ? batch : null;
     }
-    return { index, commands };
-  } finally {
-    storage.close();
+    return null;
+  };
+  // The first part of a large batch can stand anywhere before its last part.
+  const batch = batchAfter(index - 1) ?? batchAfter(0);
+  if (batch === null) return { index, commands: null };
+  const commands: (readonly string[])[] = [];
+  if (isWellFormed(batch)) visitCommands(batch, (opcode, args) => commands.push([nameOf(opcode), ...args]));
+  return { index, commands };
+}
+
+/** Yields the entries with a command whose name, or one of whose keys, matches the glob pattern. It leaves out the nodes' own records. */
+export function* searchLog(log: HostLog, pattern: string): Generator<FoundEntry, void> {
+  const matchesKey = globMatcher(bytesOfText(pattern));
+  const matchesName = globMatcher(pattern.toLowerCase());
+  const parts = new BatchParts();
+  for (const { entry, timeMs, isCommitted } of timeline(log)) {
+    const batch = batchOf(entry, parts);
+    if (batch === null || timeMs === null || !isWellFormed(batch)) continue;
+    const commands: (readonly string[])[] = [];
+    let otherCommands = 0;
+    const visit = (opcode: number, args: readonly string[]): void => {
+      const name = nameOf(opcode);
+      const command = commandOfOpcode(opcode);
+      if (opcode === WAIT_OPCODES.wait)
+        visit(Number(args[WAITING_COMMAND_AT]), args.slice(WAITING_COMMAND_AT + 1));
+      if (name.startsWith('log.')) return;
+      if (matchesName(name) || (command !== undefined && keysOf(command, args).some(matchesKey)))
+        commands.push([name, ...args]);
+      else otherCommands++;
+    };
+    visitCommands(batch, visit);
+    if (commands.length === 0) continue;
+    const { database } = readHeader(batch);
+    yield { index: entry.index, timeMs, database, commands, otherCommands, isCommitted };
   }
 }
 
 /** Returns one line for each command of the entry. */
 export const entryLines = ({ commands }: StoredEntry): readonly string[] =>
-  commands?.map(([name = '', ...args]) =>
-    [name.toUpperCase(), ...args.map(text => excerpt(text, MAX_SHOWN))].join(' '),
-  ) ?? ['a part of a large batch, whose commands cannot be listed'];
+  commands?.map(([name = '', ...args]) => [name.toUpperCase(), ...args.map(wordOf)].join(' ')) ?? [
+    'a part of a large batch, whose commands cannot be listed',
+  ];
 
-/** Returns the batch that the entry executes. A large batch is joined from its parts, between which other entries can stand. */
-function batchAt(storage: NodeStorage, index: number): Uint8Array | null {
-  const dataAt = (at: number): Uint8Array => {
-    const [entry] = storage.entries(at, at + 1, Number.POSITIVE_INFINITY);
-    return entry?.type === 'normal' ? entry.data : new Uint8Array();
-  };
-  const partIn = (data: Uint8Array): number => (isWellFormed(data) ? partOf(data) : PART.none);
-  const own = dataAt(index);
-  if (partIn(own) === PART.none) return own;
-  const parts: Uint8Array[] = [];
-  for (let at = index; at >= storage.firstIndex(); at--) {
-    const data = dataAt(at);
-    if (partIn(data) !== PART.none) parts.push(data);
-    if (partIn(data) === PART.first) break;
-  }
-  const joined = new BatchParts();
-  return parts.reverse().reduce<Uint8Array | null>((_, part) => joined.add(0, part), null);
+/** Returns stored bytes as text. Bytes that are no UTF-8 become escapes. */
+export const textOfArgument = (bytes: string): string => textOfBytes(bytes) ?? printBytes(bytes);
+
+function wordOf(bytes: string): string {
+  const word = bytes === '' ? '' : excerpt(textOfArgument(bytes), MAX_SHOWN);
+  return bytes === '' || /[ "]/.test(bytes.slice(0, MAX_SHOWN)) ? `"${word.replace(/\\?"/g, '\\"')}"` : word;
+}
+
+const nameOf = (opcode: number): string => commandOfOpcode(opcode)?.name ?? `opcode ${opcode}`;
+
+/** Returns the batch that the entry executes, or null for a part that completes no batch. Call this for each entry in order. */
+function batchOf({ type, term, data }: Entry, parts: BatchParts): Uint8Array | null {
+  parts.termIs(term);
+  if (type !== 'normal') return new Uint8Array();
+  return partOf(data) !== PART.none && isWellFormed(data) ? parts.add(term, data) : data;
 }

@@ -32,6 +32,8 @@ import { WatchedDisk } from './watched-disk.js';
 
 /** Minimum time between two checks that the files still exist. */
 const LOOK_INTERVAL_MS = 250;
+/** Minimum time between two checks of the history's age and size. */
+const TRIM_INTERVAL_MS = 10_000;
 
 export interface NodeDisk {
   readonly disk: Disk;
@@ -39,7 +41,7 @@ export interface NodeDisk {
   setFault(fault: DiskFault): void;
   /** Whether the node's files were deleted, moved, replaced or truncated. The disk then rejects writes like a full one, until the files are back. */
   readonly lacksFiles: boolean;
-  /** Updates `lacksFiles` if a check is due. */
+  /** Updates `lacksFiles`, and trims the history, if a check is due. */
   look(): void;
   /** Sets how real files are synced, starting with the next sync. */
   setSyncMode(mode: SyncMode): void;
@@ -53,7 +55,7 @@ export interface NodeDisk {
  * @param activity shows other threads that the node waits for its log
  */
 export function openNodeDisk(
-  spec: DiskSpec | { readonly kind: 'given'; readonly disk: Disk },
+  spec: (DiskSpec & { readonly historyBytes?: number }) | { readonly kind: 'given'; readonly disk: Disk },
   random: Random,
   onFileChange: (change: SharedFileChange) => void,
   time: Pick<ClusterTime, 'later' | 'runningMs'> = MACHINE_TIME,
@@ -62,7 +64,7 @@ export function openNodeDisk(
 ): NodeDisk {
   const openBare = (): Disk => {
     if (spec.kind === 'given') return spec.disk;
-    if (spec.kind === 'real') return new WatchedDisk(spec.directory);
+    if (spec.kind === 'real') return new WatchedDisk(spec.directory, spec.historyBytes ?? 0);
     const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
     const onChange = (change: SharedFileChange): void => {
       noteSharedFile(change);
@@ -82,6 +84,7 @@ export function openNodeDisk(
   let given: DiskFault | null = null;
   let lacksFiles = false;
   let lookedAtMs = Number.NEGATIVE_INFINITY;
+  let trimmedAtMs = Number.NEGATIVE_INFINITY;
   const applyFault = (): void => {
     const fault = lacksFiles ? ({ kind: 'full' } as const) : (given ?? { kind: 'ok' });
     faulty.setFault(fault.kind === 'slow' ? { kind: 'slow', ms: fault.delayMs } : fault);
@@ -93,6 +96,10 @@ export function openNodeDisk(
     look: () => {
       if (!(bare instanceof WatchedDisk) || time.runningMs() - lookedAtMs < LOOK_INTERVAL_MS) return;
       lookedAtMs = time.runningMs();
+      if (lookedAtMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
+        trimmedAtMs = lookedAtMs;
+        bare.trimHistory();
+      }
       if (bare.lacksFiles() === lacksFiles) return;
       lacksFiles = !lacksFiles;
       applyFault();
@@ -143,8 +150,8 @@ class MeasuredDisk implements Disk {
     this.#disk.rename(from, to);
   }
 
-  remove(name: string): void {
-    this.#disk.remove(name);
+  remove(name: string, isHistory?: boolean): void {
+    this.#disk.remove(name, isHistory);
   }
 
   syncDirectory(): void {
@@ -243,9 +250,9 @@ class KillableDisk implements Disk {
     this.#disk.rename(from, to);
   }
 
-  remove(name: string): void {
+  remove(name: string, isHistory?: boolean): void {
     this.#check(name);
-    this.#disk.remove(name);
+    this.#disk.remove(name, isHistory);
   }
 
   syncDirectory(): void {

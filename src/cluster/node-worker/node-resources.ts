@@ -58,7 +58,9 @@ function recover(place: NodePlace, trace: TraceFile | null): Recovered {
   const { spec, flags, time, rig } = place;
   const diskRandom = new Random(deriveSeed(spec.seed, spec.incarnation));
   const disk = openNodeDisk(
-    rig === undefined ? spec.disk : { kind: 'given', disk: rig.disk },
+    rig === undefined
+      ? { ...spec.disk, historyBytes: spec.config.historyMb * 2 ** 20 }
+      : { kind: 'given', disk: rig.disk },
     diskRandom,
     change => place.emit({ kind: 'file', change }),
     time,

@@ -8,8 +8,8 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf } from '../../base/text/errors.js';
 import { DiskError, type DiskFile, type FileUse, ForwardingFile } from '../../store/storage/disk/disk.js';
-import { RealDisk } from '../../store/storage/disk/real-disk.js';
 import { CLUSTER_FILE } from '../data/cluster-file.js';
+import { HistoryDisk } from '../data/history-disk.js';
 
 /** A file as the node has left it. */
 interface Expected {
@@ -19,7 +19,7 @@ interface Expected {
   isTruncated: boolean;
 }
 
-export class WatchedDisk extends RealDisk {
+export class WatchedDisk extends HistoryDisk {
   /** Files that the node has used and not removed, by name. */
   readonly #files = new Map<string, Expected>();
   readonly #inode = statSync(this.directory).ino;
@@ -43,9 +43,9 @@ export class WatchedDisk extends RealDisk {
     this.#files.set(to, expected);
   }
 
-  override remove(name: string): void {
+  override remove(name: string, isHistory?: boolean): void {
     this.#files.delete(name);
-    super.remove(name);
+    super.remove(name, isHistory);
   }
 
   /** Whether the path no longer leads to this directory, or one of the files is not as the node has left it. */

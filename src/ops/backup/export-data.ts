@@ -1,40 +1,40 @@
 /**
- * Creates a backup from the data directory of a stopped cluster, even if only some of its nodes are left. The files in
- * the directory do not change.
+ * Creates a backup from a data directory, even if only some of its nodes are left. The files in the directory do not change.
  *
  * @module
  */
 
 import { codeOf } from '../../base/text/errors.js';
 import { DirectoryLock, DirectoryUnusable } from '../../cluster/data/directory-lock.js';
+import { isUndo, type ReplayOptions, type StoredState } from '../../cluster/data/replay.js';
 import { replayedState } from '../../cluster/data/replayed-state.js';
 import { type StoredEntry, storedEntry } from '../../cluster/data/stored-entry.js';
-import type { StoredState } from '../../cluster/data/stored-state.js';
 import { type BackupDescription, BackupFileWriter } from './backup-file.js';
 
 export interface ExportedData extends Omit<StoredState, 'machine'> {
   readonly backup: BackupDescription;
   readonly keys: number;
+  /** Number of those keys whose TTL has ended by now. */
+  readonly expiredKeys: number;
+  /** Unix time of the last batch in the backup. */
+  readonly timeMs: number;
   /** The entries whose commands were not executed. */
   readonly skipped: readonly StoredEntry[];
 }
 
 /**
- * Writes the complete state of the newest node in the directory to `file`.
- * @param skip indexes of entries whose commands are not executed
- * @param isChecked whether the state must have the hashes that the nodes have stored
+ * Writes the state in the directory to `file`. The host must be stopped, except for an undo.
  * @throws EntryCrashes, StateDiffers, DirectoryLocked, DirectoryUnusable, DataDirectoryError, NothingStored, BackupFileError
  */
 export async function exportData(
   directory: string,
   file: string,
-  skip: readonly number[] = [],
-  isChecked = true,
+  options: Pick<ReplayOptions, 'skip' | 'before' | 'isChecked'> = { isChecked: true },
 ): Promise<ExportedData> {
-  const lock = await lockUnlessReadOnly(directory);
+  const lock = isUndo(options) ? null : await lockUnlessReadOnly(directory);
   try {
-    const { state, ...facts } = await replayedState(directory, { skip, isChecked });
-    const skipped = skip.map(index => storedEntry(directory, facts.node, index));
+    const { state, ...facts } = await replayedState(directory, options);
+    const skipped = (options.skip ?? []).map(index => storedEntry(directory, null, index));
     const backup: BackupDescription = {
       level: state.level,
       clusterId: facts.clusterId,
@@ -52,7 +52,8 @@ export async function exportData(
       writer.abort();
       throw error;
     }
-    return { ...facts, backup, keys: state.keys, skipped };
+    const { keys, expiredKeys, timeMs } = state;
+    return { ...facts, backup, keys, expiredKeys, timeMs, skipped };
   } finally {
     lock?.release();
   }

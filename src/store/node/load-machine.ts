@@ -21,7 +21,7 @@ shrinkable(size => {
  * @param level level that the cluster is known to have reached
  * @throws StorageError `snapshot-damaged`, KvError `snapshot-corrupt`, `snapshot-format`
  */
-export function loadMachine(storage: NodeStorage, level = NEWEST_LEVEL): StateMachine {
+export function loadMachine(storage: Pick<NodeStorage, 'openSnapshot'>, level = NEWEST_LEVEL): StateMachine {
   const state = new AppliedState();
   state.level = level;
   const machine = new StateMachine(state);

@@ -5,6 +5,7 @@
  */
 
 import { type Disk, readWholeFile } from './disk/disk.js';
+import { isHistoryName } from './disk/history-names.js';
 import { decodeHardState, entryIndex, entryTerm, entryTypeOf } from './log-record.js';
 import { type Meta, MetaFile, startCountOf } from './meta-file.js';
 import type { HardState, Snapshot } from './model.js';
@@ -84,7 +85,7 @@ export function inspectDirectory(disk: Disk): DirectoryReport {
     .filter(name => snapshotIndex(name) !== null)
     .map(name => inspectSnapshot(disk, name, problems));
   const known = new Set(['meta', SYNCED_FILE, ...[...segments, ...snapshots].map(report => report.file)]);
-  const otherFiles = names.filter(name => !known.has(name));
+  const otherFiles = names.filter(name => !known.has(name) && !isHistoryName(name));
   return { meta, segments, snapshots, hardState, otherFiles, problems };
 }
 

@@ -62,7 +62,7 @@ export class SegmentFiles {
       const isNewest = this.#headers.length === 1;
       if (isNewest || logIndex.lastIndexUpTo(oldest.sequence) > index) break;
       this.close();
-      this.#disk.remove(segmentName(oldest.sequence));
+      this.#disk.remove(segmentName(oldest.sequence), true);
       this.#headers.shift();
       removed = true;
     }

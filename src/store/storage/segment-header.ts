@@ -92,6 +92,12 @@ export function decodeSegmentHeader(bytes: Uint8Array, file: string): SegmentHea
   };
 }
 
+/** Returns the first index in a whole header of any format, or null if the header does not match its checksum. */
+export function firstIndexIn(header: Uint8Array): number | null {
+  const view = new DataView(header.buffer, header.byteOffset, SEGMENT_HEADER_BYTES);
+  return checksum(header.subarray(0, 124)) === view.getUint32(124, true) ? getUint53(view, 24) : null;
+}
+
 /** Rejects a file that belongs to another cluster or member. */
 export function checkOwner(
   found: { readonly clusterId: string; readonly raftId: number },

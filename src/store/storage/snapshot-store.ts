@@ -12,7 +12,7 @@ import { type SnapshotOffer, SnapshotReceiver } from './snapshot-receiver.js';
 import { type RecoveryReport, StorageError } from './storage-error.js';
 
 const OWN_TEMPORARY = 'snapshot-own.tmp';
-const RECEIVED_TEMPORARY = 'snapshot-received.tmp';
+export const RECEIVED_TEMPORARY = 'snapshot-received.tmp';
 
 export interface FoundSnapshots {
   /** Newest intact snapshot. */
@@ -103,7 +103,7 @@ export class SnapshotStore {
     const newest = this.#newest?.index ?? 0;
     const old = this.#disk.list().filter(name => (snapshotIndex(name) ?? newest) < newest);
     try {
-      for (const name of old) this.#disk.remove(name);
+      for (const name of old) this.#disk.remove(name, true);
       if (old.length > 0) this.#disk.syncDirectory();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;

@@ -1,8 +1,8 @@
 /** @module Replaces the thread of a replay, so that a test decides how the thread ends. */
 import { EventEmitter } from 'node:events';
 import threads, { type WorkerOptions } from 'node:worker_threads';
+import { APPLYING } from '../../../src/cluster/data/replay.js';
 import type { ReplayTask } from '../../../src/cluster/data/replayed-state.js';
-import { APPLYING } from '../../../src/cluster/data/stored-state.js';
 import { patch } from './patches.js';
 
 export type Progress = Partial<Record<Exclude<keyof typeof APPLYING, 'length'>, number>>;

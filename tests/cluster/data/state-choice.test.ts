@@ -2,7 +2,8 @@
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { type ReplayOptions, storedState } from '../../../src/cluster/data/stored-state.js';
+import type { ReplayOptions } from '../../../src/cluster/data/replay.js';
+import { storedState } from '../../../src/cluster/data/stored-state.js';
 import { folderForEach } from './patches.js';
 import {
   change,

@@ -167,6 +167,14 @@ export function flagBitsOf(data: Uint8Array): number {
   return level < UNIX_TIME_LEVEL ? FULL : FULL | STAMP_BITS;
 }
 
+/** Returns the header of a batch as a batch without records and without predecessors. */
+export function emptiedBatch(data: Uint8Array): Uint8Array {
+  const emptied = Uint8Array.from(data.subarray(0, BATCH_HEADER_BYTES));
+  viewOf(emptied).setUint32(COUNT_AT, 0, true);
+  emptied[PART_AT] = (data[PART_AT] ?? 0) & ~HAS_PREDECESSORS;
+  return emptied;
+}
+
 /** Returns a batch without commands. It advances log time, so that keys expire, and raises the cluster to its level. */
 export function encodeTimeTick(timeMs: number, level = NEWEST_LEVEL): Uint8Array {
   const data = new Uint8Array(BATCH_HEADER_BYTES);

@@ -165,6 +165,16 @@ export function readDeferred(input: ByteReader, windows: readonly OriginWindow[]
   for (const window of windows) if (window.origin === origin) window.highestDeferred = highestDeferred;
 }
 
+/** The header and the clock of a snapshot lie within its first bytes. */
+export const CLOCK_WITHIN_BYTES = 64 * 1024;
+
+/** Returns log time minus Unix time from the first `CLOCK_WITHIN_BYTES` of a snapshot. */
+export function aheadMsIn(start: Uint8Array): number {
+  const view = new DataView(start.buffer, start.byteOffset, start.byteLength);
+  const at = PREAMBLE_BYTES + RECORD_HEAD_BYTES + view.getUint32(PREAMBLE_BYTES + 1, true);
+  return start[at] === RECORD.clock ? view.getFloat64(at + RECORD_HEAD_BYTES, true) : 0;
+}
+
 export function writeClock(out: ByteWriter, aheadMs: number): void {
   writeRecord(out, RECORD.clock, () => out.f64(aheadMs));
 }

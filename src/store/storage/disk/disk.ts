@@ -75,7 +75,8 @@ export interface Disk {
   open(name: string, use: FileUse): DiskFile;
   /** Renames a file atomically and replaces `to` if it exists. */
   rename(from: string, to: string): void;
-  remove(name: string): void;
+  /** @param isHistory whether the file is an intact part of the past. A disk may keep such a file, but no longer lists it. */
+  remove(name: string, isHistory?: boolean): void;
   syncDirectory(): void;
 }
 

@@ -7,18 +7,19 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { closedError, type Disk, DiskError, type DiskFile, type SyncDone } from './disk.js';
+import { formerName, historyName } from './history-names.js';
 
 /** Content of one file: on the disk until it is changed, in memory afterwards. */
 class Content {
   readonly name: string;
-  /** Path of the real file, or null if it exists only in memory. */
-  readonly #path: string | null;
+  /** Paths at which the real file may be, in the order in which it moves. Empty if the file exists only in memory. */
+  readonly #paths: readonly string[];
   #changed: Uint8Array | null;
 
-  constructor(name: string, path: string | null) {
+  constructor(name: string, paths: readonly string[]) {
     this.name = name;
-    this.#path = path;
-    this.#changed = path === null ? new Uint8Array(0) : null;
+    this.#paths = paths;
+    this.#changed = paths.length === 0 ? new Uint8Array(0) : null;
   }
 
   get size(): number {
@@ -60,10 +61,18 @@ class Content {
     return bytes;
   }
 
+  #open([path = this.name, ...others]: readonly string[]): number {
+    try {
+      return openSync(path, 'r');
+    } catch (error) {
+      if (others.length === 0 || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      return this.#open(others);
+    }
+  }
+
   #withFile<T>(use: (descriptor: number) => T): T {
-    const path = this.#path ?? this.name;
     return attempt(this.name, () => {
-      const descriptor = openSync(path, 'r');
+      const descriptor = this.#open(this.#paths);
       try {
         return use(descriptor);
       } finally {
@@ -76,12 +85,18 @@ class Content {
 export class DryRunDisk implements Disk {
   readonly #files = new Map<string, Content>();
 
-  /** Lists the files once. @throws DiskError */
-  constructor(directory: string) {
+  /**
+   * Lists the files once.
+   * @param hasHistory whether the files of the history appear under their former names, also those that a running node moves there later
+   * @throws DiskError
+   */
+  constructor(directory: string, { hasHistory = false } = {}) {
     const path = resolve(directory);
     const found = attempt(path, () => readdirSync(path, { withFileTypes: true }));
-    for (const entry of found) {
-      if (entry.isFile()) this.#files.set(entry.name, new Content(entry.name, join(path, entry.name)));
+    for (const entry of found.filter(each => each.isFile())) {
+      const name = hasHistory ? formerName(entry.name) : entry.name;
+      const paths = (hasHistory ? [name, historyName(name)] : [name]).map(each => join(path, each));
+      this.#files.set(name, new Content(name, paths));
     }
   }
 
@@ -91,7 +106,7 @@ export class DryRunDisk implements Disk {
 
   create(name: string): DiskFile {
     if (this.#files.has(name)) throw new DiskError('already-exists', name, `${name} is there already`);
-    const content = new Content(name, null);
+    const content = new Content(name, []);
     this.#files.set(name, content);
     return fileOf(name, content);
   }

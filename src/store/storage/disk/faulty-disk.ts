@@ -98,9 +98,9 @@ export class FaultyDisk implements Disk {
     this.#inner.rename(from, to);
   }
 
-  remove(name: string): void {
+  remove(name: string, isHistory?: boolean): void {
     this.checkWorks(name);
-    this.#inner.remove(name);
+    this.#inner.remove(name, isHistory);
   }
 
   syncDirectory(): void {

@@ -206,7 +206,7 @@ const CODES: Readonly<Record<string, DiskErrorCode>> = {
 };
 
 /** Any other error is a bug. */
-const isOfSystem = (error: unknown): error is NodeJS.ErrnoException =>
+export const isOfSystem = (error: unknown): error is NodeJS.ErrnoException =>
   error instanceof Error && 'code' in error && !(error instanceof TypeError || error instanceof RangeError);
 
 /** After any error in a sync, the content of the file is unknown. */
