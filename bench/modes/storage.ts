@@ -15,6 +15,7 @@ import { scratchFolder } from '../scratch.js';
 import type { CatchUp } from '../storage/catch-up.js';
 import type { SnapshotMade } from '../storage/make-snapshot.js';
 import type { Recovery } from '../storage/recover.js';
+import type { UndoTimes } from '../storage/undo.js';
 
 const MILLION = 1_000_000;
 const LIMIT_MS = 180_000;
@@ -26,7 +27,7 @@ interface Promised {
   readonly what: string;
   readonly figure: number;
   readonly below: number;
-  readonly unit: 's' | 'MB' | 'ms';
+  readonly unit: 's' | 'MB' | 'ms' | 'times';
   readonly details: string;
 }
 
@@ -36,6 +37,7 @@ export async function benchStorage(flags: BenchFlags): Promise<void> {
     const rows = [
       ...measureLog(scratch.path),
       ...measureSnapshot(scratch.path),
+      ...measureUndo(scratch.path),
       measureReturn(scratch.path, flags.quick),
     ];
     const text = `${describeMachine()}\n\n${tableOf(rows)}`;
@@ -94,6 +96,25 @@ function measureSnapshot(folder: string): Promised[] {
       details: loading,
     },
   ];
+}
+
+/** Linear growth is 10 times. */
+function measureUndo(folder: string): Promised[] {
+  const timesOf = (entries: number): UndoTimes => {
+    const directory = join(folder, 'undo');
+    const times = measure<UndoTimes>('undo', directory, entries);
+    rmSync(directory, { recursive: true });
+    return times;
+  };
+  const [small, large] = [timesOf(MILLION / 10), timesOf(MILLION)];
+  const row = (command: string, field: keyof UndoTimes): Promised => ({
+    what: `processor time of \`${command}\`, from 100,000 to 1 million entries`,
+    figure: large[field] / small[field],
+    below: 13,
+    unit: 'times',
+    details: `${Math.round(small[field])} ms, ${Math.round(large[field])} ms`,
+  });
+  return [row('inspect --log --match', 'searchMs'), row('backup --before', 'beforeMs')];
 }
 
 function measureReturn(folder: string, quick: boolean): Promised {

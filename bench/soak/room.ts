@@ -4,8 +4,9 @@
  * @module
  */
 import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { connect, plain } from '../../src/base/client/index.js';
+import { isHistoryName } from '../../src/store/storage/disk/history-names.js';
 import { usageOf } from '../process-usage.js';
 import type { Served } from '../serve.js';
 
@@ -17,7 +18,7 @@ export interface Room {
   readonly heapMiB: number;
   readonly externalMiB: number;
   readonly descriptors: number;
-  /** Includes removed files that are still open. */
+  /** Includes removed files that are still open, but not the history, which grows to a limit of its own. */
   readonly diskMiB: number;
 }
 
@@ -27,9 +28,9 @@ export async function roomOf(served: Served): Promise<Room> {
     memory.reduce((total, fields) => total + (fields.get(name) ?? 0), 0) / MEBIBYTE;
   const names = readdirSync(served.dataDirectory, { recursive: true, encoding: 'utf8' });
   // A file can disappear while the folder is read.
-  const files = names.flatMap(
-    name => statSync(join(served.dataDirectory, name), { throwIfNoEntry: false }) ?? [],
-  );
+  const files = names
+    .filter(name => !isHistoryName(basename(name)))
+    .flatMap(name => statSync(join(served.dataDirectory, name), { throwIfNoEntry: false }) ?? []);
   const sizes = [...files.filter(file => file.isFile()).map(({ size }) => size), ...removedOpenFiles(served)];
   return {
     residentMiB: usageOf([served.pid]).residentBytes / MEBIBYTE,

@@ -15,9 +15,9 @@ export const SELF = raftIdOf(nodeIndex(0), 0);
 export const MEMBERS = { voters: [SELF], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
 export const TERM = 1;
 
-export const openNode = (path: string): NodeStorage =>
+export const openNode = (path: string, clusterId = 'bench'): NodeStorage =>
   NodeStorage.open(new RealDisk(path), {
-    clusterId: 'bench',
+    clusterId,
     node: 0,
     incarnation: 0,
     raftId: SELF,
@@ -33,8 +33,8 @@ export function setBatch(builder: BatchBuilder, key: string, value: string, sequ
 }
 
 /** Writes a log of `count` committed entries. Each entry sets one of `keys` keys to 100 bytes. */
-export function fillLog(path: string, count: number, keys: number): void {
-  const storage = openNode(path);
+export async function fillLog(path: string, count: number, keys: number, clusterId?: string): Promise<void> {
+  const storage = openNode(path, clusterId);
   const builder = new BatchBuilder();
   const value = 'x'.repeat(100);
   const step = 1_000;
@@ -49,9 +49,7 @@ export function fillLog(path: string, count: number, keys: number): void {
       };
     });
     const commit = first + entries.length - 1;
-    storage.append(entries, { term: TERM, vote: NONE, commit }, error => {
-      if (error !== null) throw error;
-    });
+    await settled(done => storage.append(entries, { term: TERM, vote: NONE, commit }, done));
   }
   storage.close();
 }

@@ -1,6 +1,6 @@
 /**
  * Runs one measurement of the storage as a separate process, so that its memory and CPU time can be measured:
- * `measure.js fill|recover|snapshot|catch-up DIRECTORY [COUNT]`. Prints one line of JSON.
+ * `measure.js fill|recover|snapshot|undo|catch-up DIRECTORY [COUNT]`. Prints one line of JSON.
  *
  * @module
  */
@@ -8,6 +8,7 @@ import { measureCatchUp } from './catch-up.js';
 import { fillLog } from './directory.js';
 import { makeSnapshot } from './make-snapshot.js';
 import { recover } from './recover.js';
+import { measureUndo } from './undo.js';
 
 /** Ratio of log entries to keys. */
 const ENTRIES_PER_KEY = 10;
@@ -20,12 +21,13 @@ const CATCH_UP = {
 } as const;
 
 const MEASUREMENTS: Readonly<Record<string, (directory: string, count: number) => unknown>> = {
-  fill: (directory, count) => {
-    fillLog(directory, count, count / ENTRIES_PER_KEY);
+  fill: async (directory, count) => {
+    await fillLog(directory, count, count / ENTRIES_PER_KEY);
     return { entries: count };
   },
   recover: directory => recover(directory),
   snapshot: (directory, count) => makeSnapshot(directory, count),
+  undo: (directory, count) => measureUndo(directory, count, count / ENTRIES_PER_KEY),
   'catch-up': directory => measureCatchUp({ ...CATCH_UP, directory }),
 };
 

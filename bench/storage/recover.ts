@@ -39,7 +39,7 @@ const environment: Environment = {
   removed: () => {},
 };
 
-function processorMsSince(start: NodeJS.CpuUsage): number {
+export function processorMsSince(start: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(start);
   return (user + system) / 1000;
 }

@@ -147,7 +147,8 @@ const sectionOf = (heading: string): string => {
   return section;
 };
 
-const followed = new Set<string>();
+/** `undo.test.ts` runs the commands of the first section in this set. */
+const followed = new Set(['Undo a mistake']);
 
 /**
  * Runs the commands below a heading, each on the host that the comment above it names.

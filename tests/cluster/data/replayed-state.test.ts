@@ -55,7 +55,7 @@ async function blameAfter(cause: Error, progress: Progress): Promise<EntryCrashe
 test('the thread returns the facts of the state and its whole snapshot', () => {
   const { state, ...facts } = replayHere([folder.path, {}]);
   const { parts, ...position } = state;
-  assert.deepEqual(position, { level: NEWEST_LEVEL, index: 3, term: 4, keys: 2 });
+  assert.deepEqual(position, { level: NEWEST_LEVEL, index: 3, term: 4, keys: 2, expiredKeys: 0, timeMs: 0 });
   assert.deepEqual(facts, {
     clusterId: directory.clusterId,
     level: NEWEST_LEVEL,
