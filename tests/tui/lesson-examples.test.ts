@@ -8,7 +8,7 @@ import { LiveScreen } from './live-screen.js';
 /** Longer than the timeouts of requests and elections in the examples. */
 const READING_MS = 2_500;
 
-for (const play of plays().filter(({ group }) => group === 'script')) {
+for (const play of plays().filter(({ group }) => group === 'script' || group === 'lesson')) {
   test(`${play.name} passes although the user reads each caption slowly`, async () => {
     const home = await startCluster({ nodes: 1, gateway: false });
     const screen = new LiveScreen(home, 80, 24);

@@ -44,8 +44,7 @@ test('any caption stays text, and leaves the nodes and the bottom line on the sc
   }
 });
 
-test('a say with a start time is a caption, and the comment of a loop explains its first command', () => {
-  assert.equal([...commentsOf('put a 1\nat 2s SAY "Late."').byLine], [[2, 'Late.']]);
+test('the comment of a loop explains its first command', () => {
   assert.equal(
     [...commentsOf('nodes 3\n# Count\nrepeat 2 # twice.\nincr n\nend').byLine],
     [[4, 'Count twice.']],

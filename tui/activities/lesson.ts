@@ -7,7 +7,7 @@ import { isBlocking } from '../../src/cluster/chaos/language/commands/kv.js';
 import type { Speed } from '../../src/cluster/chaos/language/commands/time.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import { printWord } from '../../src/cluster/chaos/language/word.js';
-import { commentsOf, type ScriptComments } from '../../src/cluster/chaos/script/comments.js';
+import { commentsOf } from '../../src/cluster/chaos/script/comments.js';
 import type { ScriptCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
 import type { ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
 import { commandsIn, type Script } from '../../src/cluster/chaos/script/script.js';
@@ -35,7 +35,7 @@ export class Lesson {
   /** The time for which the script has stood still. */
   waitedMs = 0;
   readonly #options: LessonOptions;
-  readonly #comments: ScriptComments;
+  readonly #introduction: string;
   /** Stopped clocks catch up with a log entry, which changes the logs. So they stop only for a script that needs them. */
   readonly #stoppedClocks: NonNullable<Speed['clocks']>;
   /** The clocks of the script's last `speed` command. */
@@ -49,7 +49,7 @@ export class Lesson {
   constructor(options: LessonOptions) {
     this.#options = options;
     const { source, statements } = options.script;
-    this.#comments = commentsOf(source);
+    this.#introduction = commentsOf(source).head;
     const setsTtl = commandsIn(statements).some(
       ({ action, text }) => action.kind !== 'say' && TTL_WORD.test(text),
     );
@@ -58,20 +58,19 @@ export class Lesson {
 
   /** Whether the caption box has something to show. */
   get hasText(): boolean {
-    return this.#comments.head !== '' || this.#caption !== '';
+    return this.#introduction !== '' || this.#caption !== '';
   }
 
   async introduce(): Promise<void> {
-    if (this.#comments.head === '') return;
+    if (this.#introduction === '') return;
     this.#show('acting');
     // The first picture would show nodes that are still loading.
     if (this.#options.isGuided) await this.#options.cluster.execute('wait until converged within 2s', 'tui');
     await this.#present('');
   }
 
-  /** Resolves when the line may run. A loop does not repeat the caption that is already on the screen. */
-  async beforeLine(line: number): Promise<void> {
-    const caption = this.#comments.byLine.get(line) ?? '';
+  /** Resolves when the script may continue. A loop does not repeat the caption that is already on the screen. */
+  async present(caption: string): Promise<void> {
     if (caption !== '' && caption !== this.#caption) await this.#present(caption);
   }
 
@@ -83,10 +82,9 @@ export class Lesson {
       this.#blockedClients.delete(action.condition.client);
   }
 
-  /** The last comment draws a conclusion, which holds only if the script has passed. */
-  end(hasPassed: boolean): void {
-    const { end } = this.#comments;
-    if (hasPassed && end !== '') this.#caption = end;
+  /** @param conclusion empty if the script has none, or has not passed */
+  async end(conclusion: string): Promise<void> {
+    this.#caption = conclusion || this.#caption;
     if (this.hasText) this.#show('ended');
   }
 
@@ -132,6 +130,6 @@ export class Lesson {
 
   #show(state: LessonView['state']): void {
     const { isGuided, show } = this.#options;
-    show({ introduction: this.#comments.head, caption: this.#caption, isGuided, state });
+    show({ introduction: this.#introduction, caption: this.#caption, isGuided, state });
   }
 }

@@ -38,8 +38,16 @@ export function ownPlays(): readonly Play[] {
   }
 }
 
-export const plays = (): readonly Play[] => [
-  { name: '', about: `The tour: all ${SCENES.length} scenes, one after the other`, group: 'tour' },
-  ...SCENES.map(({ name, title }) => ({ name, about: title, group: 'scene' as const })),
-  ...shippedScripts().map(({ name, about }) => ({ name, about, group: 'script' as const })),
-];
+/** The shipped scripts that are written for a class, the easiest first. */
+const LESSONS = ['why-pre-vote', 'snapshot-catch-up', 'figure-8'];
+
+export function plays(): readonly Play[] {
+  const scripts = shippedScripts();
+  const lessons = LESSONS.flatMap(lesson => scripts.filter(({ name }) => name === lesson));
+  return [
+    { name: '', about: `The tour: all ${SCENES.length} scenes, one after the other`, group: 'tour' },
+    ...SCENES.map(({ name, title }) => ({ name, about: title, group: 'scene' as const })),
+    ...lessons.map(script => ({ ...script, group: 'lesson' as const })),
+    ...scripts.filter(one => !lessons.includes(one)).map(script => ({ ...script, group: 'script' as const })),
+  ];
+}

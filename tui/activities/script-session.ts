@@ -14,7 +14,7 @@ import {
 import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
 import type { CommandResult, Sender } from '../../src/cluster/control/handle.js';
 import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.js';
-import { outcomeOf } from '../state/event-lines.js';
+import { keptText, outcomeOf } from '../state/event-lines.js';
 import type { Lesson } from './lesson.js';
 
 function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] {
@@ -96,6 +96,7 @@ export class ScriptSession {
     const startMs = now();
     const elapsedMs = (): number => now() - startMs;
     let at = -1;
+    let conclusion = '';
     const { signal } = this.#interruption;
     this.#show({});
     await lesson?.introduce();
@@ -112,15 +113,18 @@ export class ScriptSession {
         sleep: ms => delay(ms, undefined, { signal }).catch(() => {}),
         onBegin: line => {
           at = this.#view.steps.findIndex(step => step.line === line);
-          return lesson?.beforeLine(line);
+        },
+        onCaption: text => lesson?.present(text),
+        onConclusion: text => {
+          conclusion = text;
         },
         execute: async (command, sender) => {
+          // The caption box shows this text, so the events need not repeat it.
+          if (command.startsWith('say ')) return cluster.execute(command, sender);
           await this.#gate();
           if (this.#isStopped) return { kind: 'failed', text: 'stopped', code: 'stopped', isUndecided: true };
           this.#showStep(at, { state: 'running' }, elapsedMs());
           this.#isChanging = !ONLY_WAITS.test(command);
-          // The caption box shows this text, so the events need not repeat it.
-          if (command.startsWith('say ')) return cluster.execute(command, sender);
           return this.#options.execute(command, sender);
         },
         onStep: step => {
@@ -131,7 +135,9 @@ export class ScriptSession {
           const runs = (this.#view.steps[at]?.runs ?? 0) + 1;
           const state = result.kind === 'done' ? 'done' : 'failed';
           const answer =
-            step.action.kind === 'say' && state === 'done' ? '' : (result.text.split('\n', 1)[0] ?? '');
+            step.action.kind === 'say' && state === 'done'
+              ? ''
+              : keptText(result.text.split('\n', 1)[0] ?? '');
           const isUnknown = outcomeOf(result) === 'unknown';
           this.#showStep(at, { state, isUnknown, runs, elapsedMs: stepMs, answer }, elapsedMs());
         },
@@ -142,7 +148,7 @@ export class ScriptSession {
     this.verdict = report.verdict;
     const state = this.#isStopped ? 'stopped' : report.ok ? 'done' : 'failed';
     this.#show({ state, isPaused: false, elapsedMs: elapsedMs() });
-    lesson?.end(state === 'done');
+    await lesson?.end(state === 'done' ? conclusion : '');
     return this.#view;
   }
 

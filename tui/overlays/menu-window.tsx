@@ -15,6 +15,7 @@ const NAME_WIDTH = 24;
 const HEADS: Readonly<Record<Play['group'], string>> = {
   tour: '',
   scene: 'Scenes, each on five new nodes',
+  lesson: 'Lessons, each on a new cluster',
   script: 'Scripts, each on a new cluster',
   own: 'Scripts in this folder, each on a new cluster',
 };

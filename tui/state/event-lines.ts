@@ -163,6 +163,12 @@ export const MAX_EVENT_LINES = 1000;
 
 /** Maximum number of lines that are kept of one reply. Further lines are dropped. */
 const MAX_REPLY_LINES = 2000;
+/** More of a line than this never fits into the events or below the panels. */
+const MAX_KEPT_LENGTH = 4000;
+
+/** Returns the beginning of a line of a reply. Only the window of the reply has all of it. */
+export const keptText = (text: string): string =>
+  text.length > MAX_KEPT_LENGTH ? `${text.slice(0, MAX_KEPT_LENGTH)}…` : text;
 
 export const NO_EVENTS: EventLines = { lines: [], nextId: 1, seen: 0 };
 
@@ -172,7 +178,7 @@ function keep(lines: readonly EventLine[]): readonly EventLine[] {
 
 function oneLine(text: string): string {
   const [first = '', ...more] = text.split('\n');
-  return printable(first) + (more.length > 0 ? ` (+${count(more.length, 'line')})` : '');
+  return printable(keptText(first)) + (more.length > 0 ? ` (+${count(more.length, 'line')})` : '');
 }
 
 const SOURCE_NAMES: Readonly<Record<string, string>> = {
@@ -329,7 +335,9 @@ export function answerCommand(
   reply?: Reply,
 ): EventLines {
   const kept =
-    reply === undefined ? {} : { reply: { ...reply, lines: reply.lines.slice(0, MAX_REPLY_LINES) } };
+    reply === undefined
+      ? {}
+      : { reply: { ...reply, lines: reply.lines.slice(0, MAX_REPLY_LINES).map(keptText) } };
   const lines = events.lines.map(line =>
     line.id === id ? { ...line, outcome, answer: oneLine(answer), ...kept } : line,
   );

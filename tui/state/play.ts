@@ -9,7 +9,7 @@ export interface Play {
   /** Name as typed after `scene` or `run`; empty: the whole tour. */
   readonly name: string;
   readonly about: string;
-  readonly group: 'tour' | 'scene' | 'script' | 'own';
+  readonly group: 'tour' | 'scene' | 'lesson' | 'script' | 'own';
 }
 
 export function commandOf({ name, group }: Play): LocalCommand {
@@ -18,6 +18,7 @@ export function commandOf({ name, group }: Play): LocalCommand {
       return { kind: 'tour', scene: null };
     case 'scene':
       return { kind: 'tour', scene: name };
+    case 'lesson':
     case 'script':
     case 'own':
       return { kind: 'run', path: name, isGuided: true };

@@ -138,7 +138,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
       if (keeps !== undefined) lateReplies.push(reply);
       settings.onReply?.(reply);
     },
-    onBegin: line => trace?.begin(line),
+    ...trace?.listeners,
     onStep: async step => {
       if (keeps !== undefined) steps.push(step);
       onStep?.(step);

@@ -32,17 +32,14 @@ export async function playScript(
   machine: Machine,
 ): Promise<ScriptEnd> {
   const { control, plan } = machine;
-  const comments = commentsOf(file.text);
-  if (comments.head !== '') control.note({ code: 'caption', caption: comments.head });
+  const { head } = commentsOf(file.text);
+  if (head !== '') control.note({ code: 'caption', caption: head });
   await electFirstLeader(cluster, machine);
   const outcome = await runOnCluster(cluster, file, {
     seed: plan.seed,
     // A page has no files, so the interpreter itself answers `upload` and `record`.
     execute: cluster.execute,
-    onBegin: line => {
-      const caption = comments.byLine.get(line);
-      if (caption !== undefined) control.note({ code: 'caption', caption });
-    },
+    onCaption: caption => control.note({ code: 'caption', caption }),
     onStep: ({ action, result, command }) => {
       const isMet = result.kind === 'done' && result.hasFailed !== true;
       if (action.kind === 'expect')

@@ -8,7 +8,7 @@ import { wordsOf } from '../language/parse.js';
 export interface ScriptComments {
   /** The comment at the top of the file. */
   readonly head: string;
-  /** Captions by line number of the command, starting at 1. They come from `say` commands, or from the comments if the script has no `say`. */
+  /** The comments by line number of their command, starting at 1. */
   readonly byLine: ReadonlyMap<number, string>;
   /** The comment below the last command. */
   readonly end: string;
@@ -17,7 +17,6 @@ export interface ScriptComments {
 /** @throws CommandSyntaxError if the text cannot be split into words */
 export function commentsOf(text: string): ScriptComments {
   const byLine = new Map<number, string>();
-  const said = new Map<number, string>();
   let head: string | null = null;
   let above: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
@@ -36,22 +35,18 @@ export function commentsOf(text: string): ScriptComments {
       above = [];
     }
     if (end === 0) continue;
-    const isWord = (at: number, word: string): boolean => words[at]?.text.toLowerCase() === word;
     // `repeat` is no command, so its comment explains the first command of the loop.
-    if (isWord(0, 'repeat')) {
+    if (words[0]?.text.toLowerCase() === 'repeat') {
       above.push(comment);
       continue;
     }
-    const start = isWord(0, 'at') ? 2 : 0;
-    const caption = words[start + 1];
-    if (isWord(start, 'say') && caption !== undefined) said.set(index + 1, caption.text);
     const beside = [...above, comment].filter(part => part !== '').join(' ');
     if (beside !== '') byLine.set(index + 1, beside);
     above = [];
   }
   return {
     head: head ?? above.join(' '),
-    byLine: said.size > 0 ? said : byLine,
+    byLine,
     end: head === null ? '' : above.join(' '),
   };
 }

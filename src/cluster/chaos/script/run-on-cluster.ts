@@ -27,7 +27,9 @@ import { type StepNote, StepNotes } from './step-notes.js';
 export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
 
 export interface RunOptions
-  extends Partial<Pick<ScriptContext, 'signal' | 'sleep' | 'now' | 'onBegin' | 'onStep'>> {
+  extends Partial<
+    Pick<ScriptContext, 'signal' | 'sleep' | 'now' | 'onBegin' | 'onCaption' | 'onConclusion' | 'onStep'>
+  > {
   /** Replaces the initial seed of the script. */
   readonly seed?: number | undefined;
   /** Called after each fault and each repair, with the cluster at that moment. */
@@ -105,7 +107,7 @@ async function runWithClients(
   { path, script }: Pick<ScriptFile, 'path' | 'script'>,
   options: RunOptions,
 ): Promise<ScriptOutcome> {
-  const { seed, around = (_, execute) => execute() } = options;
+  const { seed, onCaption, onConclusion, around = (_, execute) => execute() } = options;
   const direct = scriptExecutor(cluster, path, clients.sender);
   const execute = (line: string) => options.execute?.(line, clients.sender) ?? direct(line);
   const withSeed = (command: string): string =>
@@ -138,6 +140,8 @@ async function runWithClients(
       currentLine = line;
       return options.onBegin?.(line);
     },
+    ...(onCaption !== undefined && { onCaption }),
+    ...(onConclusion !== undefined && { onConclusion }),
     onStep: async step => {
       history.add(step);
       ofSteps.add(step);

@@ -6,6 +6,7 @@
 import type { CommandResult } from '../../control/handle.js';
 import { type PlainAction, withoutTry } from '../language/command-table.js';
 import { print } from '../language/print.js';
+import { commentsOf } from './comments.js';
 import { type CommandStatement, commandsIn, type Script, type Statement } from './script.js';
 import { untilAbort } from './until-abort.js';
 
@@ -19,6 +20,10 @@ export interface ScriptContext {
   readonly now: () => number;
   /** Called before each command with its line number in the file. The command waits for the returned promise. */
   readonly onBegin?: (line: number) => void | Promise<void>;
+  /** Gets each `say`, or in a script without one each comment, with its names filled in. The script waits for the returned promise. */
+  readonly onCaption?: (text: string) => void | Promise<void>;
+  /** Gets the comment below the last command in the same way, if all lines have passed. */
+  readonly onConclusion?: (text: string) => void;
   /** Called after each command. The next command waits for the returned promise. */
   readonly onStep?: (step: ScriptStep) => void | Promise<void>;
 }
@@ -53,8 +58,12 @@ export interface ScriptReport {
 }
 
 export const runScript = async (script: Script, context: ScriptContext): Promise<ScriptReport> => {
-  const run = new ScriptRun(context);
+  const run = new ScriptRun(script, context);
   const failure = await run.block(script.statements);
+  if (failure === null && context.onConclusion !== undefined) {
+    const { end } = commentsOf(script.source);
+    if (end !== '') context.onConclusion(await run.filled(end));
+  }
   return {
     verdict: verdictOf(failure),
     ok: failure === null,
@@ -74,20 +83,34 @@ function verdictOf(failure: ScriptStep | null): ScriptReport['verdict'] {
   return result.kind === 'failed' && result.isUndecided === true ? 'UNDECIDED' : 'FAIL';
 }
 
+/** A server of an older version, or a line that has failed, returns no caption. */
+const captionIn = (result: CommandResult, written: string): string =>
+  result.kind === 'done' && typeof result.data === 'string' ? result.data : written;
+
 class ScriptRun {
   readonly reached = new Set<number>();
   steps = 0;
   expectations = 0;
   readonly #context: ScriptContext;
   readonly #startedAt: number;
+  /** The comments that serve as captions, by line. */
+  readonly #captions: ReadonlyMap<number, string> | null;
 
-  constructor(context: ScriptContext) {
+  constructor({ source, statements }: Script, context: ScriptContext) {
     this.#context = context;
+    const hasSay = commandsIn(statements).some(({ action }) => withoutTry(action).kind === 'say');
+    this.#captions = hasSay || context.onCaption === undefined ? null : commentsOf(source).byLine;
     this.#startedAt = context.now();
   }
 
   elapsedMs(): number {
     return this.#context.now() - this.#startedAt;
+  }
+
+  /** Only the interpreter knows the values of the names. */
+  async filled(text: string): Promise<string> {
+    if (!text.includes('$')) return text;
+    return captionIn(await this.#context.execute(print({ kind: 'say', text })), text);
   }
 
   /** Runs statements in order. Returns the step that failed, or null. */
@@ -110,12 +133,14 @@ class ScriptRun {
   }
 
   async #command(statement: CommandStatement, blockStartedAt: number): Promise<ScriptStep | null> {
-    const { now, sleep, execute, onBegin, onStep, signal } = this.#context;
+    const { now, sleep, execute, onBegin, onCaption, onStep, signal } = this.#context;
     const early = (statement.atMs ?? 0) - (now() - blockStartedAt);
     if (early > 0) await sleep(early);
     const { action, text: command } = statement;
     const ready = onBegin?.(statement.line);
     if (ready instanceof Promise) await ready;
+    const comment = this.#captions?.get(statement.line);
+    if (comment !== undefined) await onCaption?.(await this.filled(comment));
     const began = now();
     const result = await untilAbort(() => this.#perform(statement, () => execute(print(action))), signal);
     const step: ScriptStep = {
@@ -131,6 +156,8 @@ class ScriptRun {
     this.steps++;
     if (action.kind === 'expect' && result.kind === 'done') this.expectations++;
     await onStep?.(step);
+    if (step.action.kind === 'say' && result.kind === 'done')
+      await onCaption?.(captionIn(result, step.action.text));
     return result.kind === 'done' ? null : step;
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { storedText } from '../../../../base/display/text.js';
 import { count } from '../../../../base/text/count.js';
 import { printable } from '../../../../base/text/printable.js';
 import {
@@ -30,7 +31,7 @@ import { resolvePick, withRoles } from '../execution/resolve-nodes.js';
 import type { Caller } from '../execution/session-clients.js';
 import { quoteBytes, quoteText, words } from '../quote.js';
 import { printReplyOf, readOwner } from '../reply-condition.js';
-import { type NodePick, printPick, readPick } from '../selector.js';
+import { type NodePick, printPick, readPick, variableIn } from '../selector.js';
 import { type CommandSpec, command, OTHER } from './command-row.js';
 import { type RandomFaults, runRandomFaults, stopRandomFaults } from './run-random-faults.js';
 
@@ -171,6 +172,18 @@ const readName = (reader: ArgumentReader): string => {
   }
   return token.text;
 };
+
+/** Fills in each `$NAME` that `let` has set, also within a word. */
+function caption(text: string, context: ExecutionContext, { note }: Caller): CommandAnswer {
+  const { names } = context;
+  const filled = text.replace(/\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*\})/g, word => {
+    const name = variableIn(word) ?? '';
+    if (names.has(name)) return storedText(context.bytesOf({ name }));
+    note(`${word} stays in the caption, because no \`let\` has set it`);
+    return word;
+  });
+  return { text: printable(filled), data: filled };
+}
 
 export const SESSION_COMMANDS = {
   wait: command<WaitAction>({
@@ -342,12 +355,14 @@ export const SESSION_COMMANDS = {
   }),
   say: command<{ readonly kind: 'say'; readonly text: string }>({
     group: 'session',
-    forms: { TEXT: 'Shows a caption in the terminal UI, and on the page that `run --html` writes.' },
-    examples: ['say "n4 is elected, and writes another entry at the same place"'],
+    forms: {
+      TEXT: 'Shows a caption in the terminal UI, and on the page that `run --html` writes. Fills in each $NAME.',
+    },
+    examples: ['say "n$old has crashed"'],
     change: 'nothing',
     parse: reader => ({ kind: 'say', text: reader.text('a text in quotes') }),
     print: ({ text }) => words('say', quoteText(text)),
-    run: ({ text }) => ({ text: printable(text) }),
+    run: ({ text }, context, caller) => caption(text, context, caller),
     logs: { say: null },
     isRecorded: true,
   }),
