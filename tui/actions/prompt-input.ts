@@ -9,7 +9,8 @@ import { count, grouped } from '../../src/base/display/format.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
 import { type LocalParse, parseLocal } from '../prompt/local-commands.js';
 import { parseTest } from '../prompt/test-command.js';
-import { addCommand, answerCommand } from '../state/event-lines.js';
+import { sentCommand } from '../state/command-changes.js';
+import { addCommand, answerCommand, shownLine } from '../state/event-lines.js';
 import { actionOf } from '../state/jobs.js';
 import type { Look } from '../state/look.js';
 import { remember, searchBack, walk } from '../state/prompt/command-history.js';
@@ -77,8 +78,27 @@ function waitsForPrevious({ ranLineMs, jobs, status }: State, line: string, isPa
   return isPasted || (actionOf(previous)?.kind !== 'random' && parseTest(previous) === null);
 }
 
+/** Returns the question before a line that deletes all keys, unless these keys end with this program anyway. */
+function flushQuestion({ facts, status }: State, line: string): string | null {
+  if (facts.isReadOnly || (status?.durable === false && !facts.isAttached)) return null;
+  const name = sentCommand(actionOf(line));
+  if (name !== 'flushall' && name !== 'flushdb') return null;
+  const keys = name === 'flushall' ? 'all keys' : 'all keys of one database';
+  return `${shownLine(line)}: this deletes ${keys} in the cluster (${facts.store}). Do it?`;
+}
+
+/** Keeps input that has arrived together with a line while that line's question is open, so that none of its letters answers. */
+export const withRest = (state: State, text: string): State | null =>
+  state.mode.kind === 'confirm' && state.mode.rest !== undefined
+    ? { ...state, mode: { ...state.mode, rest: state.mode.rest + text } }
+    : null;
+
 /** Runs the line and leaves the command line. */
-function submit(state: State, around: Surroundings, isPasted = false): Transition {
+function submit(
+  state: State,
+  around: Surroundings,
+  source: 'keys' | 'paste' | 'settings' = 'keys',
+): Transition {
   const text = withoutColon(state.line.text.trim());
   const cleared = withLine(state, { ...EMPTY_LINE, killed: state.line.killed });
   if (state.isLineTooLong) {
@@ -94,7 +114,11 @@ function submit(state: State, around: Surroundings, isPasted = false): Transitio
   const next: State = { ...cleared, history, mode: { kind: 'panels' }, ranLineMs: around.nowMs };
   const local = parseLocal(text);
   if (local !== null) return submitLocal(next, text, local, around.nowMs);
-  const sent = sendUndoable(next, [text], around.nowMs, waitsForPrevious(state, text, isPasted));
+  const question = source === 'settings' ? null : flushQuestion(state, text);
+  const sent =
+    question === null
+      ? sendUndoable(next, [text], around.nowMs, waitsForPrevious(state, text, source !== 'keys'))
+      : only({ ...next, mode: { kind: 'confirm', question, lines: [text], rest: '' } });
   return isKept ? { ...sent, effects: [{ kind: 'remember', line: text }, ...sent.effects] } : sent;
 }
 
@@ -105,7 +129,7 @@ export function runLine(state: State, line: string, around: Surroundings, follow
     isLineTooLong: false,
     ranLineMs: follows ? around.nowMs : null,
   };
-  const ran = submit({ ...state, ...typed }, around, true);
+  const ran = submit({ ...state, ...typed }, around, 'settings');
   const mode = ran.state.mode.kind === 'panels' ? state.mode : ran.state.mode;
   const { line: edited, history, ranLineMs, isLineTooLong } = state;
   return {
@@ -279,11 +303,16 @@ export function pasteText(state: State, text: string, around: Surroundings): Tra
     const first = text.split(/[\r\n]/, 1)[0] ?? '';
     return setFilter(state, insert(state.mode.line, first));
   }
+  const held = withRest(state, text);
+  if (held !== null) return only(held);
   const [first = '', ...others] = text.split(/\r\n|\r|\n/);
   const opened: State = { ...state, mode: { kind: 'prompt' } };
   let step = only(withText(opened, first));
-  for (const line of others) {
-    const submitted = submit(step.state, around, true);
+  for (const [at, line] of others.entries()) {
+    const submitted = submit(step.state, around, 'paste');
+    const asking =
+      submitted.state.mode.kind === 'confirm' && withRest(submitted.state, others.slice(at).join('\n'));
+    if (asking) return { state: asking, effects: [...step.effects, ...submitted.effects] };
     const next = withText({ ...submitted.state, mode: { kind: 'prompt' } }, line);
     step = { state: next, effects: [...step.effects, ...submitted.effects] };
   }

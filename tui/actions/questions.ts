@@ -10,7 +10,8 @@ import { DATA } from '../../src/cluster/chaos/language/commands/command-row.js';
 import { userKeys } from '../../src/explain/view/status-facts.js';
 import { send, sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Transition, withEffect } from '../state/step.js';
+import { type ActionHandler, andThen, only, type Transition, withEffect } from '../state/step.js';
+import { pasteText } from './prompt-input.js';
 
 function ask(state: State, question: string, effect: 'quit'): Transition {
   return only({ ...state, mode: { kind: 'confirm', question, lines: [], effect } });
@@ -59,7 +60,12 @@ export const answerYes: ActionHandler = (state, _key, around) => {
   if (mode.effect === 'tour') return playTour(unasked(state), mode.scene);
   if (mode.effect === 'undo')
     return send({ ...unasked(state), undo: state.undo.slice(0, -1) }, mode.lines, around.nowMs);
-  return sendUndoable(unasked(state), mode.lines, around.nowMs);
+  const { lines, rest = '' } = mode;
+  // Pasted lines keep their order.
+  const sent = sendUndoable(unasked(state), lines, around.nowMs, mode.rest !== undefined);
+  return rest === ''
+    ? sent
+    : andThen(sent, at => pasteText({ ...at, ranLineMs: around.nowMs }, rest, around));
 };
 
 /** Handles a no. Pressing `q` again at the question whether to quit counts as yes. */

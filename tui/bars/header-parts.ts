@@ -65,9 +65,12 @@ function verdict({ state, theme }: View): Row {
   return [span(`${theme.glyphs.ok} ${compact(check.checked)} ops linearizable${undecided}`, 'good')];
 }
 
+/** A node that is cut off can have a higher term than the leader. */
+const termOf = ({ nodes, leader, term }: ClusterStatus): number => nodes[leader ?? -1]?.raft?.term ?? term;
+
 function inferredPart(view: View, status: ClusterStatus): Row {
   const leader = leaderPart(view, status, duration(runningMsSince(view.state, view.state.leaderSinceMs)));
-  return [span(`term ${status.term} `), ...leader, span(' (inferred)', 'dim')];
+  return [span(`term ${termOf(status)} `), ...leader, span(' (inferred)', 'dim')];
 }
 
 /** Returns the parts for nodes that report no Raft state. */
@@ -94,7 +97,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const since = duration(runningMsSince(state, state.leaderSinceMs));
   const leader = leaderPart(view, status, since);
   const block = blockOf(state);
-  const term = [span(`term ${status.term}`)];
+  const term = [span(`term ${termOf(status)}`)];
   const live = (text: string, style?: Span['style']): Row =>
     state.replay === null && state.tour === null ? [span(text, style)] : [];
   const perSecond = compact(status.writesPerSecond + status.readsPerSecond);

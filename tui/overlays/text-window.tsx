@@ -6,12 +6,14 @@ import { printable, wrap } from '../../src/base/display/text.js';
 import { useAppState } from '../hooks/use-app-state.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
 import { windowRoom } from '../layout/screen-layout.js';
-import { type Row, rowWidth, span } from '../pictures/rows.js';
+import { type Row, span } from '../pictures/rows.js';
 import type { OverlayProps } from './overlay-props.js';
 import { ScrollWindow } from './scroll-window.js';
 import { withoutSlivers } from './window.js';
 
 const MIN_WIDTH = 40;
+/** An emoji of several parts has the most UTF-16 code units for each cell. */
+const MAX_UNITS_PER_CELL = 8;
 const VERDICT_STYLES = { PASS: 'good', FAIL: 'bad', UNDECIDED: 'warning' } as const;
 
 function resultRow(line: string): Row {
@@ -24,19 +26,25 @@ function resultRow(line: string): Row {
 /** Whether a line contains columns. Such lines are not wrapped, because wrapping would destroy their alignment. */
 const isTabular = (line: string): boolean => /\S {2,}\S/.test(line) || line.startsWith('  ');
 
-/** An explanation or a long reply. */
+/** Returns the rows of one line. Nobody sees the part of a table that lies beyond the screen. */
+const rowsOf = (line: string, room: number, screenWidth: number): readonly string[] =>
+  isTabular(line)
+    ? [printable(line.slice(0, MAX_UNITS_PER_CELL * screenWidth))]
+    : wrap(printable(line), room);
+
+/** An explanation or a long reply. A reply can have megabytes, so a frame touches only the visible rows. */
 export function TextWindow({ mode, area }: OverlayProps<'text'>) {
   const { lines, scroll, isResult, asOfMs } = mode;
   const title = asOfMs === undefined || isResult ? mode.title : `${mode.title} (as of ${clockTime(asOfMs)})`;
   const room = windowRoom(useAppState()).columns;
-  const rows = useMemo(
-    () =>
-      lines
-        .flatMap(line => (isTabular(line) ? [printable(line)] : wrap(printable(line), room)))
-        .map(line => (isResult ? resultRow(line) : [span(line)])),
-    [lines, room, isResult],
-  );
-  const needed = rows.reduce((max, row) => Math.max(max, rowWidth(row)), textWidth(title) + 2);
+  const { rows, widest } = useMemo(() => {
+    const texts = lines.flatMap(line => rowsOf(line, room, area.width));
+    return {
+      rows: texts.map(text => (isResult ? resultRow(text) : [span(text)])),
+      widest: texts.reduce((max, text) => Math.max(max, textWidth(text)), 0),
+    };
+  }, [lines, room, area.width, isResult]);
+  const needed = Math.max(widest, textWidth(title) + 2);
   return (
     <ScrollWindow
       title={printable(title)}

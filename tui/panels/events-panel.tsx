@@ -47,9 +47,6 @@ const MARK_WIDTH = 4;
 /** Cells before the further rows of a wrapped event. */
 const MORE_INDENT = 3;
 
-/** More of a reply than this never fits into a row. */
-const MAX_ANSWER_LENGTH = 2_000;
-
 /** Nil is a failure for `cas`, but a success for `GETSET`. */
 function successOf({ outcome }: WriteFate): 'succeeded' | 'failed' | 'nil' | 'unknown' {
   if (outcome.kind === 'replaced') return 'failed';
@@ -78,9 +75,7 @@ function outcomeOf(
   glyphs: Glyphs,
   room: number,
 ): Row {
-  const text = (
-    command.length + answer.length + MARK_WIDTH > room ? (reply?.lines[0] ?? answer) : answer
-  ).slice(0, MAX_ANSWER_LENGTH);
+  const text = command.length + answer.length + MARK_WIDTH > room ? (reply?.lines[0] ?? answer) : answer;
   if (outcome === 'done') return [span(`  ${glyphs.ok} ${text}`, 'good')];
   if (outcome === 'failed') return [span(`  ${glyphs.failed} ${text}`, 'bad')];
   if (outcome === 'unknown') return [span(`  ${glyphs.unknown} ${text}`, 'warning')];

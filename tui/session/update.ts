@@ -29,6 +29,7 @@ import {
   reverseSearchKey,
   runLine,
   withRefusalTold,
+  withRest,
 } from '../actions/prompt-input.js';
 import { ignoreKey } from '../actions/questions.js';
 import { sendWaitingStep } from '../actions/time-actions.js';
@@ -40,6 +41,7 @@ import {
   addClusterEvents,
   addCommand,
   answerCommand,
+  keptText,
   outcomeOf,
   removeLine,
   selectLines,
@@ -119,8 +121,10 @@ function keyPressed(state: State, key: KeyPress, around: Surroundings): Transiti
         askIfAttached(at, ownKey(at, key, around) ?? boundKey(at, key, around)),
       );
     case 'confirm':
-    case 'offer':
-      return boundKey(state, key, around);
+    case 'offer': {
+      const held = isTypedAhead(state, key) ? withRest(state, key.text || '\n') : null;
+      return held === null ? boundKey(state, key, around) : only(held);
+    }
   }
 }
 
@@ -244,7 +248,8 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const more = lines.length > 1 ? ` (+${count(lines.length - 1, 'line')})` : '';
   // An invalid line has not run, and a time after `found kil` would read as a part of the error.
   const took = result.kind === 'invalid' ? '' : `, ${latency(elapsedMs)}`;
-  const answer = `${lines[0] ?? ''}${more}${logPosition(result)}${took}`;
+  const first = keptText(lines[0] ?? '');
+  const answer = `${first}${more}${logPosition(result)}${took}`;
   const reason = result.kind === 'invalid' ? result.reason : undefined;
   const short = reason === undefined ? {} : { shortText: printable(reason) };
   const outcome = outcomeOf(result);
@@ -269,7 +274,7 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   // A window would cover the steps of a script.
   const isIdle =
     state.script?.state !== 'running' && (kind === 'panels' || (kind === 'prompt' && state.line.text === ''));
-  const isLong = lines.length > 1 || (isDone && textWidth(lines[0] ?? '') > state.columns - REPLY_MARGIN);
+  const isLong = lines.length > 1 || (isDone && textWidth(first) > state.columns - REPLY_MARGIN);
   if (!isLong || !isIdle || answered.jobs.some(job => job.id > id)) return answered;
   const mode = {
     kind: 'text',

@@ -35,14 +35,16 @@ export function changeOf(line: string): Change {
   return WRITE_COMMANDS.includes(redis) ? DATA : OTHER;
 }
 
-/** Whether the action sends a key command that may write. `EXEC` does, but `SELECT` does not. */
-export function mayWrite(action: PlainAction | null): boolean {
-  if (action === null || !isKeyCommand(action)) return false;
+/** Returns the name of the key command that the action sends; null: it sends none, or a variable has the name. */
+export function sentCommand(action: PlainAction | null): string | null {
+  if (action === null || !isKeyCommand(action)) return null;
   const sent = action.kind === 'via' ? action.action : action;
   const [name] = sent.kind === 'call' ? sent.words : sent.kind === 'redis' ? sent.args : [sent.kind];
-  return (
-    typeof name !== 'string' ||
-    name.toLowerCase() === 'exec' ||
-    changeOf(`${name.toLowerCase()} key`) === DATA
-  );
+  return typeof name === 'string' ? name.toLowerCase() : null;
+}
+
+/** Whether the action sends a key command that may write. `EXEC` does, but `SELECT` does not. */
+export function mayWrite(action: PlainAction | null): boolean {
+  const name = sentCommand(action);
+  return name === null ? isKeyCommand(action) : name === 'exec' || changeOf(`${name} key`) === DATA;
 }

@@ -132,6 +132,8 @@ export type Mode =
       readonly lines: readonly string[];
       /** Action to perform instead of sending lines. `undo`: the lines undo the last change. */
       readonly effect?: 'quit' | 'tour' | 'undo';
+      /** Set for a typed line: the text that was pasted or typed ahead after it. A no drops this text. */
+      readonly rest?: string;
       /** Scene of the tour to play; empty: the whole tour. */
       readonly scene?: string;
       /** The last key that had no effect during the question. */

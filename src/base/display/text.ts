@@ -4,7 +4,7 @@
  * @module
  */
 import { escapeByte, textOfStart } from '../stored-text.js';
-import { clusterAfter, clustersOf, isSimple, textWidth } from './clusters.js';
+import { clustersOf, isSimple, textWidth } from './clusters.js';
 
 /**
  * Characters that must be escaped before they reach the terminal: they move the cursor, reverse the text direction or
@@ -106,23 +106,44 @@ export function asciiText(text: string): string {
   return result;
 }
 
-/** Wraps text into lines of at most `width` cells. A word that is longer than a line is cut. */
+/** Cuts a word into pieces of at most `width` cells. Each piece has at least one character. */
+function piecesOf(word: string, width: number): string[] {
+  const pieces: string[] = [];
+  if (isSimple(word)) {
+    const length = Math.max(1, width);
+    for (let start = 0; start < word.length; start += length) pieces.push(word.slice(start, start + length));
+    return pieces;
+  }
+  let [start, end, used] = [0, 0, 0];
+  for (const cluster of clustersOf(word)) {
+    if (used + cluster.width > width && end > start) {
+      pieces.push(word.slice(start, end));
+      [start, used] = [end, 0];
+    }
+    end += cluster.text.length;
+    used += cluster.width;
+  }
+  pieces.push(word.slice(start));
+  return pieces;
+}
+
+/** Wraps text into lines of at most `width` cells, in linear time. A word that is longer than a line is cut. */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
+  let used = 0;
   for (const word of text.split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`;
-    if (textWidth(longer) <= width) {
-      line = longer;
+    const cells = textWidth(word);
+    if (line !== '' && used + 1 + cells <= width) {
+      line += ` ${word}`;
+      used += 1 + cells;
       continue;
     }
     if (line !== '') lines.push(line);
-    line = word;
-    while (textWidth(line) > width) {
-      const head = cut(line, width) || line.slice(0, clusterAfter(line, 0));
-      lines.push(head);
-      line = line.slice(head.length);
-    }
+    const pieces = cells > width ? piecesOf(word, width) : [word];
+    line = pieces.pop() ?? '';
+    used = textWidth(line);
+    for (const piece of pieces) lines.push(piece);
   }
   if (line !== '' || lines.length === 0) lines.push(line);
   return lines;
