@@ -11,6 +11,7 @@ import { selectedSubject } from '../explain/explain.js';
 import type { ActionName } from '../keys/keys.js';
 import { lessonPage } from '../layout/lesson-lines.js';
 import { layoutFor } from '../layout/screen-layout.js';
+import { isElectionOpen } from '../state/election-replay.js';
 import { EVENT_FILTERS, shownLine } from '../state/event-lines.js';
 import { namedClient, selectedClient } from '../state/lists/clients.js';
 import { selectedKey } from '../state/lists/key-list.js';
@@ -25,6 +26,7 @@ import { type ActionHandler, note, only, type ReplayMove, withEffect } from '../
 import { linesBack } from '../state/undo.js';
 import { openCalls } from './calls-input.js';
 import { copy } from './copy-action.js';
+import { electionBack, electionOn, pauseElection, skipElection } from './election-actions.js';
 import { dropFilter, openFilter, withQuery } from './filter-input.js';
 import { cancelJobs } from './job-actions.js';
 import { changeLoss, clearLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.js';
@@ -121,6 +123,7 @@ const goHome: ActionHandler = state => withEffect(state, { kind: 'local', comman
 /** Shows the rest of a long caption, or lets the script continue. After the end of the script, returns to the user's cluster. */
 const continueLesson: ActionHandler = (state, key, around) => {
   const { lesson, lessonScroll } = state;
+  if (isElectionOpen(state.election)) return skipElection(state, key, around);
   if (lesson?.state === 'ended') return goHome(state, key, around);
   if (lesson?.state !== 'reading') return only(state);
   const { lines, hasMore } = lessonPage(lesson, state);
@@ -143,7 +146,15 @@ const back: ActionHandler = (state, key, around) => {
   // A panel that the first screen lacks would keep its room.
   const focus = isOverview(state) && !visiblePanels(state).includes(all.focus) ? 'nodes' : all.focus;
   return {
-    state: { ...withoutEndedLesson(all), eventScroll, focus, zoomed: false, enlarged: null, welcome: false },
+    state: {
+      ...withoutEndedLesson(all),
+      eventScroll,
+      focus,
+      zoomed: false,
+      enlarged: null,
+      welcome: false,
+      election: null,
+    },
     effects: [...effects, ...allKeysAgain(state).map(command => ({ kind: 'local', command }) as const)],
   };
 };
@@ -294,6 +305,9 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'time-step-message': stepMessage,
   'time-drop': dropMessage,
   'time-step-term': stepTerm,
+  'election-pause': pauseElection,
+  'election-back': electionBack,
+  'election-on': electionOn,
   'lesson-next': continueLesson,
   'lesson-stop': goHome,
   'script-pause': state => withEffect(state, { kind: 'script', move: 'pause' }),

@@ -15,7 +15,16 @@ import { isTypedAhead } from './prompt-input.js';
 export const LETTER_WAIT_MS = 500;
 /** A held key makes an endless word, of which only the end is kept. */
 const MAX_LETTERS = 30;
-const MOVES: readonly (ActionName | undefined)[] = ['up', 'down', 'left', 'right', 'first', 'last'];
+/** These actions change only the screen, so a word can take them back. */
+const MOVES: readonly (ActionName | undefined)[] = [
+  'up',
+  'down',
+  'left',
+  'right',
+  'first',
+  'last',
+  'election-pause',
+];
 
 /** Performs the action of a key. */
 type Press = (state: State, key: KeyPress) => Transition;

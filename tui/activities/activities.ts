@@ -180,7 +180,7 @@ export class Activities {
       return;
     }
     const { handle: cluster, show, execute } = this.#context;
-    const lesson = new Lesson({ script, cluster, isGuided, show: view => show({ lesson: view }) });
+    const lesson = new Lesson({ script, cluster, isGuided, show });
     const session = new ScriptSession({
       name,
       script,
@@ -203,7 +203,7 @@ export class Activities {
     const ran = steps.reduce((sum, { runs }) => sum + runs, 0);
     const failed = steps.find(step => step.state === 'failed');
     // The caption box of a guided lesson names the way back itself.
-    const way = this.#guest === null || (isGuided && lesson.hasText) ? '' : '; esc returns to your cluster';
+    const way = this.#guest === null || isGuided ? '' : '; esc returns to your cluster';
     if (failed === undefined && notes.length > 0)
       this.#context.showText(`${name}: ${state}, with notes`, notes);
     if (failed !== undefined) for (const note of notes) this.#note('bad', `${name}, ${note}`);
@@ -232,7 +232,7 @@ export class Activities {
       const { LOCAL_CONFIG } = await import('../../src/cluster/library/cluster-options.js');
       const config = withSettings(settings, name, LOCAL_CONFIG);
       const options = { nodes: nodes ?? TOUR_NODES, ...(seed === null ? {} : { seed }), config };
-      await this.#invite(options, name, 'session');
+      await this.#invite(options, name, isGuided ? 'nodes' : 'session');
       await this.runScript(name, script, false, isGuided);
     } catch (error) {
       this.#context.show({ isStarting: false });

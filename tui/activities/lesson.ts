@@ -1,5 +1,6 @@
 /**
- * Shows the introduction and the captions of a running script. A guided lesson stops time at each text until the user continues.
+ * Shows the introduction and the captions of a running script. A guided lesson stops time at each text, replays what the nodes have
+ * done since the previous text, and waits until the user continues.
  *
  * @module
  */
@@ -12,12 +13,16 @@ import type { ScriptCluster } from '../../src/cluster/chaos/script/run-on-cluste
 import type { ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
 import { commandsIn, type Script } from '../../src/cluster/chaos/script/script.js';
 import type { LessonView } from '../../src/explain/view/activity-views.js';
+import { electionStages } from '../../src/explain/view/election-stages.js';
+import { beginRecording, readRecording } from '../../src/explain/view/record-election.js';
+import { replayOf } from '../state/election-replay.js';
+import type { Activities } from '../state/state.js';
 
 export interface LessonOptions {
   readonly script: Script;
   readonly cluster: ScriptCluster;
   readonly isGuided: boolean;
-  readonly show: (view: LessonView) => void;
+  readonly show: (changed: Pick<Activities, 'lesson'> & Partial<Pick<Activities, 'election'>>) => void;
 }
 
 /** The words of the Redis commands that set a TTL. */
@@ -43,6 +48,8 @@ export class Lesson {
   /** The clients with a blocking call that can time out, until the script checks its reply. Such a timeout keeps real time. */
   readonly #blockedClients = new Set<string | null>();
   #caption = '';
+  /** The id of the recording that began at the last text; null: nothing is recorded. */
+  #recording: number | null = null;
   #isOver = false;
   #continue: () => void = () => {};
 
@@ -56,16 +63,20 @@ export class Lesson {
     this.#stoppedClocks = setsTtl ? 'all-clocks' : 'real-clocks';
   }
 
-  /** Whether the caption box has something to show. */
-  get hasText(): boolean {
-    return this.#introduction !== '' || this.#caption !== '';
+  get isGuided(): boolean {
+    return this.#options.isGuided;
+  }
+
+  /** The caption box of a guided lesson also names the keys, so it appears without a text too. */
+  get #hasBox(): boolean {
+    return this.isGuided || this.#introduction !== '' || this.#caption !== '';
   }
 
   async introduce(): Promise<void> {
-    if (this.#introduction === '') return;
-    this.#show('acting');
+    if (this.#hasBox) this.#show('acting');
+    if (this.#introduction === '') return this.#record();
     // The first picture would show nodes that are still loading.
-    if (this.#options.isGuided) await this.#options.cluster.execute('wait until converged within 2s', 'tui');
+    if (this.isGuided) await this.#execute('wait until converged within 2s');
     await this.#present('');
   }
 
@@ -84,8 +95,9 @@ export class Lesson {
 
   /** @param conclusion empty if the script has none, or has not passed */
   async end(conclusion: string): Promise<void> {
+    await this.#replay();
     this.#caption = conclusion || this.#caption;
-    if (this.hasText) this.#show('ended');
+    if (this.#hasBox) this.#show('ended');
   }
 
   next(): void {
@@ -100,36 +112,56 @@ export class Lesson {
 
   async #present(caption: string): Promise<void> {
     if (this.#isOver) return;
-    this.#caption = caption;
-    this.#show('acting');
-    if (!this.#options.isGuided || this.#blockedClients.size > 0) return;
+    if (!this.isGuided || this.#blockedClients.size > 0) {
+      this.#caption = caption;
+      return this.#show('acting');
+    }
     const startMs = performance.now();
     const resume = await this.#stopTime();
-    if (!this.#isOver) await this.#read();
+    await this.#replay();
+    this.#caption = caption;
+    await this.#wait('reading');
+    this.#show('acting', { election: null });
+    await this.#record();
     await resume();
     this.waitedMs += performance.now() - startMs;
   }
 
-  async #read(): Promise<void> {
+  readonly #execute = (line: string) => this.#options.cluster.execute(line, 'tui');
+
+  async #record(): Promise<void> {
+    const isRecorded = this.isGuided && !this.#isOver;
+    this.#recording = isRecorded ? await beginRecording(this.#execute) : null;
+  }
+
+  async #replay(): Promise<void> {
+    const record = this.#recording === null ? null : await readRecording(this.#execute, this.#recording);
+    if (record !== null && electionStages(record).length > 0)
+      await this.#wait('replaying', { election: replayOf(record, Date.now()) });
+  }
+
+  async #wait(state: LessonView['state'], changed?: Pick<Activities, 'election'>): Promise<void> {
+    if (this.#isOver) return;
     await new Promise<void>(resolve => {
       this.#continue = resolve;
-      this.#show('reading');
+      this.#show(state, changed);
     });
-    this.#show('acting');
   }
 
   /** @returns a function that restores the speed, which may be 0 */
   async #stopTime(): Promise<() => Promise<unknown>> {
-    const { cluster } = this.#options;
-    const { speed = 1 } = await cluster.status();
+    const { speed = 1 } = await this.#options.cluster.status();
     const set = (to: number, clocks: Speed['clocks'] = 'real-clocks') =>
-      cluster.execute(print({ kind: 'speed', speed: to, clocks }), 'tui');
+      this.#execute(print({ kind: 'speed', speed: to, clocks }));
     await set(0, this.#clocks === 'all-clocks' ? this.#clocks : this.#stoppedClocks);
     return () => set(speed, this.#clocks);
   }
 
-  #show(state: LessonView['state']): void {
+  #show(state: LessonView['state'], changed?: Pick<Activities, 'election'>): void {
     const { isGuided, show } = this.#options;
-    show({ introduction: this.#introduction, caption: this.#caption, isGuided, state });
+    show({
+      ...changed,
+      lesson: { introduction: this.#introduction, caption: this.#caption, isGuided, state },
+    });
   }
 }

@@ -28,6 +28,9 @@ function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] 
 /** These lines may take minutes, and need not end before their script does. */
 const ONLY_WAITS = /^(?:try )?(?:wait|expect|random) /;
 
+/** A lesson keeps these lines out of the events, where they would give its answers away. */
+const ONLY_CHECKS = /^(?:try )?(?:wait|expect|let|seed) /;
+
 export interface ScriptSessionOptions {
   readonly name: string;
   readonly script: Script;
@@ -125,6 +128,7 @@ export class ScriptSession {
           if (this.#isStopped) return { kind: 'failed', text: 'stopped', code: 'stopped', isUndecided: true };
           this.#showStep(at, { state: 'running' }, elapsedMs());
           this.#isChanging = !ONLY_WAITS.test(command);
+          if (lesson?.isGuided === true && ONLY_CHECKS.test(command)) return cluster.execute(command, sender);
           return this.#options.execute(command, sender);
         },
         onStep: step => {

@@ -8,10 +8,11 @@ import { nodeNames } from '../../src/base/display/format.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.js';
+import { isForeign } from '../../src/explain/view/status-facts.js';
 import type { KeyFilter } from '../../src/store/node/status/key-sample.js';
 import { type Replicas, type ReplicatedKey, type Standing, standingOf } from '../state/replicas.js';
 import { keyReport } from './key-report.js';
-import { KeySearch } from './key-search.js';
+import { KeySearch, type SearchResult } from './key-search.js';
 import type { KeySources, ReadValues, Replica } from './key-sources.js';
 
 /** Maximum number of keys that stay listed because only some replicas have them. */
@@ -119,11 +120,7 @@ export class StoreBrowser {
     const search = this.#search;
     const database = this.#database;
     const { prefix, contained } = search.filter;
-    const node = listedNode(status);
-    const found =
-      node === null
-        ? 'no node is up'
-        : await search.advance(this.#sources, { status, node, database }).catch(messageOf);
+    const { node, found } = await this.#find(search, status, database);
     const names = typeof found === 'string' ? [] : found.names;
     const followed = database === 0 ? interest.followed : null;
     const pinned = present(followed, interest.selected);
@@ -178,6 +175,26 @@ export class StoreBrowser {
       digest == null ? null : `${digest} ${key}`,
     ).catch(error => [messageOf(error)]);
     return [...report, '', `Read from n${node}. ${comparisonText(status, replicas, compared)}`];
+  }
+
+  /** The status may not know yet that the listed node has died, so a second node gets the question too. */
+  async #find(
+    search: KeySearch,
+    status: ClusterStatus,
+    database: number,
+  ): Promise<{ readonly node: number | null; readonly found: SearchResult | string }> {
+    const first = listedNode(status);
+    if (first === null) return { node: null, found: 'no node is up' };
+    let problem = `n${first} does not reply`;
+    for (const node of [first, ...runningNodes(status).filter(other => other !== first)].slice(0, 2)) {
+      try {
+        return { node, found: await search.advance(this.#sources, { status, node, database }) };
+      } catch (error) {
+        // Another program may lack a command or a port, and only its error says so.
+        if (isForeign(status)) problem = messageOf(error);
+      }
+    }
+    return { node: first, found: problem };
   }
 
   async #report(replica: Replica, key: string, digest: string | null): Promise<readonly string[]> {

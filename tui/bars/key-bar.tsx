@@ -53,7 +53,6 @@ const TYPING_HINTS: Partial<Record<Mode['kind'], readonly Hint[]>> = {
 
 /** The keys for the first minute. They replace the hints of the ring. */
 const FIRST_HINTS: readonly Hint[] = [
-  [':', 'command', ':'],
   ['?', 'help', '?'],
   ['x', 'kill', 'x'],
   ['r', 'revive', 'r'],
@@ -110,7 +109,8 @@ export function KeyBar() {
   const usual = hasFirstHints(state)
     ? FIRST_HINTS
     : bindings.filter(({ action }) => action !== 'quit').map(hintOf);
-  const urgent = urgentHints(state);
+  const ofReplay = isGuided(state) ? [] : bindings.filter(({ action }) => action.startsWith('election-'));
+  const urgent = [...urgentHints(state), ...ofReplay.map(hintOf)];
   const hints = typing ?? [...urgent, ...usual.filter(([name]) => !urgent.some(([shown]) => shown === name))];
   const show = ([name, does, press]: Hint) => (
     <KeyHint

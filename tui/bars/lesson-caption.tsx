@@ -14,6 +14,7 @@ const NOTE_WIDTH = 34;
 const NOTES: Readonly<Record<LessonView['state'], string>> = {
   reading: 'Press Enter to continue',
   acting: 'Happening now …',
+  replaying: 'Slow replay: Enter skips it',
   ended: 'The end: Enter returns',
 };
 

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { availableElection, type ElectionContext } from '../state/election-replay.js';
 import { willStandStill } from '../state/expected-speed.js';
 import { isGuided } from '../state/guided.js';
 import type { PanelId, State } from '../state/state.js';
@@ -27,7 +28,7 @@ export const KEYS: readonly KeyBinding[] = [
     summary: 'show the help for this panel; tab then shows all help',
     footer: 'help',
   },
-  { keys: [':'], scopes: ['panels'], action: 'prompt', summary: 'type a command', footer: 'command' },
+  { keys: [':'], scopes: ['panels'], action: 'prompt', summary: 'type a command' },
   { keys: ['tab'], scopes: ['panels'], action: 'focus-next', summary: 'next panel', footer: 'panel' },
   { keys: ['shift-tab'], scopes: ['panels'], action: 'focus-previous', summary: 'previous panel' },
   {
@@ -239,7 +240,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['escape'],
     scopes: ['panels'],
     action: 'back',
-    summary: 'leave zoom and filters; cancel a search',
+    summary: 'leave zoom, filters and a slow replay; cancel a search',
   },
   { keys: ['ctrl-l'], scopes: ['panels', 'overlay'], action: 'repaint', summary: 'draw the screen again' },
   { keys: ['ctrl-z'], scopes: ['panels', 'overlay'], action: 'suspend', summary: 'suspend; fg resumes' },
@@ -315,12 +316,22 @@ export const CHANGING_ACTIONS: readonly ActionName[] = [
 ];
 
 /** The parts of the state that determine which keys are valid. */
-export type KeyContext = Pick<State, 'mode' | 'focus' | 'tour' | 'replay'> &
-  Partial<Pick<State, 'status' | 'lesson' | 'isAfterTour' | 'jobs' | 'facts'>>;
+export type KeyContext = ElectionContext &
+  Pick<State, 'mode' | 'focus' | 'replay'> &
+  Partial<Pick<State, 'isAfterTour' | 'jobs' | 'facts'>>;
 
 /** Returns the key that confirms the current question. Ordinary typing must not confirm a change of an attached cluster. */
 export const yesKey = ({ mode, facts }: KeyContext): 'y' | 'ctrl-y' =>
   facts?.isAttached === true && mode.kind === 'confirm' && mode.effect !== 'quit' ? 'ctrl-y' : 'y';
+
+/** The other panels need the arrows for their selection. */
+function electionScopes(context: KeyContext): readonly KeyScope[] {
+  const election = availableElection(context);
+  const isAtRing = context.focus === 'nodes';
+  if (election === null) return [];
+  if (election.state === 'ended') return isAtRing ? ['after-election'] : [];
+  return isAtRing ? ['election', 'election-nodes'] : ['election'];
+}
 
 function scopesOf(context: KeyContext): readonly KeyScope[] {
   const { mode, focus, tour, lesson, replay, status, isAfterTour, jobs = [] } = context;
@@ -337,6 +348,7 @@ function scopesOf(context: KeyContext): readonly KeyScope[] {
       return [
         ...(tour?.state === 'asking' ? (['asked'] as const) : []),
         ...(tour === null ? [] : (['tour'] as const)),
+        ...electionScopes(context),
         ...(lesson?.isGuided === true ? (['lesson'] as const) : []),
         ...(isAfterTour === true ? (['after-tour'] as const) : []),
         ...(status != null && willStandStill(status, jobs) ? (['stopped'] as const) : []),

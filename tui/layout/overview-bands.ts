@@ -67,7 +67,10 @@ export interface OverviewChoices {
   readonly hasLoad: boolean;
   /** Whether the ring plays a slow replay, whose sentence needs one more row. */
   readonly hasReplay: boolean;
-  readonly hasLesson: boolean;
+  /** Whether a running script has a caption below the panels. */
+  readonly isCaptioned: boolean;
+  /** Whether the script is a lesson, whose captions speak of the logs. */
+  readonly isLesson: boolean;
   readonly tour: TourView | null;
 }
 
@@ -79,9 +82,10 @@ const stacked = (width: number, heights: Heights): readonly PlacedPanel[] =>
 /** Divides the column beside the ring. A healthy matrix gives its room to the log, unless both fit. */
 function sideHeights(
   { nodes, focus, columns }: LayoutInput,
-  { enlarged, needsMatrix, hasLoad }: OverviewChoices,
+  { enlarged, needsMatrix, hasLoad, isLesson }: OverviewChoices,
   height: number,
 ): Heights {
+  if (isLesson && !needsMatrix) return [['log', height]];
   const logHeight = nodes + TABLE_FRAME;
   const isRoomy = enlarged === null && height >= MAX_RING_HEIGHT && height > 2 * logHeight;
   const showsMatrix = isRoomy || (needsMatrix && focus !== 'log');
@@ -176,7 +180,7 @@ function lowerBand(input: LayoutInput, choices: OverviewChoices, height: number,
 function arranged(input: LayoutInput, choices: OverviewChoices, available: number): readonly Band[] {
   const { columns } = input;
   const { enlarged } = choices;
-  const isTight = choices.hasLesson && enlarged === null && available < MIN_RING_HEIGHT + MIN_LOWER_HEIGHT;
+  const isTight = choices.isCaptioned && enlarged === null && available < MIN_RING_HEIGHT + MIN_LOWER_HEIGHT;
   const wanted = Math.min(available - MIN_LOWER_HEIGHT, MIN_RING_HEIGHT + 1);
   const top = Math.max(
     ringHeight(input, enlarged, available, isTight ? MIN_LESSON_LOWER_HEIGHT : MIN_LOWER_HEIGHT),

@@ -1,5 +1,7 @@
 import { activeFaults, faultyLinks } from '../../src/explain/view/faults.js';
+import { isForeign } from '../../src/explain/view/status-facts.js';
 import { steppedRecord } from '../state/following.js';
+import { isGuided } from '../state/guided.js';
 import { isOverview, isRecorded } from '../state/overview.js';
 import { replayMomentOf } from '../state/replay-moment.js';
 import type { PanelId, State } from '../state/state.js';
@@ -66,18 +68,19 @@ export function faultsOf({ status }: State): readonly string[] {
 export const hasLinkFault = (state: State): boolean =>
   state.status !== null && faultsOf(state).length > 0 && faultyLinks(state.status).length > 0;
 
+/** The steps of a lesson would give its answers away. */
+const showsSession = (state: State): boolean => state.script?.state === 'running' && !isGuided(state);
+
 /** A running script or a watched key replaces the load panel. */
 function extraPanel(state: State): PanelId | null {
-  if (state.script?.state === 'running') return 'session';
+  if (showsSession(state)) return 'session';
   if (state.store?.watch != null) return 'store';
   return isRecorded(state) ? null : 'load';
 }
 
 function lowerPanel(state: State): PanelId | null {
-  if (isRecorded(state)) return null;
-  return state.script?.state === 'running' || (state.script !== null && state.focus === 'session')
-    ? 'session'
-    : 'store';
+  if (isRecorded(state) || isGuided(state) || isForeign(state.status)) return null;
+  return showsSession(state) || (state.script !== null && state.focus === 'session') ? 'session' : 'store';
 }
 
 function overviewChoices(state: State): OverviewChoices {
@@ -88,10 +91,11 @@ function overviewChoices(state: State): OverviewChoices {
     enlarged: enlarged === focus ? enlarged : null,
     lower: lowerPanel(state),
     keysWidth: max => replicaTableWidth(state, max - FRAME_WIDTH) + FRAME_WIDTH,
-    hasLoad: !isRecorded(state),
+    hasLoad: !isRecorded(state) && !isGuided(state),
     hasReplay: replayMomentOf(state) !== null,
     tour: state.tour,
-    hasLesson: state.lesson !== null,
+    isCaptioned: state.lesson !== null && (isGuided(state) || showsSession(state)),
+    isLesson: isGuided(state),
     // As in the tour, the captions of a lesson speak of the logs.
     needsMatrix: isChosen || (hasLinkFault(state) && state.lesson?.isGuided !== true),
     stepRows:

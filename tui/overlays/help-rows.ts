@@ -113,7 +113,7 @@ function legendOf({ state, theme: { glyphs } }: View): string {
       : 'log: last entry; lag: entries behind the leader; timer: time until an election; sync: fsync in ms; inbox: waiting messages; snap: last snapshot.',
     links: `Rows send, columns receive. A digit is the tenths of messages lost; ${glyphs.cut} cut, d delay, f other fault.`,
     events: 'Reports of the cluster, and your commands with their replies.',
-    log: `One cell for each entry; the digit is its term. Inverted entries are not known to be committed. ${glyphs.entry} is the write that you follow.`,
+    log: `One cell for each entry; the digit is its term. Inverted entries are not known to be committed. ${glyphs.entry} stands above your write.`,
     roles: `Half a second for each cell. The last row is the number of the leader; ${glyphs.unknown} means that no status arrived.`,
     load: 'p50 and p99 are the latency of writes; dropped counts messages between nodes, not writes.',
     store: isOverview(state)

@@ -1,5 +1,6 @@
 import { useMemo } from 'react';
 import { fit, storedText } from '../../src/base/display/text.js';
+import { electionStages } from '../../src/explain/view/election-stages.js';
 import { Clickable } from '../components/clickable.js';
 import { Panel } from '../components/panel.js';
 import { Picture } from '../components/picture.js';
@@ -10,6 +11,7 @@ import { ringKey } from '../pictures/node-label.js';
 import { span } from '../pictures/rows.js';
 import { isOverview } from '../state/overview.js';
 import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.js';
+import type { State } from '../state/state.js';
 import { NodesPanel } from './nodes-panel.js';
 
 /** Share of the panel's width that the name of the key may take in the title. */
@@ -21,8 +23,17 @@ function valueTitle(key: string, width: number): string {
   return `${width < WIDE_NOTE_WIDTH ? 'and value of' : 'and their value of'} ${name}`;
 }
 
-const replayNote = ({ election }: ReplayMoment, isNarrow: boolean): string =>
-  isNarrow ? 'replay' : `slow replay of the ${election === null ? 'write' : 'election'}`;
+function replayNote(
+  { election }: ReplayMoment,
+  { election: replay, tour }: State,
+  isNarrow: boolean,
+): string {
+  if (election === null) return isNarrow ? 'replay' : 'slow replay of the write';
+  const stages = electionStages(election.record);
+  const place = tour === null ? ` ${stages.indexOf(election.stage) + 1}/${stages.length}` : '';
+  if (replay?.state === 'paused') return `${isNarrow ? '' : 'replay '}paused${place}`;
+  return `${isNarrow ? '' : 'slow '}replay${place}`;
+}
 
 /** The nodes: a ring in the overview, and a table if the user filters them, or if the ring has no room. */
 export function ClusterPanel() {
@@ -47,7 +58,7 @@ export function ClusterPanel() {
       about={key === undefined ? '' : valueTitle(key, size.width)}
       note={
         moment !== null &&
-        span(replayNote(moment, size.width < WIDE_NOTE_WIDTH && key !== undefined), 'accent')
+        span(replayNote(moment, state, size.width < WIDE_NOTE_WIDTH && key !== undefined), 'accent')
       }
     >
       <Clickable click={click} height={size.height} flexDirection="column">

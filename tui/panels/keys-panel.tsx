@@ -23,11 +23,13 @@ const MIN_EXPLAINED_WIDTH = 50;
 
 /** Says how to write the first key. */
 function NoKeys() {
-  const { status, facts } = useAppState();
+  const { status, facts, check } = useAppState();
+  const hasLoad = check?.isApart === true;
   const node = status?.nodes.find(({ state, port }) => state === 'up' && port !== 0);
   return (
     <>
-      <Line as="dim">{facts.isReadOnly ? 'The store is empty.' : 'The store is empty. Type'}</Line>
+      {hasLoad && <Line as="dim">The load writes 1 key in db 15.</Line>}
+      <Line as="dim">{`${hasLoad ? 'You have no keys yet.' : 'The store is empty.'}${facts.isReadOnly ? '' : ' Type'}`}</Line>
       {!facts.isReadOnly && <Line as="key">{'  :set greeting hello'}</Line>}
       {node !== undefined && (
         <>

@@ -20,6 +20,7 @@ import { BOX_SIZE, LogPicture, logRemark } from '../pictures/log.js';
 import { lookOf } from '../pictures/node-look.js';
 import { span } from '../pictures/rows.js';
 import { followedCopies } from '../state/following.js';
+import { isGuided } from '../state/guided.js';
 import { listedNodes } from '../state/lists/node-list.js';
 import { entryCursor } from '../state/lists/selection.js';
 import { activityOf } from '../state/samples.js';
@@ -64,14 +65,14 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const { width, height } = usePanel();
   const cursor = entryCursor(state) ?? state.tour?.entry ?? null;
   const nodes = listedNodes(state, status);
-  const hasRemarks = width >= (state.tour === null ? MIN_REMARKED_WIDTH : MIN_TALL_WIDTH);
+  const hasRemarks = width >= (isGuided(state) ? MIN_TALL_WIDTH : MIN_REMARKED_WIDTH);
   const room = width - LABEL_WIDTH - (hasRemarks ? REMARK_WIDTH : 0);
   // The logs of a scene are short.
-  const isWide = width >= (state.tour === null ? MIN_TALL_WIDTH - FRAME_WIDTH : MIN_EXPLAINED_WIDTH);
+  const isWide = width >= (isGuided(state) ? MIN_EXPLAINED_WIDTH : MIN_TALL_WIDTH - FRAME_WIDTH);
   const isBoxed = !theme.ascii && isWide && height > BOX_SIZE * nodes.length;
   // While the user steps through a write, mark only that write's entries. Otherwise mark those of all typed writes.
   const followed = followedCopies(state).map(({ entry }) => entry);
-  const marked = followed.length > 0 ? followed : ownEntries(state.events);
+  const marked = followed.length > 0 || isGuided(state) ? followed : ownEntries(state.events);
   const hasLoad = state.check !== null;
   const isSceneCursor = entryCursor(state) === null;
   const picture = new LogPicture({
@@ -89,8 +90,12 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const isCut = nodes.length >= height;
   // Captions name the commit index, and the title may have no room for it.
   const freeRows = height - 1 - nodes.length * (isBoxed ? BOX_SIZE : 1);
-  const hasCommitLine = state.tour !== null && freeRows > 0;
-  const meanings = state.tour?.visible?.includes('snapshots')
+  const hasCommitLine = isGuided(state) && freeRows > 0;
+  const hasSnapshots =
+    state.tour === null
+      ? nodes.some(({ raft }) => (raft?.firstIndex ?? 1) > 1)
+      : state.tour.visible?.includes('snapshots');
+  const meanings = hasSnapshots
     ? [`${theme.glyphs.none} = in the snapshot`, `${theme.glyphs.ellipsis} = not drawn`]
     : ['digit = term', ...(theme.level > 0 ? ['filled = uncommitted'] : [])];
   const footer = [`committed up to ${status.commit}`, ...(isWide ? [meanings.join(', ')] : meanings)];

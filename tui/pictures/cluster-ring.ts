@@ -11,6 +11,7 @@ import { votingOf } from '../../src/explain/texts/voting.js';
 import type { Size } from '../layout/frame-size.js';
 import { hasSingleFlights } from '../state/flights.js';
 import { steppedRecord } from '../state/following.js';
+import { isGuided } from '../state/guided.js';
 import { isRecorded } from '../state/overview.js';
 import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.js';
 import type { State } from '../state/state.js';
@@ -20,16 +21,12 @@ import { drawReplay, drawStep } from './followed-messages.js';
 import { drawIslandFrame, type IslandFrame, islandFrames } from './island-frames.js';
 import { boxOf, cellOf, pathBetween, startOf } from './label-box.js';
 import { labelRows, sceneLabelRows } from './node-label.js';
-import { raftHints } from './raft-hints.js';
 import { fitRow, type Row, rowWidth, span, type View } from './rows.js';
 import { type Group, LABELS, type Places, ringSeats, rowSeats, SCENE_LABELS } from './seating.js';
 import { drawFlights, drawFollowers, drawTraffic, type Ring } from './traffic.js';
 
-/** Heights of the panel from which the text below the picture gets a second and a third row. */
-const TWO_ROWS_HEIGHT = 18;
-const THREE_ROWS_HEIGHT = 26;
-/** If not all hints have room, each stays for this time. */
-const HINT_MS = 5_000;
+/** From this height, the panel always has room for the sentence of a replay. */
+const TALL_HEIGHT = 18;
 /** Most sentences of a replay need two rows. A long one may take this share of the panel. */
 const REPLAY_ROWS = 2;
 const MAX_REPLAY_SHARE = 0.4;
@@ -86,7 +83,7 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   const waitedMs = state.waitingSinceMs === null ? 0 : status.atMs - state.waitingSinceMs;
   const islands = isSilent ? [] : islandsOf(status, waitedMs);
   const nodes = status.nodes.filter(node => node.state !== 'removed').map(({ node }) => node);
-  const labels = state.tour === null ? LABELS : SCENE_LABELS;
+  const labels = isGuided(state) ? SCENE_LABELS : LABELS;
   const moment = replayMomentOf(state);
   const centre = isSilent ? null : (moment?.election?.stage.focus ?? status.leader);
   const inRing = (): Seating | null =>
@@ -94,7 +91,7 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   if (islands.length <= 1) return inRing();
   const frames = islandFrames(islands, size);
   // With more than two rows, the lines of the leader pass behind other nodes. In the tour, whole labels matter more.
-  const maxRows = state.tour === null ? 2 : 3;
+  const maxRows = isGuided(state) ? 3 : 2;
   return (
     seatsOnIslands(status, frames, labels, maxRows, centre) ??
     seatsOnIslands(status, frames, labels, nodes.length, centre) ??
@@ -153,50 +150,33 @@ function drawLabels(canvas: Braille, places: Places, labels: ReadonlyMap<number,
   }
 }
 
-interface Caption {
-  readonly row: Row;
-  /** Whether the picture cannot be read without the caption. Otherwise a hint may take its row. */
-  readonly isNeeded: boolean;
-}
-
-/** Draws what travels between the nodes, and returns its caption. */
-function drawMessages(ring: Ring, view: View): Caption {
+/** Draws what travels between the nodes, and returns its legend. */
+function drawMessages(ring: Ring, view: View): Row {
   const { state } = view;
   if (state.phase.kind === 'silent')
-    return { row: [span('no status arrives; the cluster may be in any state', 'warning')], isNeeded: true };
+    return [span('no status arrives; the cluster may be in any state', 'warning')];
   const stepped = steppedRecord(state);
-  if (stepped !== null)
-    return { row: drawStep(ring, stepped, view), isNeeded: stepped.subject.kind !== 'election' };
-  if (hasSingleFlights(state)) return { row: drawFlights(ring, view), isNeeded: true };
-  if (
-    isRecorded(state) ||
-    state.lesson?.state === 'reading' ||
-    (state.tour !== null && state.tour.state !== 'acting')
-  ) {
-    drawFollowers(ring, view);
-    return { row: [], isNeeded: false };
-  }
-  return { row: drawTraffic(ring, view), isNeeded: false };
+  if (stepped !== null) return drawStep(ring, stepped, view);
+  if (hasSingleFlights(state)) return drawFlights(ring, view);
+  const isStill = state.lesson?.state === 'reading' || (state.tour !== null && state.tour.state !== 'acting');
+  if (!isRecorded(state) && !isStill) return drawTraffic(ring, view);
+  drawFollowers(ring, view);
+  return [];
 }
 
-/** Returns exactly `room` rows. Hints that have no room take turns. */
-function textRows(hints: readonly Row[], caption: Caption, room: number, nowMs: number): readonly Row[] {
-  const hintRoom = caption.isNeeded ? room - 1 : room;
-  const first = hints.length > hintRoom ? Math.floor(nowMs / HINT_MS) % hints.length : 0;
-  const shown = [...hints.slice(first), ...hints.slice(0, first)].slice(0, hintRoom);
-  const rows = [...shown, caption.row].slice(0, room);
-  return [...Array.from({ length: room - rows.length }, () => []), ...rows];
-}
+/** Returns exactly `room` rows. */
+const legendRows = (legend: Row, room: number): readonly Row[] =>
+  Array.from({ length: room }, (_, at) => (at === room - 1 ? legend : []));
 
 const sentenceLines = (text: string, width: number): readonly string[] => wrap(printable(text), width);
 
 /** Returns the number of rows below the picture. */
 function textHeightOf(state: State, { width, height }: Size): number {
   const moment = replayMomentOf(state);
-  const usual = 1 + Number(height >= TWO_ROWS_HEIGHT) + Number(height >= THREE_ROWS_HEIGHT);
-  // The tour has its own text.
-  if (moment === null) return state.tour === null ? usual : Number(hasSingleFlights(state));
-  if (state.tour !== null && width < MIN_TOUR_TEXT_WIDTH && height < TWO_ROWS_HEIGHT) return 0;
+  const usual = height >= TALL_HEIGHT ? REPLAY_ROWS : 1;
+  // The tour and a lesson have their own text.
+  if (moment === null) return isGuided(state) ? Number(hasSingleFlights(state)) : usual;
+  if (state.tour !== null && width < MIN_TOUR_TEXT_WIDTH && height < TALL_HEIGHT) return 0;
   const needed = Math.max(...moment.texts.map(text => sentenceLines(text, width).length));
   const least = state.tour === null ? Math.max(usual, REPLAY_ROWS) : 1;
   return Math.min(Math.max(least, needed), Math.floor(height * MAX_REPLAY_SHARE));
@@ -223,7 +203,6 @@ export interface RingScene {
   readonly textHeight: number;
   readonly seating: Seating;
   readonly labels: ReadonlyMap<number, readonly Row[]>;
-  readonly hints: readonly Row[];
 }
 
 /** Returns null if the nodes do not fit. */
@@ -233,21 +212,20 @@ export function ringScene(view: View, status: ClusterStatus, { width, height }: 
   const size = { width, height: height - textHeight };
   const seating = seatingOf(state, status, size);
   if (seating === null) return null;
-  const { places, label, frames } = seating;
+  const { places, label } = seating;
   const seated = status.nodes.filter(({ node }) => places.has(node));
   const election = replayMomentOf(state)?.election ?? null;
   const rowsOf = (node: NodeStatus): readonly Row[] => {
     if (election !== null) return electionLabelRows(view, node, election, label);
-    return (state.tour === null ? labelRows : sceneLabelRows)(view, node, status, label);
+    return (isGuided(state) ? sceneLabelRows : labelRows)(view, node, status, label);
   };
   const labels = new Map(seated.map(node => [node.node, rowsOf(node)]));
-  const hints = state.phase.kind === 'silent' ? [] : raftHints(state, status, frames.length > 0, width);
-  return { status, size, textHeight, seating, labels, hints };
+  return { status, size, textHeight, seating, labels };
 }
 
 export function clusterRing(view: View, scene: RingScene): ClusterRing {
   const { state, theme } = view;
-  const { status, size, textHeight, seating, labels, hints } = scene;
+  const { status, size, textHeight, seating, labels } = scene;
   const { places, label, frames } = seating;
   const canvas = new Braille(size.width, size.height);
   const ring = ringOf(canvas, status, seating, labels);
@@ -255,7 +233,7 @@ export function clusterRing(view: View, scene: RingScene): ClusterRing {
   if (moment !== null) drawReplay(ring, moment, view);
   const below =
     moment === null
-      ? textRows(hints, drawMessages(ring, view), textHeight, state.nowMs)
+      ? legendRows(drawMessages(ring, view), textHeight)
       : sentenceRows(moment, size.width, textHeight);
   drawLabels(canvas, places, labels);
   for (const frame of frames) drawIslandFrame(canvas, frame, votingOf(status), theme);

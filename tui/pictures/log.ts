@@ -71,6 +71,8 @@ export class LogPicture {
   readonly #options: LogOptions;
   readonly #columns: readonly LogColumn[];
   readonly #entryWidth: number;
+  /** The marked entries that some log still has. */
+  readonly #marked: readonly EntryPosition[];
 
   constructor(options: LogOptions) {
     const { status, cursor, marked, hasLoad, width, isBoxed } = options;
@@ -82,10 +84,8 @@ export class LogPicture {
     const isInALog = ({ index, term }: EntryPosition): boolean =>
       status.nodes.some(node => termAt(node, index) === term);
     const maxPinned = Math.max(2, Math.floor(width / this.#entryWidth / ENTRIES_PER_PIN));
-    const pinned = marked
-      .filter(isInALog)
-      .slice(0, maxPinned)
-      .map(({ index }) => index);
+    this.#marked = marked.filter(isInALog);
+    const pinned = this.#marked.slice(0, maxPinned).map(({ index }) => index);
     // The number of a marked entry needs room to the right of the entry.
     const spare = pinned.length === 0 ? 0 : String(Math.max(...pinned)).length;
     const room = {
@@ -111,15 +111,16 @@ export class LogPicture {
     return null;
   }
 
-  /** Draws the indexes of the first entry, of each entry after a fold, and of some more. A tick marks their entries. */
+  /** Draws the indexes of the first entry, of each entry after a fold, and of some more. A tick marks their entries, and a diamond a marked one. */
   scale(): Row {
-    const { cursor, marked, width, theme, isBoxed } = this.#options;
+    const { cursor, width, theme, isBoxed } = this.#options;
     const middle = isBoxed ? 1 : 0;
     const cells = new Array<string>(width).fill(' ');
+    const isFree = (from: number, to: number): boolean =>
+      to <= width && cells.slice(Math.max(0, from), to + 1).every(cell => cell === ' ');
     const write = (at: number, index: number): void => {
       const name = [...(theme.glyphs.tick + index)];
-      const isFree = cells.slice(Math.max(0, at - 1), at + name.length + 1).every(cell => cell === ' ');
-      if (isFree && at + name.length <= width) cells.splice(at, name.length, ...name);
+      if (isFree(at - 1, at + name.length)) cells.splice(at, name.length, ...name);
     };
     let left = middle;
     const entries = this.#columns.flatMap((column, at) => {
@@ -129,7 +130,12 @@ export class LogPicture {
         ? []
         : [{ place, ...column, isFirst: this.#columns[at - 1]?.kind !== 'entry' }];
     });
-    for (const { place, index } of entries) if (marked.some(one => one.index === index)) write(place, index);
+    const own = entries.filter(({ index }) => this.#marked.some(one => one.index === index));
+    for (const { place } of own) cells[place] = theme.glyphs.entry;
+    for (const { place, index } of own) {
+      const digits = [...String(index)];
+      if (isFree(place + 1, place + 1 + digits.length)) cells.splice(place + 1, digits.length, ...digits);
+    }
     for (const { place, index, isFirst } of entries) if (isFirst) write(place, index);
     for (const { place, index } of entries)
       if (index % (isBoxed ? TICK / 2 : TICK) === 0) write(place, index);
@@ -153,7 +159,7 @@ export class LogPicture {
       return span(last >= column.from ? ` ${this.#options.theme.glyphs.ellipsis} ` : '   ', 'dim');
     });
     if (!this.#options.isBoxed) return [cells];
-    const isEntry = ({ text }: Span): boolean => /\d/.test(text) || text === this.#options.theme.glyphs.entry;
+    const isEntry = ({ text }: Span): boolean => /\d/.test(text);
     const boxed = (draw: (cell: Span) => Row, other: (cell: Span) => string): Row =>
       cells.flatMap(cell => (isEntry(cell) ? draw(cell) : [{ ...cell, text: other(cell) }]));
     const edge = (text: string): Row =>
@@ -183,7 +189,7 @@ export class LogPicture {
       return isSelected ? inverse(mark, 'focus') : span(mark, 'dim');
     }
     const isMarked = marked.some(one => one.index === index && one.term === term);
-    const digit = isMarked ? theme.glyphs.entry : String(term % 10);
+    const digit = String(term % 10);
     if (isSelected)
       return isSceneCursor && index <= raft.commit ? span(digit, 'focus') : inverse(digit, 'focus');
     const leader = leaderOf(status);

@@ -10,6 +10,7 @@ import type { VisiblePart } from '../../src/explain/view/activity-views.js';
 import { nodeFaults } from '../../src/explain/view/faults.js';
 import type { Size } from '../layout/frame-size.js';
 import { followedCopies, steppedRecord } from '../state/following.js';
+import { isGuided } from '../state/guided.js';
 import { isRecorded } from '../state/overview.js';
 import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.js';
 import { activityOf } from '../state/samples.js';
@@ -54,8 +55,8 @@ export function valueSpan({ state, theme }: View, node: number, width: number): 
   const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(replicas, shown, node);
   const mark = width >= MIN_WORDY_WIDTH ? 'old ' : theme.glyphs.differs;
   const value = shown.values[node];
-  // In the tour, a value stands between other words.
-  const quote = state.tour !== null && value != null ? '"' : '';
+  // In the tour and in a lesson, a value stands between other words.
+  const quote = isGuided(state) && value != null ? '"' : '';
   const text = (standing === 'differs' ? mark : '') + quote + valueText(value) + quote;
   const styles = { same: 'good', differs: 'warning', unknown: 'dim' } as const;
   return span(fit(text, width - 1).trimEnd(), styles[standing]);
@@ -98,6 +99,18 @@ function conditionSpan({ state, theme }: View, node: NodeStatus, status: Cluster
   return (isHealthy ? null : timerSpan({ state, theme }, node)) ?? span('');
 }
 
+/** Returns the longest text for a term that fits; null: none fits. */
+export function termSpan(term: number, room: number): Span | null {
+  const text = [`term ${term}`, `t${term}`].find(one => one.length <= room);
+  return text === undefined ? null : span(text, 'dim');
+}
+
+/** A node that is down keeps its old term, which would always differ. */
+const haveTermsApart = ({ nodes }: ClusterStatus): boolean =>
+  new Set(
+    nodes.flatMap(({ state, raft }) => (raft && (state === 'up' || state === 'paused') ? raft.term : [])),
+  ).size > 1;
+
 export function labelRows(
   view: View,
   node: NodeStatus,
@@ -112,8 +125,12 @@ export function labelRows(
   const value = valueSpan(view, node.node, width);
   const progress = progressOf(view, node.node);
   const mark = progress?.mark ?? span('');
-  const hasRoomForRole = name.length + mark.text.length + look.word.length + 1 < width;
-  const hasRole = isTall || (value !== null && !isPlain && hasRoomForRole);
+  const hasTerm = haveTermsApart(status) || steppedRecord(state)?.subject.kind === 'election';
+  const termIn = (room: number) => (hasTerm && node.raft !== null ? termSpan(node.raft.term, room) : null);
+  const room = width - name.length - mark.text.length - 1;
+  // In a low label, the glyph has to name the role if the term needs its place.
+  const titleTerm = isTall ? null : termIn(room);
+  const hasRole = isTall || (titleTerm === null && value !== null && !isPlain && look.word.length < room);
   const role = span(look.word, isPlain ? 'dim' : look.style);
   const title = [
     span(state.node === node.node ? theme.glyphs.selected : '', 'focus'),
@@ -125,12 +142,14 @@ export function labelRows(
       'focus',
     ),
     ...(hasRole ? [span(' '), role] : []),
+    ...(titleTerm === null ? [] : [span(' '), titleTerm]),
   ];
   const condition = progress?.words ?? conditionSpan(view, node, status);
-  const isElection = steppedRecord(state)?.subject.kind === 'election';
-  const term = isElection && node.raft !== null ? span(`term ${compact(node.raft.term)}`, 'dim') : null;
   if (isTall) {
-    const details = [value ?? term, condition].filter(one => one !== null).filter(({ text }) => text !== '');
+    const details = [value, termIn(width), condition]
+      .filter(one => one !== null)
+      .filter(({ text }) => text !== '')
+      .slice(0, height - 1);
     return [title, ...details.map(one => fitRow([one], width))];
   }
   const isConditionTelling =
@@ -165,24 +184,31 @@ function partSpan(view: View, node: NodeStatus, part: VisiblePart, width: number
   }
 }
 
-/** The label in the tour: the role, and then what the captions speak of. */
+/** A lesson names no parts, so its labels show those that its nodes have. */
+const partsOfLesson = ({ nodes }: ClusterStatus): readonly VisiblePart[] =>
+  nodes.some(({ raft }) => (raft?.snapshotIndex ?? 0) > 0)
+    ? ['terms', 'values', 'snapshots']
+    : ['terms', 'values'];
+
+/** The label in the tour and in a lesson: the role, and then what the captions speak of. */
 export function sceneLabelRows(
   view: View,
   node: NodeStatus,
-  _status: ClusterStatus,
+  status: ClusterStatus,
   size: Size,
 ): readonly Row[] {
   const { state, theme } = view;
   // A restarted node is "loading" until it learns of a commit, but the captions speak of its role.
-  const { glyph, word, style } = node.phase === 'loading' ? lookOf(activityOf(node)) : nodeLook(node);
+  const look = nodeLook(node);
+  const { glyph, word, style } = look.word === 'loading' ? lookOf(activityOf(node)) : look;
   const isWide = size.width >= MIN_ROLE_WIDTH;
   const title = [
     span(state.node === node.node ? theme.glyphs.selected : '', 'focus'),
     span(`${theme.glyphs[glyph]}${isWide ? ` n${node.node} ${word}` : `n${node.node}`}`, style),
   ];
-  const parts = (state.tour?.visible ?? ['terms']).flatMap(
-    part => partSpan(view, node, part, size.width) ?? [],
-  );
+  const parts = (
+    state.tour === null ? partsOfLesson(status) : (state.tour.visible ?? (['terms'] as const))
+  ).flatMap(part => partSpan(view, node, part, size.width) ?? []);
   const rows: Row[] = [title, ...parts.map(part => [part])];
   const width = size.width + 1 + Number(state.node === node.node);
   // Join rows from the bottom until the label is low enough.

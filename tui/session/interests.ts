@@ -9,8 +9,9 @@ import type { FollowInterest } from '../activities/follow-watch.js';
 import type { WatchedKeys } from '../activities/store-watch.js';
 import { isShown } from '../layout/screen-layout.js';
 import { isStopped } from '../state/following.js';
+import { isGuided } from '../state/guided.js';
 import { selectedKey } from '../state/lists/key-list.js';
-import { isOverview } from '../state/overview.js';
+import { hasOverviewRoom, isOverview } from '../state/overview.js';
 import type { State } from '../state/state.js';
 import { openFateIds } from '../state/write-fates.js';
 
@@ -18,7 +19,7 @@ export function watchedKeysOf(state: State): WatchedKeys | null {
   const { replicas, jobs, events, mode, phase, following } = state;
   const { status, tour } = state.present ?? state;
   if (status === null || phase.kind !== 'running') return null;
-  const isCompared = isOverview(state);
+  const isCompared = isOverview(state) && !isForeign(status);
   const completesKeys = mode.kind === 'prompt' && !isForeign(status);
   // A caption names the values as soon as the nodes have applied them.
   const applied = tour === null ? '' : status.nodes.map(({ raft }) => raft?.applied).join();
@@ -44,9 +45,9 @@ export function followInterestOf(state: State): FollowInterest {
   return isOverview(state) || following === null ? 'ready' : 'none';
 }
 
-/** While time is slow or stands still, the ring shows an election as it happens. The tour records its own elections. */
+/** While time is slow or stands still, the ring shows an election as it happens. The tour and a lesson record their own elections. */
 export const replaysElections = (state: State): boolean =>
-  isOverview(state) && state.tour === null && (state.status?.speed ?? 1) === 1;
+  hasOverviewRoom(state) && !isGuided(state) && (state.status?.speed ?? 1) === 1;
 
 export function wantedFatesOf(state: State): WantedFates | null {
   const { live, events } = state.present ?? state;

@@ -37,6 +37,7 @@ import { beginText, endWord, typeKey } from '../actions/typed-word.js';
 import { bindingOf } from '../keys/keys.js';
 import { windowRoom } from '../layout/screen-layout.js';
 import { parseTest } from '../prompt/test-command.js';
+import { isElectionOpen, withElectionEnded } from '../state/election-replay.js';
 import {
   addClusterEvents,
   addCommand,
@@ -58,7 +59,7 @@ import {
 } from '../state/following.js';
 import { placeOfSelected } from '../state/lists/clients.js';
 import { withSelectedKey } from '../state/lists/key-list.js';
-import { isOverview } from '../state/overview.js';
+import { hasOverviewRoom, isOverview } from '../state/overview.js';
 import { actNow, showPast, showPresent, takeMeanwhile } from '../state/past.js';
 import { isRestarted, nextPicture } from '../state/picture.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
@@ -66,7 +67,7 @@ import { setLine } from '../state/prompt/line-editor.js';
 import { withReplayAt } from '../state/replay-moment.js';
 import type { SessionEvent } from '../state/session-event.js';
 import type { Activities, Phase, State, Toast } from '../state/state.js';
-import { andThen, only, type Surroundings, type Transition } from '../state/step.js';
+import { andThen, only, type Surroundings, type Transition, withEffect } from '../state/step.js';
 import { forgetFailed } from '../state/undo.js';
 import { withFates } from '../state/write-fates.js';
 import type { TerminalAnswer } from '../terminal/answers.js';
@@ -261,11 +262,13 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   // A line that was cancelled keeps the fate that it has got while it waited.
   const keepsFate = result.kind === 'invalid' || (result.kind === 'failed' && result.isUnanswered);
   const events = keepsFate ? replied : withFate(replied, id, result.fate);
+  // The events have the same reply, and a lesson needs the row for them.
+  const isStagecraft = isDone && state.lesson?.isGuided === true && state.lesson.state === 'acting';
   const answered: State = {
     ...(line === NEXT_EVENT && stepped === null ? withoutFinishedRecord(state) : state),
     events: stepped === null ? events : removeLine(events, id),
     // The bar of the followed command explains a step, and the events get its sentence instead of the command.
-    ...(stepped === null ? { toast } : { following: { record: stepped } }),
+    ...(stepped === null ? { toast: isStagecraft ? null : toast } : { following: { record: stepped } }),
     jobs: state.jobs.filter(job => job.id !== id),
     undo: isDone ? state.undo : forgetFailed(state.undo, id),
   };
@@ -394,8 +397,17 @@ const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set([
   'activity',
 ]);
 
+/** Lets a lesson go on that has waited for its replay. A screen that cannot show the replay ends it. */
+function afterReplay(state: State): Transition {
+  const { lesson, election, present } = state;
+  if (lesson?.state !== 'replaying' || present !== null) return only(state);
+  if (isElectionOpen(election) && hasOverviewRoom(state)) return only(state);
+  const next: State = { ...withElectionEnded(state), lesson: { ...lesson, state: 'acting' } };
+  return withEffect(next, { kind: 'script', move: 'next' });
+}
+
 export function update(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
-  return andThen(takeEvent(state, sessionEvent, language), next => only(withFreshExplanation(next)));
+  return andThen(takeEvent(state, sessionEvent, language), next => afterReplay(withFreshExplanation(next)));
 }
 
 function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {

@@ -4,6 +4,7 @@
  * @module
  */
 import { standsStill } from '../../src/explain/view/status-facts.js';
+import { playedElection } from './election-replay.js';
 import { isOverview } from './overview.js';
 import { replayMomentOf } from './replay-moment.js';
 import type { State } from './state.js';
@@ -16,8 +17,8 @@ const JOB_GAP_MS = 500;
 /** Returns the time between two ticks; null: nothing on the screen moves by itself. */
 export function tickGapMs(state: State): number | null {
   const { status, phase, frozen, mode, jobs } = state;
-  // The tour replays an election while time stands still.
-  const moves = status !== null && (!standsStill(status) || (state.tour !== null && state.election !== null));
+  // The tour and a lesson replay an election while time stands still.
+  const moves = status !== null && (!standsStill(status) || playedElection(state) !== null);
   const isRunning = moves && phase.kind === 'running' && !frozen && state.replay === null;
   const hasRing = isRunning && isOverview(state) && mode.kind !== 'help' && mode.kind !== 'menu';
   if (!hasRing || state.isResting) return jobs.length > 0 ? JOB_GAP_MS : null;

@@ -4,18 +4,20 @@
  * @module
  */
 import { isForeign } from '../../src/explain/view/status-facts.js';
+import { playedElection } from './election-replay.js';
 import type { State } from './state.js';
 
 const MIN_COLUMNS = 70;
 const MIN_ROWS = 20;
 const MIN_TOUR_ROWS = 22;
 
-/** Small screens and other programs' nodes need the tables. */
-export const isOverview = ({ view, tour, status, columns, rows }: State): boolean =>
-  view === 'overview' &&
-  !isForeign(status) &&
-  columns >= MIN_COLUMNS &&
-  rows >= (tour === null ? MIN_ROWS : MIN_TOUR_ROWS);
+/** Small screens need the tables. So do other programs' nodes, except during the replay of their election. */
+export const isOverview = (state: State): boolean =>
+  hasOverviewRoom(state) && (!isForeign(state.status) || playedElection(state) !== null);
+
+/** Whether the user has chosen the overview, and the screen is large enough for it. */
+export const hasOverviewRoom = ({ view, tour, columns, rows }: State): boolean =>
+  view === 'overview' && columns >= MIN_COLUMNS && rows >= (tour === null ? MIN_ROWS : MIN_TOUR_ROWS);
 
 /** Whether the screen shows a trace, which contains no keys, load or timers. */
 export const isRecorded = ({ replay }: State): boolean => replay !== null && replay.isLive !== true;

@@ -6,7 +6,13 @@
 import type { FollowedMessage } from '../../src/cluster/common/reasons/fact.js';
 import { electionStages } from '../../src/explain/view/election-stages.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
-import { type ElectionMoment, electionOfTour, playedElection, withElectionAt } from './election-replay.js';
+import {
+  type ElectionMoment,
+  electionOfTour,
+  isElectionOpen,
+  playedElection,
+  withElectionAt,
+} from './election-replay.js';
 import type { State } from './state.js';
 import { playedWrite, withWriteAt } from './write-replay.js';
 
@@ -34,14 +40,13 @@ export function replayMomentOf(state: State): ReplayMoment | null {
   const { status, phase, frozen, present, tour } = state;
   if (status === null || phase.kind !== 'running') return null;
   if (tour?.election !== undefined) return momentOf(electionOfTour(state));
+  const election = momentOf(playedElection(state));
+  if (election !== null) return election;
   if ((status.speed ?? 1) !== 1 || frozen || present !== null || standsStill(status)) return null;
   const write = playedWrite(state);
-  return (
-    momentOf(playedElection(state)) ??
-    (write === null ? null : { ...write, texts: [write.text], arrived: [], election: null })
-  );
+  return write === null ? null : { ...write, texts: [write.text], arrived: [], election: null };
 }
 
 /** The replay of a write waits while an election is played, because the election decides what becomes of the write. */
 export const withReplayAt = (state: State, nowMs: number): State =>
-  state.election === null ? withWriteAt(state, nowMs) : withElectionAt(state, nowMs);
+  isElectionOpen(state.election) ? withElectionAt(state, nowMs) : withWriteAt(state, nowMs);

@@ -472,6 +472,8 @@ export interface ElectionReplay {
   /** Position of the stage, and the time at which it began in milliseconds since the epoch. */
   readonly at: number;
   readonly sinceMs: number;
+  /** The ring no longer shows a replay that has ended, but the user can step back into it. */
+  readonly state: 'playing' | 'paused' | 'ended';
 }
 
 export interface Undoable {

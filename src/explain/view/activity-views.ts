@@ -94,7 +94,7 @@ export interface LessonView {
   readonly caption: string;
   /** Whether the script waits for the user at each text. */
   readonly isGuided: boolean;
-  readonly state: 'reading' | 'acting' | 'ended';
+  readonly state: 'reading' | 'acting' | 'replaying' | 'ended';
 }
 
 export interface StoredKey {
