@@ -42,6 +42,8 @@ const KEY_TABLES: readonly (readonly [caption: string, scope: KeyScope])[] = [
   ['Session panel: the running script', 'session'],
   ['Messages panel', 'messages'],
   ['Clients panel: the selected client', 'clients'],
+  ['During a slow replay', 'election'],
+  ['During a slow replay, while Nodes has the focus', 'election-nodes'],
   ['While time stands still', 'stopped'],
   ['In the past, and in a replay', 'replay'],
   ['In the past, while Nodes has the focus', 'replay-nodes'],
@@ -106,8 +108,8 @@ In this cluster, the user has cut node 3 off, and has then changed \`greeting\` 
 ${frame.trimEnd()}
 \`\`\`
 
-- **The header** names the term and the leader. It says \`writable\`, or \`NO WRITES\` and the reason.
-- **Nodes** draws a ring, or the groups of a [partition](#partitions). Each node shows its value of the key that you wrote last. Here, n3 still has the \`old\` value.
+- **The header** names the leader and its term. It says \`writable\`, or \`NO WRITES\` and the reason.
+- **Nodes** draws a ring, or the groups of a [partition](#partitions). Each node shows its value of the key that you wrote last. Here, n3 still has the \`old\` value. While the running nodes are in different terms, each shows its term, too.
 - **Links** shows which links lose messages. A small screen shows the Log panel instead, until a link has a fault.
 - **The lower edge of the panels** names the active faults.
 - **Below the panels,** each call has a line from its start to its reply: \`✓\` succeeded, \`✗\` failed, \`?\` has an unknown outcome.
@@ -195,7 +197,9 @@ Steps work only if all nodes run on one machine.
 
 After you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. It also replays the election that your key or your typed fault has caused: the timeout, the pre-vote, the votes, and the first heartbeat. \`3/6 votes\` means that a candidate has three votes and needs six. A lost message ends at a \`✕\`.
 
-Only the replay is slow. The header, the other panels and the values below the nodes are current, and every key acts on the present. Your next fault or write ends the replay.
+Only the replay is slow. The header, the other panels and the values below the nodes are current, and every key acts on the present. Your next fault or write ends the replay, and so does Escape.
+
+\`P\` pauses the replay of an election, while the cluster keeps running. \`←\` and \`→\` step through it. After its end, \`←\` leads back into it. For [your own nodes](../learn/own-node.md), the ring replaces the tables during a replay, and shows only what their messages prove.
 
 Of several failed rounds, the replay shows the last one that came furthest, and counts the others. It shows no election that begins more than 5 seconds, or three election timeouts, after your fault. Replays need all nodes on one machine.
 
@@ -229,6 +233,8 @@ Only a named client, such as \`ann\`, keeps its connection, which \`MULTI\` and 
 
 Without \`start\`, even \`blpop jobs 0\` gives up after the config's \`rpc_timeout\` plus 3 s. With \`start\`, the reply appears later.
 
+The program asks before a typed \`FLUSHALL\` or \`FLUSHDB\`, if the cluster has a data directory or you have connected to it. Lines that you have pasted after such a command wait for your answer, and a no drops them.
+
 A slow command, such as a test, runs in the background as a *job*. Pasted lines run one after the other. At most ${grouped(MAX_RUNNING)} commands can be unfinished at once. A line of more than ${grouped(MAX_LINE)} characters is rejected.
 
 The terminal UI adds these commands:
@@ -259,22 +265,29 @@ With \`--trace\`, the tour uses your own cluster, and restores its link faults a
 
 ### Write a lesson
 
+The menu has [three lessons](../learn/README.md#for-lecturers), and plays your own.
+
 Save a [script](chaos-scripts.md) as \`failover.chaos\`:
 
 \`\`\`
 # A write survives the crash of its leader.
 nodes 3
 put x 1
-say "A majority has stored x. Now the leader crashes."
+let old = leader
+say "A majority has stored x. Now the leader, n$old, crashes."
 kill leader
 expect leader within 10s
 say "The new leader has x, too."
 expect value of x is 1
 \`\`\`
 
-Start \`raftkv-tui\` in the same folder, and press \`T\`. Your scripts are at the end of the menu. The first comment is the introduction, and each \`say\` is a caption. Without \`say\`, the comments are the captions.
+Start \`raftkv-tui\` in the same folder, and press \`T\`. Your scripts are at the end of the menu. The first comment is the introduction, and each \`say\` is a caption. Without \`say\`, the comments are the captions. A comment below the last command is the conclusion. A caption fills in each \`$NAME\` that \`let\` has set.
 
-A script from the menu gets a new cluster, and stops time at each text until you press Enter. \`:run\`, \`--script\` and replays show the same texts, but never wait. Disks and clients keep real time. So a script does not stop between the start of a blocking call with a timeout and \`expect reply of\` its client. The calls of a \`workload\` time out while you read, which can make the check of fewer than 50 acknowledged calls UNDECIDED. TTLs stop, but a script that sets one gets an extra log entry at each stop.
+A script from the menu gets a new cluster, and stops time at each text until you press Enter. Before a text, the Nodes panel [replays](#while-time-runs) what has happened since the previous one: elections, transfers of snapshots, and learners. Enter skips that replay. So put a \`wait until\` or an \`expect\` between a fault and the caption that explains its effect. The screen hides the lines of the script, unless you press \`8\`.
+
+\`:run\`, \`--script\` and traces show the same texts, but never wait.
+
+While a lesson waits, disks and clients keep real time. So a script does not stop between the start of a blocking call with a timeout and \`expect reply of\` its client. The calls of a \`workload\` time out while you read, which can make the check of fewer than 50 acknowledged calls UNDECIDED. TTLs stop, but a script that sets one gets an extra log entry at each stop.
 
 ## Go back in time
 
@@ -306,7 +319,7 @@ Without a terminal, the program prints status lines. Its [exit codes](cli.md) ar
 
 ### Connect to a running cluster
 
-With \`--connect HOST:PORT\`, the program asks before a keystroke causes a fault. Only Ctrl-Y confirms. Typed commands need no confirmation. Faults stay when you quit, and the program lists them. With \`--readonly\`, it changes nothing.
+With \`--connect HOST:PORT\`, the program asks before a keystroke causes a fault. Only Ctrl-Y confirms. Typed commands need no confirmation, except \`FLUSHALL\` and \`FLUSHDB\`. Faults stay when you quit, and the program lists them. With \`--readonly\`, it changes nothing.
 
 The program waits at most ten minutes for the reply to a command. Its [named clients](chaos.md#who-owns-a-named-client) end with it.
 
@@ -334,7 +347,7 @@ ${panelTable()}
 | Log | \`…\` | Entries that the panel leaves out, such as those of the load. |
 | Log | \`·\` | An entry that a snapshot has replaced. |
 | Log | an entry in inverse video | The node does not know that the entry is committed. |
-| Log | \`◆\` | Your write. |
+| Log | \`◆\` | Your write is in this column. |
 | Log | an entry in the colour of errors | The leader will replace this entry. |
 
 Nodes report separately, so a panel can show them at slightly different moments.

@@ -22,7 +22,7 @@ const withScreen = <Result>(nodes: number, use: (screen: LiveScreen, cluster: Cl
     }
   });
 
-const REPLAY = /replay (?:of the election )?\[1\]/;
+const REPLAY = /replay (?:\d+\/\d+ )?\[1\]/;
 
 /** Returns the record of the next replay, and one frame for each of its stages. */
 async function watched(screen: LiveScreen): Promise<{ record: RecordedElection; frames: readonly string[] }> {
@@ -31,7 +31,7 @@ async function watched(screen: LiveScreen): Promise<{ record: RecordedElection; 
   const record = screen.state.election?.record;
   if (record === undefined) throw new Error(`no replay has begun:\n${screen.text()}`);
   const frames: string[] = [];
-  for (; screen.state.election?.record === record; screen.tick()) {
+  for (; screen.state.election?.state === 'playing'; screen.tick()) {
     if (screen.state.election?.at === frames.length) frames.push(screen.text());
     await sleep(100);
   }
@@ -97,6 +97,45 @@ test('the header, the events and the values are live during a replay, and the cl
     assert.not.match(ringWords(frame), '★');
     assert.match(frame, `term ${term} │ ★ n${leader}`);
     assert.match(frame, new RegExp(`n${leader} +leads in term ${term}`));
+  }));
+
+test('P pauses the replay and not the cluster, and the arrows step through it, also after its end', () =>
+  withScreen(5, async (screen, cluster) => {
+    screen.press('K');
+    assert.match(await screen.shows(/heard no leader/), 'P pause/play  ← → step');
+    screen.press('P');
+    await sleep(10_000);
+    assert.match(screen.text(), /LIVE[\s\S]*paused 1\/\d+[\s\S]*heard no leader/);
+    assert.is((await cluster.status()).speed, 1);
+    screen.press('right');
+    assert.match(screen.text(), /paused 2\/\d+[\s\S]*would vote/);
+    screen.press('P');
+    await screen.shows(/← replay/);
+    assert.not.match(screen.text(), REPLAY);
+    screen.press('left');
+    assert.match(screen.text(), /paused (\d+)\/\1[\s\S]*first heartbeat/);
+    for (let presses = 0; presses < 20; presses++) screen.press('left');
+    assert.match(screen.text(), /paused 1\/\d+[\s\S]*heard no leader/);
+    screen.press('escape');
+    screen.press('P');
+    await screen.shows(/TIME STANDS STILL/);
+  }));
+
+test('the header gives the leader its own term, and the nodes show theirs only while they differ', () =>
+  withVirtualCluster({ nodes: 5, config: { switches: { preVote: false } } }, async cluster => {
+    const screen = new LiveScreen(cluster, 80, 24);
+    try {
+      await cluster.execute('wait until converged');
+      assert.not.match(ringWords(await screen.shows(/writable/)), 'term');
+      const { leader, term } = await cluster.status();
+      const alone = leader === 0 ? 1 : 0;
+      await cluster.execute(`isolate ${alone}`);
+      const frame = await screen.shows(new RegExp(`n${alone} term ${term + 3}`));
+      assert.match(frame, `raftkv │ term ${term} │ ★ n${leader}`);
+      assert.match(ringWords(frame), `★n${leader} term ${term}`);
+    } finally {
+      await screen.close();
+    }
   }));
 
 test('a recording does not delay the failover', async () => {

@@ -16,6 +16,7 @@ for (const play of plays().filter(({ group }) => group === 'script' || group ===
       screen.choose(play);
       let stops = 0;
       while (screen.state.lesson?.state !== 'ended' && screen.state.toast?.kind !== 'bad') {
+        if (screen.state.lesson?.state === 'replaying') screen.press('enter');
         const isReading = screen.state.lesson?.state === 'reading';
         await delay(isReading ? READING_MS : 50);
         if (!isReading) continue;

@@ -110,6 +110,37 @@ test('a script from the menu stops time at each text, on a cluster of its own', 
     assert.is((await home.execute('get a')).text, '(nil)');
   }));
 
+test('a fault starts the replay, the next caption waits for it, and no panel gives the script away', () =>
+  withScript(
+    ['nodes 3', 'let old = leader', 'say "n$old dies."', 'kill $old', 'wait until leader', 'say "Elected."'],
+    async screen => {
+      chooseOwn(screen);
+      const first = await waitsAt(screen, String.raw`n\d dies\.`);
+      assert.match(first, `│ n${screen.state.status?.leader} dies.`);
+      assert.not.match(first, /Session|Elected|kill/);
+      screen.press('enter');
+      await screen.shows(/Slow replay/);
+      screen.press('P');
+      const frames = [screen.text()];
+      for (; screen.state.election?.state === 'paused'; screen.press('right')) frames.push(screen.text());
+      assert.match(frames.join(), 'votes of a majority');
+      for (const frame of frames) assert.match(frame, /TIME STANDS STILL[\s\S]*│ n\d dies\./);
+      await waitsAt(screen, 'Elected.');
+      screen.press('left');
+      assert.match(screen.text(), /paused[\s\S]*heartbeat/);
+      screen.press('enter');
+      await waitsAt(screen, 'Elected.');
+      screen.press('enter');
+      await screen.shows(/own.chaos: done/);
+    },
+  ));
+
+test('after a script with captions has ended, the Keys panel has room for its keys', () =>
+  withScript(['# The plan.', 'put apple 1', '# Two.', 'put pear 2'], async screen => {
+    screen.run('run own.chaos');
+    await screen.shows(/│ apple +1[\s\S]*│ pear +2[\s\S]*own.chaos: done[\s\S]*│ Two\./);
+  }));
+
 test('reading lets no key expire and keeps the speed, and a say with at is a caption', () =>
   withScript(
     ['nodes 1', 'set t 1 px 3000', 'speed 0.5', 'say "Read."', 'expect value of t is 1', 'at 2s say "Late."'],

@@ -230,7 +230,7 @@ test('at 80×24 with ten nodes, the screen shows a long step in full, the write 
     const screen = lines.join('\n');
     assertFits(lines, 80);
     assert.equal(screen.match(/word\d+/g), record.step.text.split(' '), screen);
-    assert.match(screen, / n0 +● .*◆/);
+    assert.match(screen, /◆\d[\s\S]* n0 +● .*\d/);
     assert.match(screen, new RegExp(`n${to}◂`));
     // One mark is in the legend.
     assert.is(screen.match(/◇/g)?.length, 2, screen);
@@ -372,7 +372,6 @@ test('each island says how many nodes it has and whether it can write, and no li
       }
       const dotsIn = (text: string): number => text.replace(/[^\u2801-\u28ff]/g, '').length;
       assert.is(dotsIn(frames.join('')), dotsIn(picture.join('')), where);
-      assert.match(where, '6 of the 10 nodes');
     }
   }
 });

@@ -154,8 +154,10 @@ test(
     await student.watch(400);
     await student.checkEntry(WRITE, 'Porto');
     assert.match(student.explained(student.user.press('L', 'enter')), /Committed as entry \d+ of term 1/);
-    const rows = student.user.press('escape', '4', 'z').rows();
-    assert.is(rows.filter(row => /n\d.*◆/.test(row)).length, 3, rows.join('\n'));
+    const rows = student.user.press('escape', '4', 'z', 'home').rows();
+    const column = rows.find(row => /◆\d/.test(row))?.indexOf('◆') ?? -1;
+    const terms = rows.filter(row => /n\d +[★●]/.test(row) && row.startsWith('┃')).map(row => row[column]);
+    assert.equal(terms, ['1', '1', '1'], rows.join('\n'));
   }),
 );
 

@@ -77,7 +77,7 @@ function urgentHints(state: State): readonly Hint[] {
   const hasWaitingCall = shownJobs(state).some(({ isKeyCommand }) => isKeyCommand) && !hasJobLine(state);
   const isStopped = state.status !== null && standsStill(state.status);
   return [
-    ...(hasTroubledWrite(state.events, state.nowMs) ? [FATE_HINT] : []),
+    ...(state.lesson?.isGuided !== true && hasTroubledWrite(state.events, state.nowMs) ? [FATE_HINT] : []),
     ...(isUsersTurn && !state.facts.isReadOnly && hasLinkFault(state) ? [HEAL_HINT] : []),
     ...(isUsersTurn && hasWaitingCall && !isStopped ? [CANCEL_HINT] : []),
   ];

@@ -87,7 +87,7 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   const moment = replayMomentOf(state);
   const centre = isSilent ? null : (moment?.election?.stage.focus ?? status.leader);
   const inRing = (): Seating | null =>
-    seatsInRing({ nodes, leader: centre }, size, labels, moment !== null && state.tour === null);
+    seatsInRing({ nodes, leader: centre }, size, labels, moment !== null && !isGuided(state));
   if (islands.length <= 1) return inRing();
   const frames = islandFrames(islands, size);
   // With more than two rows, the lines of the leader pass behind other nodes. In the tour, whole labels matter more.

@@ -98,4 +98,19 @@ test('the window of a key needs no port, so that it meets no client fault', asyn
   }
 });
 
+test('the keys stay listed, without an error, if the leader dies before the status says so', async () => {
+  const cluster = await startCluster({ nodes: 3, gateway: false });
+  try {
+    for (const line of ['wait until leader', 'put a 1', 'wait until converged']) await cluster.execute(line);
+    const status = await cluster.status();
+    await cluster.execute(`kill ${status.leader}`);
+    const browser = new StoreBrowser(new KeySources(cluster, {}));
+    const interest = { status, followed: null, selected: null, before: null, isCompared: true };
+    const { store } = await browser.look(interest);
+    assert.equal([store.problem, store.keys.map(({ key }) => key)], ['', ['a']]);
+  } finally {
+    await cluster.stop();
+  }
+});
+
 test.run();
