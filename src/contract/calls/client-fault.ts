@@ -29,10 +29,10 @@ export interface CommandPattern {
   readonly key: string | null;
 }
 
-/** Error codes for replies. The command is only executed if the code is `TIMEOUT`. */
-export const ERROR_CODES = ['CLUSTERDOWN', 'TIMEOUT', 'LOADING', 'READONLY', 'OOM', 'MOVED'] as const;
+/** Error codes for replies. The command is only executed if the code is `TIMEOUT`. The connection closes after `UNBLOCKED`. */
+export const ERROR_CODES = ['CLUSTERDOWN', 'TIMEOUT', 'LOADING', 'READONLY', 'OOM', 'MOVED', 'UNBLOCKED'] as const;
 
-/** `CLUSTERDOWN`, `TIMEOUT`, `LOADING`, `READONLY`, `OOM` or `MOVED`. */
+/** `CLUSTERDOWN`, `TIMEOUT`, `LOADING`, `READONLY`, `OOM`, `MOVED` or `UNBLOCKED`. */
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /**
@@ -49,6 +49,7 @@ export type ExpiryEvent = (typeof EXPIRY_EVENTS)[number];
 /**
  * Events that begin at a call:
  * - `break-others`, `silence-others`: all other connections close or go silent, and the call is executed.
+ * - `cut-message`: the call is executed, and each other subscriber gets half of its next message before its connection closes.
  * - `outage`: all connections close before the call, and new ones are refused for a moment.
  * - `long-outage`: the same for some seconds, as during a restart or a failover.
  * - `loading`: the connections stay open, and commands get `-LOADING` for a moment.
@@ -60,6 +61,7 @@ export type ExpiryEvent = (typeof EXPIRY_EVENTS)[number];
 export const CALL_EVENTS = [
   'break-others',
   'silence-others',
+  'cut-message',
   'outage',
   'long-outage',
   'loading',

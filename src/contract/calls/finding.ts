@@ -41,6 +41,8 @@ import type { RecordedCall } from './recorded-call.js';
  * - `ended-early`: the program ended without an error, with fewer writes than without faults.
  * - `error-passed-on`: a call failed, and the program failed without a retry.
  * - `flaky`: the program also fails without faults.
+ *
+ * They also find `cross-slot`: a Redis Cluster client sent a command whose keys are in different slots.
  */
 export const FINDING_KINDS = [
   'sent-twice',
@@ -72,6 +74,7 @@ export const FINDING_KINDS = [
   'process-died',
   'retry-storm',
   'ended-early',
+  'cross-slot',
 ] as const;
 
 export type FindingKind = (typeof FINDING_KINDS)[number];

@@ -52,6 +52,7 @@ const STALE_READS = 5;
 const PERFORMERS = {
   'break-others': 'gateway',
   'silence-others': 'gateway',
+  'cut-message': 'gateway',
   outage: 'gateway',
   'long-outage': 'gateway',
   loading: 'gateway',

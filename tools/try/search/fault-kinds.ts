@@ -19,10 +19,14 @@ const FAULTS = {
   reply: { set: 'usual', changesKeys: false },
   /** The other connections break, or all break and new ones are refused for a moment, or a new one breaks in its handshake. */
   connect: { set: 'usual', changesKeys: false },
+  /** A connection breaks in the middle of a reply, or of a message to a subscriber. */
+  cut: { set: 'usual', changesKeys: false },
   /** The store is away for some seconds. */
   outage: { set: 'usual', changesKeys: false },
   /** The store replies with an error for a second. */
   loading: { set: 'usual', changesKeys: false },
+  /** A blocking call gets the error of a demoted primary, and its connection closes. */
+  unblock: { set: 'usual', changesKeys: false },
   /** A reply is late. */
   delay: { set: 'usual', changesKeys: false },
   /** A node restarts or transfers its leadership. */

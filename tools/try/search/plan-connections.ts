@@ -1,17 +1,20 @@
 /**
- * Plans the faults in the life of a connection: a broken handshake, a long outage, and a period of error replies. They test the client
- * and not a call, so one ordinary call gets each, and so does one call of each blocking command.
+ * Plans the faults in the life of a connection: a broken handshake, a long outage, error replies, and a cut reply or message. They test
+ * the client and not a call, so only a few calls get them: one ordinary call, and one call of each blocking command.
  *
  * @module
  */
 import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
+import { isEmptyReply, isInteger } from '../../../src/contract/calls/recorded-reply.js';
 import { isSetUp } from '../match-notes.js';
 import { addressOf, blocks, isPubSub, type ProgramCall } from './calls.js';
-import { cause, planStrike, type SeenRun, strike } from './plan-faults.js';
+import { cause, hasResult, planStrike, publishes, type SeenRun, strike } from './plan-faults.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
 
 const BREAK = { kind: 'lose-command', closes: true } as const;
+const UNBLOCKED = { kind: 'error', code: 'UNBLOCKED' } as const;
+const HALF_REPLY = { kind: 'break', at: 'amid' } as const;
 
 const nameOf = ({ args }: RecordedCall): string => args[0]?.toLowerCase() ?? '';
 
@@ -52,6 +55,29 @@ export function planIdleBreak(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site
   return steps.map(step => ({ ...step, aim: 'life idle', isAlone: true }));
 }
 
+/**
+ * Cuts a text, a list and a message. A parser that keeps such a beginning joins it with the replies on its next connection. Reads come
+ * first, because the lost reply of a write has effects of its own. Among them, the longest reply leaves the most behind.
+ */
+export function planCuts(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): readonly PlannedFault[] {
+  const sizeOf = ({ event }: ProgramCall): number => event.told?.length ?? 0;
+  const answered = [...sites.keys()]
+    .filter(call => hasResult(call) && !isPubSub(call) && !isEmptyReply(call.event.reply))
+    .sort((a, b) => Number(a.isWrite) - Number(b.isWrite) || sizeOf(b) - sizeOf(a));
+  const [text, list] = ['string', 'array'].map(type => answered.find(({ event }) => event.reply?.type === type));
+  const heard = [...sites.keys()].find(call => publishes(call) && !isInteger(call.event.reply, 0));
+  return [
+    strike('text', RANK.promising, HALF_REPLY, text),
+    strike('list', RANK.usual, HALF_REPLY, list),
+    strike('other', RANK.usual, HALF_REPLY, (text ?? list) ? undefined : answered[0]),
+    strike('message', RANK.promising, cause('cut-message'), heard),
+  ].flatMap(each => {
+    const site = each.call && sites.get(each.call);
+    const steps = site === undefined ? [] : planStrike('cut', site, each, run);
+    return steps.map(step => ({ ...step, aim: `life cut ${each.name}`, isAlone: true as const }));
+  });
+}
+
 export function planConnections(
   run: SeenRun,
   sites: ReadonlyMap<ProgramCall, Site>,
@@ -69,6 +95,7 @@ export function planConnections(
       ...planHandshake(call, site, run, handshake),
       ...planStrike('outage', site, strike('first', rank, cause('long-outage'), call), run),
       ...planStrike('loading', site, strike('first', rank, cause('loading'), call), run),
+      ...planStrike('unblock', site, strike('first', rank, UNBLOCKED, blocks(call) ? call : undefined), run),
     ].map(step => ({ ...step, aim: `life ${step.kind} ${client}`, isAlone: true as const }));
   });
 }

@@ -72,7 +72,7 @@ export const spread = (
 ];
 
 const isStoreWrite = (call: ProgramCall): boolean => call.isWrite && !isPubSub(call);
-const publishes = (call: ProgramCall): boolean => call.isWrite && isPubSub(call);
+export const publishes = (call: ProgramCall): boolean => call.isWrite && isPubSub(call);
 const promising = (event: CallEvent, call?: ProgramCall) =>
   strike('first', RANK.promising, cause(event), call);
 const onConnectionOf = (call: ProgramCall) => (other: ProgramCall) =>
@@ -142,7 +142,7 @@ const STRIKES: Partial<Record<FaultKind, Strikes>> = {
       isStoreWrite(first) && !blocks(first) ? executed.find(call => isReadAtReplica(call, run)) : undefined;
     return [promising('replica', read)];
   },
-} satisfies Record<Exclude<FaultKind, 'order' | 'expire' | 'outage' | 'loading'>, Strikes>;
+} satisfies Record<Exclude<FaultKind, 'order' | 'expire' | 'cut' | 'outage' | 'loading' | 'unblock'>, Strikes>;
 
 /** Returns the step for a strike; none if the site has no such call. */
 export function planStrike(

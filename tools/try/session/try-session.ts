@@ -214,6 +214,7 @@ export class TrySession {
       }
       if (!this.#flags.json) print(baselineText({ calm }));
       if (this.#isSuite(baseline)) this.#judge.noteSuite();
+      this.#judge.checkSlots(baseline);
       this.#judge.addBaseline(baseline);
       if (failed !== undefined) this.#judge.addBaseline(failed);
       await this.#investigate(baseline);
@@ -280,6 +281,7 @@ export class TrySession {
   async #investigateSuite(suite: SuiteSearch, whole: Trial): Promise<void> {
     const [judge, flags, { script }] = [this.#judge, this.#flags, this.#environment];
     judge.noteSuite();
+    judge.checkSlots(whole);
     if (script === null) {
       this.#search = suite;
       if (!flags.json)

@@ -30,6 +30,8 @@ export const TIME_OUT = 'Give each call a timeout, and reconnect after it';
 export const MAKE_ATOMIC =
   'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
 export const SETTLE_CALLS = 'When a connection breaks, reject or resend every call that waits on it';
+const RESET_PARSER =
+  'Upgrade the client: when a connection breaks, the client must discard the bytes that it has not parsed yet';
 const RETRY = 'Retry the command after a pause: it was not executed';
 export const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
 
@@ -38,6 +40,10 @@ const EVENTS: Readonly<Record<CallEvent, Cause>> = {
   'silence-others': {
     text: call => `The other connections stayed open, but received nothing from ${call} on`,
     advice: 'Send PING on idle connections, with a timeout, and reconnect after it',
+  },
+  'cut-message': {
+    text: call => `The connections of the subscribers broke in the middle of a message, from ${call} on`,
+    advice: RESET_PARSER,
   },
   outage: {
     text: call =>
@@ -112,6 +118,8 @@ export function causeOf(effect: ClientEffect): Cause {
     case 'lose-packet':
       if (effect.kind === 'break' && effect.at === 'after')
         return { text: call => `The connection broke after the reply to ${call}`, advice: RESTORE_STATE };
+      if (effect.kind === 'break' && effect.at === 'amid')
+        return { text: call => `The connection broke in the middle of the reply to ${call}`, advice: RESET_PARSER };
       return { text: call => `The connection broke before the reply to ${call}`, advice: CHECK_OUTCOME };
     case 'lose-reply':
     case 'silence':

@@ -12,6 +12,7 @@ import type { IsOwnCall } from '../search/own-calls.js';
 import type { Attempt, AttemptResult } from '../search/search.js';
 import type { Acceptance } from './acceptance.js';
 import { CheckRuns } from './check-runs.js';
+import { crossSlotCalls } from './cross-slot.js';
 import { diagnose } from './diagnosis.js';
 import { Examiner } from './examiner.js';
 import { FailedRun } from './failed-calls.js';
@@ -118,6 +119,12 @@ export class Judge {
   /** Gives the judge a run without faults. Otherwise the judge asks for one when it needs it. */
   addBaseline(run: ObservedRun, unit?: string): void {
     this.#checks.addBaseline(run, unit);
+  }
+
+  /** Lists the calls that a Redis Cluster would refuse. @param run a run of the whole program without faults */
+  checkSlots(run: ObservedRun): void {
+    const withoutFaults = { run, schedule: [], seed: 0, site: null };
+    for (const ruling of crossSlotCalls(run)) this.#checks.add(withoutFaults, ruling);
   }
 
   /** Call this if the whole program is a test suite. Its failures then count as those of a test. */

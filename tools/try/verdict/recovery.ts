@@ -9,6 +9,8 @@ import type { FindingKind } from '../../../src/contract/calls/finding.js';
 import { errorCodeOf, isInteger, leavesOf } from '../../../src/contract/calls/recorded-reply.js';
 import { hasTrait } from '../../../src/store/kv/execution/usage.js';
 import { globMatcher } from '../../../src/store/kv/glob.js';
+import { callsIn } from '../search/calls.js';
+import { targetCallOf } from './causes.js';
 import { exitText } from './exit-text.js';
 import type { FailedRun } from './failed-calls.js';
 import type { Finding } from './finding.js';
@@ -247,7 +249,10 @@ export function missedMessage(failed: FailedRun): Finding | null {
     isInteger(each.call.reply, 0) &&
     failed.counterpartOf(each) !== undefined &&
     failed.isUnusual(each);
-  const message = missed[0] ?? (failed.broken.size > 0 ? failed.served.find(isUnheard) : undefined);
+  // The subscriber may lose its connection only after the publisher has got its reply.
+  const cut = firedFaultsIn(failed.run).find(({ effect }) => effect.kind === 'cause' && effect.event === 'cut-message');
+  const cutCall = cut && targetCallOf(cut, callsIn(failed.run.events))?.event;
+  const message = failed.served.find(({ call }) => call === cutCall) ?? missed[0] ?? (failed.broken.size > 0 ? failed.served.find(isUnheard) : undefined);
   if (message === undefined) return null;
   const text = `${commandText(message)} was sent ${failed.record.momentOf(message.call)}, while the connection of its subscriber was broken, so the message was lost`;
   const remedy =

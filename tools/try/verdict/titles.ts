@@ -38,5 +38,6 @@ export const KIND_TITLES: Readonly<Record<FindingKind, string>> = {
   'error-swallowed': 'the program caught the error of a call, and did not pass it on',
   'error-passed-on': 'the program passed the error on',
   'ended-early': 'the program ended early without an error',
+  'cross-slot': 'a Redis Cluster would refuse a call, because its keys are in different slots',
   flaky: 'the program also fails without faults',
 };

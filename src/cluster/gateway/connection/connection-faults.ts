@@ -14,6 +14,7 @@ import type { Segment } from '../batching/segment.js';
 import { affectsReply, SOUND_LINE } from '../faults/client-faults.js';
 import { onStaleCopies, replyAtReplica, textAtReplica } from '../faults/imitations.js';
 import { injectionText } from '../faults/injection-text.js';
+import { firstHalfOf } from '../faults/line.js';
 import { faultReply } from '../faults/refusals.js';
 import type { TargetCommand } from '../faults/target.js';
 import type { GatewayServices } from '../gateway-command.js';
@@ -178,7 +179,8 @@ export class ConnectionFaults {
       case 'error':
         if (effect.code === 'TIMEOUT' && answer !== '') output.write(TIMEOUT_REPLY);
         else output.writeText(answer);
-        return true;
+        if (effect.code === 'UNBLOCKED') this.#end();
+        return effect.code !== 'UNBLOCKED';
       default:
         this.#lostTo = fault;
         return false;
@@ -374,7 +376,7 @@ const cutsAnswer = ({ effect }: ClientFault): boolean =>
  */
 function partOf(answer: string, at: 'before' | 'after' | 'amid'): string {
   if (at === 'before') return '';
-  return at === 'after' ? answer : answer.slice(0, Math.ceil(answer.length / 2));
+  return at === 'after' ? answer : firstHalfOf(answer);
 }
 
 /** Treats the transaction as after any refused command: a refused EXEC ends the transaction, and any other refused command makes EXEC abort. */

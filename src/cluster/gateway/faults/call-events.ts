@@ -27,7 +27,7 @@ import type { ClientFacts, TargetCommand } from './target.js';
 
 /** A client connection, as far as these faults act on it. */
 export interface Peer {
-  readonly state: ClientFacts & { readonly isWaiting: boolean };
+  readonly state: ClientFacts & { readonly isWaiting: boolean; readonly isListening: boolean };
   readonly isServed: boolean;
   readonly trouble: 'held' | 'silent' | null;
   /** @param last bytes that the client receives before its connection closes */
@@ -68,6 +68,8 @@ export class CallEvents {
   readonly #held = new Map<ClientFacts, { readonly call: HeldCall; release(): void }>();
   #silenced: { readonly fault: ClientFault; readonly clients: ReadonlySet<ClientFacts> } | null = null;
   #demoted: { readonly fault: ClientFault; readonly clients: ReadonlySet<ClientFacts> } | null = null;
+  /** The subscribers whose next message is cut. */
+  #cut: { readonly fault: ClientFault; readonly peers: readonly Peer[] } | null = null;
   /** `loaded`: hashes of the scripts that clients have sent since the cache was emptied. */
   #emptied: { readonly fault: ClientFault; readonly loaded: Set<string> } | null = null;
   #outage: { readonly fault: ClientFault; readonly untilMs: number } | null = null;
@@ -75,9 +77,8 @@ export class CallEvents {
 
   /** Whether the gateway must look at every command. */
   get isOn(): boolean {
-    return (
-      this.#awaited.length > 0 || (this.#silenced ?? this.#demoted ?? this.#emptied ?? this.#loading) !== null
-    );
+    const state = this.#silenced ?? this.#demoted ?? this.#cut ?? this.#emptied ?? this.#loading;
+    return this.#awaited.length > 0 || state !== null;
   }
 
   get refusesConnections(): boolean {
@@ -101,6 +102,7 @@ export class CallEvents {
     this.#awaited = awaited;
     this.#silenced = kept(this.#silenced);
     this.#demoted = kept(this.#demoted);
+    this.#cut = kept(this.#cut);
     this.#emptied = kept(this.#emptied);
     this.#outage = kept(this.#outage);
     this.#loading = kept(this.#loading);
@@ -109,6 +111,12 @@ export class CallEvents {
 
   isSilenced(client: ClientFacts): boolean {
     return this.#silenced?.clients.has(client) === true;
+  }
+
+  /** Returns a function that closes the connection, if the next message to this client must be cut. */
+  cutOffOf(client: ClientFacts): (() => void) | undefined {
+    const peer = this.#cut?.peers.find(({ state }) => state === client);
+    return peer && (() => peer.breakOff());
   }
 
   heldCallOf(client: ClientFacts): HeldCall | undefined {
@@ -129,6 +137,10 @@ export class CallEvents {
         this.#loading = period;
         return 'runs';
       case 'second-request':
+        return 'runs';
+      case 'cut-message':
+        this.#cut = { fault, peers: others.filter(({ state }) => state.isListening) };
+        for (const subscriber of this.#cut.peers) subscriber.faultsChanged();
         return 'runs';
       case 'readonly':
         this.#demoted = { fault, clients: new Set([client, ...states]) };

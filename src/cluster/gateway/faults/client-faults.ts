@@ -24,6 +24,8 @@ export interface LineFaults {
   readonly delayMs: number;
   readonly bytesPerSecond: number;
   readonly isSilent: boolean;
+  /** If present, only half of the next output is sent, and this function then closes the connection. */
+  readonly cutOff?: () => void;
 }
 
 export const SOUND_LINE: LineFaults = {
@@ -136,6 +138,8 @@ export class ClientFaults {
   /** Returns the combined faults of this client's connection, or null if there are none. */
   lineOf(target: ClientFacts): LineFaults | null {
     if (this.events.isSilenced(target)) return { ...SOUND_LINE, isSilent: true };
+    const cutOff = this.events.cutOffOf(target);
+    if (cutOff !== undefined) return { ...SOUND_LINE, cutOff };
     const own = this.#onLines.filter(({ selects }) => selects(target));
     for (const { touched } of own) Atomics.store(touched, 0, 1);
     return own.length === 0 ? null : own.reduce(worsen, SOUND_LINE);

@@ -10,6 +10,7 @@ import { STALE_PREFIX } from '../../../contract/calls/client-fault.js';
 import { commandNamed } from '../../../store/kv/commands/all-commands.js';
 import { keyPlaces } from '../../../store/kv/execution/key-places.js';
 import { error, isArrayReply, isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
+import { faultReply } from './refusals.js';
 
 export type Imitation =
   /** The gateway answers, and the store never gets the command. */
@@ -49,8 +50,7 @@ const READ_ONLY = "READONLY You can't write against a read only replica.";
 const NO_WAIT =
   'ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.';
 /** A primary that becomes a replica sends this to its blocked clients, and closes their connections. */
-export const UNBLOCKED =
-  '-UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)\r\n';
+export const UNBLOCKED = `-${faultReply('UNBLOCKED', '').text}\r\n`;
 
 const RUNS_SCRIPT = /^(eval|evalsha|fcall)$/i;
 /** What a store answers if the read-only form of a script call writes, or if it is too old to have that form. */

@@ -13,6 +13,8 @@ const REASONS: Readonly<Record<Exclude<ErrorCode, 'MOVED'>, string>> = {
   READONLY: 'nothing can be written here; not executed (a fault set for clients)',
   OOM: 'too much is in flight; not executed (a fault set for clients)',
   TIMEOUT: 'outcome unknown: no answer in time (a fault set for clients)',
+  // The words of Redis, because clients such as Sidekiq look for them.
+  UNBLOCKED: 'force unblock from blocking operation, instance state changed (master -> replica?)',
 };
 
 /** @param place slot and address, used only for MOVED */

@@ -158,6 +158,7 @@ export class Exploration {
     for (let count = 1; this.#baseline === null; count++) {
       const run = yield { purpose: 'baseline', schedule: [], seed: 0 };
       if (hasFailed(run)) return { kind: 'broken' };
+      judge.checkSlots(run);
       judge.addBaseline(run);
       if (count === BASELINE_RUNS) this.#baseline = run;
     }
