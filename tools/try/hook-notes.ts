@@ -36,7 +36,7 @@ export interface HookPlan {
   readonly suite: { readonly files: readonly string[] | null } | null;
 }
 
-export type HookNote = CallNote | ResponseNote | ErrorNote | FileNote;
+export type HookNote = CallNote | ResponseNote | ErrorNote | FileNote | TimersNote;
 
 /** A line of the program, as a hook notes it. */
 export interface NotedLine {
@@ -107,6 +107,21 @@ type ErrorNote =
       readonly isAssertion?: boolean;
       readonly client?: NotedLine;
     };
+
+export interface NotedTimer {
+  readonly ms: number;
+  /** Milliseconds since the epoch. */
+  readonly dueAtMs: number;
+  /** Whether the program itself has set the timer, and not a library. */
+  readonly isOwn: boolean;
+}
+
+/** The timers that a process of Node.js has set at this time. Of several with one duration and owner, the note has the newest. */
+export interface TimersNote {
+  readonly process: string;
+  readonly atMs: number;
+  readonly timers: readonly NotedTimer[];
+}
 
 /** The process has sent an HTTP response. */
 interface ResponseNote {
@@ -215,7 +230,7 @@ export function beforeResponses(notes: readonly HookNote[], minStatus: number): 
   const later = new Map<string, Set<string | undefined>>();
   const calls = new Set<HookNote>();
   for (const note of notes.toReversed()) {
-    if (!('process' in note)) continue;
+    if (!('process' in note) || 'timers' in note) continue;
     const { process, request } = note;
     const requests = later.get(process);
     if (!('httpStatus' in note)) {

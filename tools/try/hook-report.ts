@@ -12,6 +12,7 @@ import {
   type NotedWait,
   type PromiseLine,
   sourceTextOf,
+  type TimersNote,
 } from './hook-notes.js';
 
 /** A call as the program made it. The record lacks it if the client never sent it. */
@@ -50,6 +51,8 @@ export interface HookReport {
   readonly endings?: readonly string[];
   /** Whether a process still runs, but has nothing left that could end its wait for a call. */
   readonly isStuck?: boolean;
+  /** One note for each second of a process, and one for its exit. */
+  readonly timers?: readonly TimersNote[];
   readonly floating?: readonly FloatingPromise[];
   /** The calls of the program whose errors a line of a test has received, whatever the test then did with them. */
   readonly passedToTest?: readonly SeenCall[];
@@ -156,7 +159,7 @@ function rejectedIn(notes: readonly HookNote[]): readonly SeenCall[] {
   });
 }
 
-const NOTES_WITHOUT_CLIENT = ['httpStatus', 'testFile', 'exploringFile', 'testLibrary'] as const;
+const NOTES_WITHOUT_CLIENT = ['httpStatus', 'testFile', 'exploringFile', 'testLibrary', 'timers'] as const;
 
 /** Returns nothing if no hook has seen a client. */
 export function hookReportIn(
@@ -185,6 +188,7 @@ export function hookReportIn(
       hasCalledExit: exits.length > 0 && exits.every(note => !note.isIdleAtExit),
       endings: notes.flatMap(note => ('ending' in note ? (sourceOf(note.ending) ?? []) : [])),
       isStuck: notes.findLast(note => 'isStuck' in note)?.isStuck === true,
+      timers: notes.filter(note => 'timers' in note),
       failedWith: failure === undefined ? null : seenCall(failure),
       uncaught: uncaughtIn(notes, isOfTest),
     },

@@ -29,6 +29,8 @@ export interface ProgramOptions {
   readonly guard?: SourceGuard | undefined;
   /** For a program that does not end by itself: it is asked to end after this time, and that is not a failure. */
   readonly endAfterMs?: number | undefined;
+  /** Awaited before the program or its server is asked to end. The signal tells that it has ended by itself. */
+  readonly runOn?: ((ended: AbortSignal) => Promise<void>) | undefined;
   /** Aborts the run. The reason of the abort is the signal that the program receives, such as SIGINT. */
   readonly signal?: AbortSignal | undefined;
   /** Called when the program has started, with a function that lists its processes, the first one first. */
@@ -46,6 +48,8 @@ export interface ProgramEnd {
   /** Exit code as in a shell: 128 plus the number of the signal if a signal ended the program. */
   readonly exitCode: number;
   readonly elapsedMs: number;
+  /** Only for `ended`: the time after which the program was asked to end. */
+  readonly stoppedAfterMs?: number;
   /** Last part of the output. */
   readonly output: string;
   /** Whether processes of the program were still running after the program had exited. They have been ended since. */
@@ -87,12 +91,20 @@ export async function runProgram(options: ProgramOptions): Promise<ProgramEnd> {
   };
   const calledOff = (): void => stop('called-off', options.signal?.reason ?? 'SIGTERM');
   const timers = [setTimeout(() => stop('limit', 'SIGTERM'), options.limitMs)];
-  if (options.endAfterMs !== undefined)
-    timers.push(setTimeout(() => stop('ended', 'SIGTERM'), options.endAfterMs));
+  const exited = new AbortController();
+  let stopped: Pick<ProgramEnd, 'stoppedAfterMs'> = {};
+  const endInTime = async (): Promise<void> => {
+    await options.runOn?.(exited.signal);
+    if (exited.signal.aborted) return;
+    stopped = { stoppedAfterMs: performance.now() - startedAt };
+    stop('ended', 'SIGTERM');
+  };
+  if (options.endAfterMs !== undefined) timers.push(setTimeout(() => void endInTime(), options.endAfterMs));
   if (options.signal?.aborted) calledOff();
   options.signal?.addEventListener('abort', calledOff, { once: true });
   try {
     const { code, signal } = await child.exited;
+    exited.abort();
     const exitCode = code ?? 128 + (signal ? constants.signals[signal] : 0);
     const elapsedMs = performance.now() - startedAt;
     const leftProcesses = how === 'exited' && !(await child.isGoneWithin(SETTLE_MS));
@@ -103,7 +115,7 @@ export async function runProgram(options: ProgramOptions): Promise<ProgramEnd> {
       const name = getSystemErrorName(-startErrno);
       throw missing(options.words, Object.assign(new Error(name), { code: name }));
     }
-    return { how, exitCode, elapsedMs, output: tail.text(), leftProcesses };
+    return { how, exitCode, elapsedMs, ...stopped, output: tail.text(), leftProcesses };
   } finally {
     for (const timer of timers) clearTimeout(timer);
     options.signal?.removeEventListener('abort', calledOff);

@@ -75,6 +75,11 @@ export class TimeLimits {
     return Math.min(this.fullMs, this.slowMs + waitsMsOf(statements) + (wasSilent ? 0 : RECOVERY_MS));
   }
 
+  /** Returns the longest time for which a service runs beyond its usual end. @param wantedMs null: as long as a whole run */
+  runOnMs({ statements }: Pick<Script, 'statements'>, wantedMs: number | null): number {
+    return (wantedMs ?? this.fullMs) + Math.min(this.fullMs, waitsMsOf(statements));
+  }
+
   /** Returns the time after which a run with this limit is postponed. Null: the run gets its whole limit at once. */
   postponeMs({ statements }: Pick<Script, 'statements'>, limitMs: number): number | null {
     const usualMs = Math.max(MIN_SLOW_MS, wholeSecondsMs(POSTPONE_FACTOR * (this.baselineMs ?? 0)));

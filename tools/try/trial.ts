@@ -26,7 +26,7 @@ import { ProgramRuns } from './operator/program-runs.js';
 import type { ProgramEnd, ProgramOptions } from './program.js';
 import { faultsAtEnd, hasInjected, isFault } from './search/injected.js';
 import type { SourceLines } from './source-lines.js';
-import type { Compute, ObservedRun } from './verdict/run.js';
+import type { Compute, ObservedRun, RunOn } from './verdict/run.js';
 
 export interface TrialOptions {
   readonly cluster: Cluster;
@@ -42,6 +42,8 @@ export interface TrialOptions {
   readonly compute?: Compute | undefined;
   /** Runs in place of the program, with the faults that are set: one test inside a process that already runs. */
   readonly body?: (faults: readonly ClientFault[]) => Promise<ProgramEnd>;
+  /** Lets a service run beyond its usual end, for at most `forMs`. */
+  readonly runOn?: Pick<RunOn, 'until'> & { readonly forMs: number };
   /** `tell` is called once if the program still runs after this time. */
   readonly slow?: { readonly afterMs: number; readonly tell: (run: SlowRun) => void };
 }
@@ -101,7 +103,11 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
   const set: ClientFault[] = [];
   const execute = options.execute ?? (line => cluster.execute(line, SCRIPT_SENDER));
   const over = new AbortController();
-  const runs = new ProgramRuns(program);
+  const { runOn } = options;
+  const runs = new ProgramRuns({
+    ...program,
+    runOn: runOn && (ended => letRunOn(cluster, runOn, beganAtMs, ended)),
+  });
   const login = options.login ?? null;
   const operator = new Operator({
     cluster,
@@ -178,6 +184,26 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     beganAtMs,
     otherFaults: steps.filter(({ action }) => action.kind !== 'seed').length - set.length,
   };
+}
+
+const LOOK_EVERY_MS = 250;
+
+async function letRunOn(
+  { clients }: Cluster,
+  { until, forMs }: NonNullable<TrialOptions['runOn']>,
+  beganAtMs: number,
+  ended: AbortSignal,
+): Promise<void> {
+  const limitMs = performance.now() + forMs;
+  while (!ended.aborted && performance.now() < limitMs) {
+    // If the cluster cannot answer, the end of the run reports that.
+    const events = await clients.calls().catch(() => null);
+    const end = { how: 'ended', exitCode: 0, elapsedMs: Date.now() - beganAtMs, output: '' } as const;
+    const lookedAtMs = performance.now();
+    if (events === null || until({ events: [...events], beganAtMs, end })) return;
+    // A long record takes time to read, and the program needs the processor too.
+    await sleep(LOOK_EVERY_MS + 4 * (performance.now() - lookedAtMs));
+  }
 }
 
 /** Returns the faults that are still set, and the record. */

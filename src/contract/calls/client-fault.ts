@@ -30,7 +30,15 @@ export interface CommandPattern {
 }
 
 /** Error codes for replies. The command is only executed if the code is `TIMEOUT`. The connection closes after `UNBLOCKED`. */
-export const ERROR_CODES = ['CLUSTERDOWN', 'TIMEOUT', 'LOADING', 'READONLY', 'OOM', 'MOVED', 'UNBLOCKED'] as const;
+export const ERROR_CODES = [
+  'CLUSTERDOWN',
+  'TIMEOUT',
+  'LOADING',
+  'READONLY',
+  'OOM',
+  'MOVED',
+  'UNBLOCKED',
+] as const;
 
 /** `CLUSTERDOWN`, `TIMEOUT`, `LOADING`, `READONLY`, `OOM`, `MOVED` or `UNBLOCKED`. */
 export type ErrorCode = (typeof ERROR_CODES)[number];

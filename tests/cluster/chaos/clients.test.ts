@@ -108,7 +108,7 @@ const WRONG: readonly (readonly [line: string, text: string])[] = [
   ['clients lose reply of next 0 get', 'column 28: expected a number of times 1–1000000000, found 0'],
   [
     'clients error WRONG of get',
-    'column 15: expected CLUSTERDOWN, TIMEOUT, LOADING, READONLY, OOM, MOVED, found WRONG',
+    'column 15: expected CLUSTERDOWN, TIMEOUT, LOADING, READONLY, OOM, MOVED, UNBLOCKED, found WRONG',
   ],
   [
     'clients named web heal',

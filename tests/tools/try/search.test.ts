@@ -54,6 +54,22 @@ test('writes come before reads, and a transaction can lose all its replies', () 
   ]);
 });
 
+test('one text, one list and one message are cut, and each blocking command gets UNBLOCKED', () => {
+  const recording = new Recording()
+    .call(0, 'get a', { told: '"7"' })
+    .call(5, 'get b', { told: '"a long page"' });
+  recording
+    .call(10, 'brpop jobs 1', { reply: ['jobs', 'a long job'] })
+    .call(15, 'lrange c 0 1', { reply: ['x'] });
+  recording.call(20, 'publish news x', { reply: 0 }).call(25, 'publish news y', { reply: 1 });
+  assert.equal(linesFor(['cut', 'unblock'], recording).toSorted(), [
+    'clients break amid reply of next get b',
+    'clients break amid reply of next lrange',
+    'clients cause cut-message at 2nd publish',
+    'clients error UNBLOCKED of next brpop',
+  ]);
+});
+
 test('a read also loses a reply that has data, because a program may take the error for a miss', () => {
   const recording = new Recording();
   for (const [at, told] of ['(nil)', '"7"', '(nil)', '(nil)', '(nil)'].entries())

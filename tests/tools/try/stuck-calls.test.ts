@@ -34,4 +34,23 @@ test('a process is stuck on a call only if it has no timer, also none that is un
   }
 });
 
+test('the hook notes the timers that are set at the exit, with their owners', async () => {
+  const hooks = new SourceLines();
+  const code = `new (require('ioredis'))({ lazyConnect: true, commandTimeout: 7000, enableOfflineQueue: true, Connector: class { connect() { return new Promise(() => {}); } } }).get('a');
+    clearTimeout(setTimeout(() => {}, 5000));
+    require('node:timers/promises').setTimeout(60000);
+    process.exit(0)`;
+  const env = { ...process.env, ...hooks.preloadedIn({}) };
+  await once(spawn(process.execPath, ['-e', code], { cwd: import.meta.dirname, env }), 'exit');
+  const { atMs = 0, timers = [] } = hooks.annotate([]).hookReport?.timers?.at(-1) ?? {};
+  hooks.close();
+  assert.equal(
+    timers.map(({ ms, isOwn, dueAtMs }) => [ms, isOwn, dueAtMs > atMs]),
+    [
+      [7000, false, true],
+      [60_000, true, true],
+    ],
+  );
+});
+
 test.run();

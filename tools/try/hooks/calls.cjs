@@ -82,9 +82,9 @@ function linesIn(stack) {
 /** @param {string} frame of a stack trace */
 const isClientFrame = frame => CLIENT_PACKAGE.test(/.*\/node_modules\/(.*)/.exec(frame)?.[1] ?? '');
 
-function captureStack() {
+function captureStack(frames = MAX_FRAMES) {
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_FRAMES;
+  Error.stackTraceLimit = frames;
   const { stack } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   return String(stack);
@@ -263,6 +263,8 @@ const unsettledCalls = () =>
   );
 
 module.exports = {
+  captureStack,
+  PROCESS,
   arm,
   awaitedCall,
   bindTask,

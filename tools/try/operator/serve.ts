@@ -51,18 +51,16 @@ export async function runWithServer(command: string, options: ProgramOptions): P
       serverProcesses = processes;
     },
   };
-  let isOver = false;
+  const serverEnd = new AbortController();
   const served = (async () => {
     let end = await runProgram(serverOptions);
     // After the fault `crash`, the server starts again as under a service manager.
     if (end.how === 'exited' && end.exitCode === KILLED) end = await runProgram(serverOptions);
     return end;
-  })().finally(() => {
-    isOver = true;
-  });
+  })().finally(() => serverEnd.abort());
   try {
     let ports: readonly number[] = [];
-    while (ports.length === 0 && !isOver) {
+    while (ports.length === 0 && !serverEnd.signal.aborted) {
       await Promise.race([sleep(LOOK_EVERY_MS), served]);
       ports = listeningPorts(serverProcesses());
     }
@@ -81,7 +79,14 @@ export async function runWithServer(command: string, options: ProgramOptions): P
         ownProcesses = processes;
       },
     });
-    const whole = { ...end, elapsedMs: performance.now() - startedAt };
+    const runsOn = options.runOn !== undefined && end.how === 'exited' && end.exitCode === 0;
+    if (runsOn) await options.runOn?.(serverEnd.signal);
+    const elapsedMs = performance.now() - startedAt;
+    const isOver = serverEnd.signal.aborted;
+    if (runsOn && !isOver) return { ...end, how: 'ended', elapsedMs };
+    // The start of the server has taken time too.
+    const stopped = end.stoppedAfterMs && { stoppedAfterMs: end.stoppedAfterMs + elapsedMs - end.elapsedMs };
+    const whole = { ...end, elapsedMs, ...stopped };
     if (!isOver || end.exitCode === 0 || end.how !== 'exited') return whole;
     const { exitCode, output } = await served;
     return withNote(whole, `the server of --serve had ended with status ${exitCode}:\n${output}`);

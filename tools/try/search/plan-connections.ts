@@ -64,7 +64,9 @@ export function planCuts(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): r
   const answered = [...sites.keys()]
     .filter(call => hasResult(call) && !isPubSub(call) && !isEmptyReply(call.event.reply))
     .sort((a, b) => Number(a.isWrite) - Number(b.isWrite) || sizeOf(b) - sizeOf(a));
-  const [text, list] = ['string', 'array'].map(type => answered.find(({ event }) => event.reply?.type === type));
+  const [text, list] = ['string', 'array'].map(type =>
+    answered.find(({ event }) => event.reply?.type === type),
+  );
   const heard = [...sites.keys()].find(call => publishes(call) && !isInteger(call.event.reply, 0));
   return [
     strike('text', RANK.promising, HALF_REPLY, text),

@@ -142,7 +142,10 @@ const STRIKES: Partial<Record<FaultKind, Strikes>> = {
       isStoreWrite(first) && !blocks(first) ? executed.find(call => isReadAtReplica(call, run)) : undefined;
     return [promising('replica', read)];
   },
-} satisfies Record<Exclude<FaultKind, 'order' | 'expire' | 'cut' | 'outage' | 'loading' | 'unblock'>, Strikes>;
+} satisfies Record<
+  Exclude<FaultKind, 'order' | 'expire' | 'cut' | 'outage' | 'loading' | 'unblock'>,
+  Strikes
+>;
 
 /** Returns the step for a strike; none if the site has no such call. */
 export function planStrike(

@@ -91,12 +91,13 @@ export class ProgramRunner {
     const script = this.#scriptFor(request);
     const usualMs =
       request.purpose === 'baseline' ? limits.baselineLimitMs : limits.limitMs(script, request.hung);
-    const limitMs = usualMs + (request.extraMs ?? 0);
+    const runOn = request.runOn && { ...request.runOn, forMs: limits.runOnMs(script, request.runOn.forMs) };
+    const limitMs = usualMs + (request.extraMs ?? 0) + (runOn?.forMs ?? 0);
     const earlier = request.postponed && postponed.get(request.postponed);
     if (earlier !== undefined && earlier.end.elapsedMs >= limitMs) return earlier;
-    const hasEnd = flags.stopAfter === undefined;
+    const hasEnd = flags.stopAfter === undefined && runOn === undefined;
     const shortMs = request.mayPostpone === true && hasEnd ? limits.postponeMs(script, limitMs) : null;
-    const options = this.#trialOptions(script, output, shortMs ?? limitMs);
+    const options = { ...this.#trialOptions(script, output, shortMs ?? limitMs), ...(runOn && { runOn }) };
     const isWatched = script !== NOTHING && request.hung === undefined && hasEnd && shortMs === null;
     const run = (): Promise<Trial> =>
       runTrial({ ...options, ...(isWatched ? { slow: { afterMs: limits.slowMs, tell: onSlow } } : {}) });
@@ -108,7 +109,7 @@ export class ProgramRunner {
         : { whole: await run(), tests: [] };
     this.tests = tests;
     await this.#reset.afterRun();
-    if (script === NOTHING) limits.noteBaseline(whole);
+    if (script === NOTHING && runOn === undefined) limits.noteBaseline(whole);
     if (shortMs === null || !hasHung(whole) || cannotRecover(whole)) return whole;
     const stopped = { ...whole, isPostponed: true };
     postponed.set(stopped, whole);

@@ -362,8 +362,11 @@ export class TrySession {
     await this.#output.flush();
     if (this.#runSignal.aborted || this.#hasThrown || this.#broken !== null) return null;
     const isSearch = request.purpose === 'search';
-    if (what === undefined) this.#showProgress(request);
+    if (request.runOn !== undefined)
+      this.#progress.update(null, 'letting the program run on, to see whether it recovers');
+    else if (what === undefined) this.#showProgress(request);
     else this.#progress.update(null, what);
+    this.#maySeeHang ||= request.runOn !== undefined;
     const trial = await runner.run(request, isSearch ? this.#programOutput : 'kept');
     if (!this.#runnerOf.has(trial.end)) this.#runnerOf.set(trial.end, runner);
     if (this.#runSignal.aborted) return null;

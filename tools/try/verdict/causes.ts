@@ -119,7 +119,10 @@ export function causeOf(effect: ClientEffect): Cause {
       if (effect.kind === 'break' && effect.at === 'after')
         return { text: call => `The connection broke after the reply to ${call}`, advice: RESTORE_STATE };
       if (effect.kind === 'break' && effect.at === 'amid')
-        return { text: call => `The connection broke in the middle of the reply to ${call}`, advice: RESET_PARSER };
+        return {
+          text: call => `The connection broke in the middle of the reply to ${call}`,
+          advice: RESET_PARSER,
+        };
       return { text: call => `The connection broke before the reply to ${call}`, advice: CHECK_OUTCOME };
     case 'lose-reply':
     case 'silence':

@@ -12,7 +12,7 @@ import { racesIn, rulingsIn } from './findings/find.js';
 import type { CallErrors, RecordOptions } from './findings/record.js';
 import { KnownScripts } from './known-scripts.js';
 import { inconclusive, isProof, isProofOrRisk, type Ruling } from './rules.js';
-import { firedFaultsIn, hasFailed, type ObservedRun, type RunFaults, type Runs } from './run.js';
+import { firedFaultsIn, hasFailed, type ObservedRun, type RunFaults, type RunOn, type Runs } from './run.js';
 
 export type Origin = Pick<FaultRun, 'seed' | 'unit'>;
 
@@ -151,6 +151,11 @@ export class CheckRuns {
    */
   *run({ seed, unit }: Origin, schedule: RunFaults, hung?: ObservedRun, extraMs = 0): Runs<ObservedRun> {
     return this.#scripts.complete(yield { purpose: 'check', schedule, seed, unit, hung, extraMs });
+  }
+
+  /** Lets a service run beyond its usual end. */
+  *runOn({ seed }: Origin, schedule: RunFaults, runOn: RunOn): Runs<ObservedRun> {
+    return this.#scripts.complete(yield { purpose: 'check', schedule, seed, runOn });
   }
 
   /** Uses up one comparison. Returns false if none is left. */

@@ -56,7 +56,7 @@ function lacksOnlyLibraryWrites({ run, baselines }: FailedRun, isNeeded: WriteFi
 }
 
 /** Whether the program has sent an HTTP error, or has printed a line that it never prints without faults. The words do not matter. */
-function hasReportedError({ run, baselines }: FailedRun): boolean {
+export function hasReportedError({ run, baselines }: FailedRun): boolean {
   if (run.events.some(event => event.kind === 'call' && event.precedesHttpError === true)) return true;
   // An `error` listener logs each broken connection, also one from which the program recovers.
   const logged = new Set(run.hookReport?.loggedByListeners?.flatMap(text => text.split(/\r?\n/)));

@@ -26,6 +26,7 @@ import { differencesOf, differenceText, endsAsUsual, outcomeOf, type RunResult }
 import { repeatedMessage } from './recovery.js';
 import { isProof, isProofOrRisk, levelOf, type Ruling } from './rules.js';
 import { hasFailed, hasHung, hungIn, longestDelayMs, type RunFaults, type Runs } from './run.js';
+import { RunningService } from './running-service.js';
 import { ruleOnScriptReload, testsScriptReload } from './script-reload.js';
 import { IgnoredError } from './swallowed-errors.js';
 
@@ -34,9 +35,11 @@ const LEFT_OPEN: readonly Finding['kind'][] = ['given-up', 'unconfirmed'];
 
 export class Examiner {
   readonly #runs: CheckRuns;
+  readonly #service: RunningService;
 
   constructor(runs: CheckRuns) {
     this.#runs = runs;
+    this.#service = new RunningService(runs);
   }
 
   /**
@@ -70,6 +73,7 @@ export class Examiner {
       return true;
     }
     if (run.injections.some(expiryOf)) return false;
+    if (!runs.isTest(faultRun) && (yield* this.#service.judge(faultRun))) return true;
     if (!runs.isTest(faultRun) && (yield* judgeEarlyEnd(runs, faultRun))) return true;
     if (patterns.some(isProofOrRisk)) return false;
     return yield* compareWithUsual(runs, faultRun, other => this.examine(other, false));
@@ -107,7 +111,8 @@ export class Examiner {
     if (visible.some(other => other.rule === rule && isSame(other.finding))) return true;
     // The failure of the run belongs to another bug then.
     if (visible.some(other => isProof(other) && !isSame(other.finding))) return false;
-    if (!hasFailed(run)) return isSame(ruleOnEarlyEnd(run, baselines)?.finding);
+    if (!hasFailed(run))
+      return this.#service.shows(run, isSame) || isSame(ruleOnEarlyEnd(run, baselines)?.finding);
     const failed = new FailedRun(run, baselines);
     const seen = diagnose(run, baselines);
     return [

@@ -22,11 +22,12 @@ import {
   type ProgramOperation,
   requestsIn,
   SUBSCRIBE,
+  shareKey,
   waits,
 } from './findings/operation.js';
 import { ONE_STEP } from './findings/patterns/half-done.js';
 import { storeAfter } from './findings/replay.js';
-import { firedFaultsIn, hasHung, type ObservedRun } from './run.js';
+import { firedFaultsIn, hasFailed, hasHung, type ObservedRun } from './run.js';
 
 /** A program that ends this much later than without faults has waited for something. */
 const LINGER_MS = 1_000;
@@ -35,6 +36,9 @@ const HANDSHAKE_MS = 150;
 const MAX_SHOWN = 3;
 
 export const RELOAD_SCRIPT = 'After NOSCRIPT, send the script with EVAL or SCRIPT LOAD, and repeat the call';
+export const KEEP_WORKING = 'Catch errors inside the loop of the worker, and go on after a pause';
+export const SUBSCRIBE_AGAIN =
+  'Subscribe again after each reconnect: a subscription ends with its connection';
 
 /** @param what without a full stop */
 function found(
@@ -44,7 +48,7 @@ function found(
   remedy: string,
   requests: readonly ProgramOperation[],
 ): Finding {
-  const text = `${what}: ${exitText(failed.run.end)}`;
+  const text = hasFailed(failed.run) ? `${what}: ${exitText(failed.run.end)}` : what;
   return failed.record.finding({ kind, text, remedy }, requests.slice(0, MAX_SHOWN));
 }
 
@@ -122,7 +126,28 @@ export function neverReconnected(failed: FailedRun): Finding | null {
   return found(failed, 'never-reconnected', text, remedy, same);
 }
 
-const takesWork = (request: ProgramOperation): boolean =>
+/**
+ * The same two causes for a program that has not failed. Such a program may pass one error on and recover with its next call, so a later
+ * call must have got the error too. It may also do the work of a missing script with other commands.
+ */
+export function keepsFailing(failed: FailedRun): Finding | null {
+  const finding = neverReloaded(failed) ?? neverReconnected(failed);
+  const firstCall = failed.run.events[(finding?.calls[0]?.line ?? 0) - 1];
+  const first = failed.lost.find(({ call }) => call === firstCall);
+  if (finding === null || first === undefined) return null;
+  const isLater = ({ call }: ProgramOperation): boolean => call.atMs >= (first.call.toldAtMs ?? Infinity);
+  const isSameError = (other: ProgramOperation): boolean =>
+    other !== first &&
+    errorCodeOf(other.call.reply) === errorCodeOf(first.call.reply) &&
+    (finding.kind !== 'never-reloaded' || hashOf(other.call) === hashOf(first.call));
+  const usualShapes = new Set(failed.usual.flat().map(({ shape }) => shape));
+  const isSubstitute = (other: ProgramOperation): boolean =>
+    !usualShapes.has(other.shape) && (first.keys.length === 0 || shareKey(other, first));
+  const hasOtherWay = failed.served.filter(isLater).some(isSubstitute);
+  return failed.lost.filter(isLater).some(isSameError) && !hasOtherWay ? finding : null;
+}
+
+export const takesWork = (request: ProgramOperation): boolean =>
   waits(request) ||
   request.commands.some(
     ({ command }) =>
@@ -167,7 +192,7 @@ export function workerStopped(failed: FailedRun): Finding | null {
     const text = `${commandText(last)} of a worker failed ${failed.record.momentOf(last.call)}${failed.record.faultOf(last.call)}, and the worker never asked for work again`;
     const unsettled =
       last.call.reply === null ? '. If the call never returned, the client must reject or resend it' : '';
-    const remedy = `Catch errors inside the loop of the worker, and go on after a pause${unsettled}`;
+    const remedy = `${KEEP_WORKING}${unsettled}`;
     return found(failed, 'worker-stopped', text, remedy, [last]);
   }
   return null;
@@ -231,8 +256,7 @@ export function neverResubscribed(failed: FailedRun): Finding | null {
     const areAllBack = opened.filter(isBack).length >= failed.broken.size;
     if (again !== undefined || !(areAllBack || hasLingered(failed, brokeAtMs))) continue;
     const text = `The connection that had sent ${commandText(subscription)} broke ${failed.record.momentOf({ atMs: brokeAtMs })}, and the program never subscribed again`;
-    const remedy = 'Subscribe again after each reconnect: a subscription ends with its connection';
-    return found(failed, 'never-resubscribed', text, remedy, [subscription, ...missed]);
+    return found(failed, 'never-resubscribed', text, SUBSCRIBE_AGAIN, [subscription, ...missed]);
   }
   return null;
 }
@@ -250,13 +274,21 @@ export function missedMessage(failed: FailedRun): Finding | null {
     failed.counterpartOf(each) !== undefined &&
     failed.isUnusual(each);
   // The subscriber may lose its connection only after the publisher has got its reply.
-  const cut = firedFaultsIn(failed.run).find(({ effect }) => effect.kind === 'cause' && effect.event === 'cut-message');
+  const cut = firedFaultsIn(failed.run).find(
+    ({ effect }) => effect.kind === 'cause' && effect.event === 'cut-message',
+  );
   const cutCall = cut && targetCallOf(cut, callsIn(failed.run.events))?.event;
-  const message = failed.served.find(({ call }) => call === cutCall) ?? missed[0] ?? (failed.broken.size > 0 ? failed.served.find(isUnheard) : undefined);
+  const message =
+    failed.served.find(({ call }) => call === cutCall) ??
+    missed[0] ??
+    (failed.broken.size > 0 ? failed.served.find(isUnheard) : undefined);
   if (message === undefined) return null;
   const text = `${commandText(message)} was sent ${failed.record.momentOf(message.call)}, while the connection of its subscriber was broken, so the message was lost`;
-  const remedy =
-    'Pub/Sub keeps no messages: read the state again after a reconnect, or use a stream or a list';
+  const parser =
+    cut === undefined
+      ? ''
+      : '. If later messages are wrong too, the client has kept half of this one: upgrade it';
+  const remedy = `Pub/Sub keeps no messages: read the state again after a reconnect, or use a stream or a list${parser}`;
   return found(failed, 'missed-message', text, remedy, [message, subscription ?? [], again ?? []].flat());
 }
 

@@ -27,10 +27,19 @@ export interface RunRequest {
   readonly hung?: ObservedRun | undefined;
   /** A test gets this much more time than its own timeout allows, if its runner and the user's time limit permit that. */
   readonly extraMs?: number;
+  /** Lets a server, or a program that would be asked to end, run on. */
+  readonly runOn?: RunOn;
   /** The executor may stop this run as soon as it is slow. The judge then asks for it again later. */
   readonly mayPostpone?: boolean;
   /** The same run, which was postponed. The executor may return it if it has had its whole time limit. */
   readonly postponed?: ObservedRun;
+}
+
+export interface RunOn {
+  /** Returns true if the program may end now. */
+  readonly until: (soFar: Pick<ObservedRun, 'events' | 'beganAtMs' | 'end'>) => boolean;
+  /** The longest time beyond that of the faults. Null: the time limit of a run. */
+  readonly forMs: number | null;
 }
 
 export interface RunEnd {
@@ -38,6 +47,8 @@ export interface RunEnd {
   readonly how: 'exited' | 'ended' | 'limit' | 'called-off';
   readonly exitCode: number;
   readonly elapsedMs: number;
+  /** The time after which the program was asked to end. Its shutdown follows. */
+  readonly stoppedAfterMs?: number;
   /** The judge compares the output between runs and quotes it. It never interprets it. */
   readonly output: string;
   /** Describes a failure, for a program that is no process. */
@@ -92,6 +103,10 @@ export async function drive<Result>(
   }
   return next === null ? null : next.value;
 }
+
+/** Returns the time at which the program has exited or was asked to end, in milliseconds since the epoch. */
+export const stopMsOf = ({ beganAtMs, end }: ObservedRun): number =>
+  beganAtMs + (end.stoppedAfterMs ?? end.elapsedMs);
 
 export const hasHung = ({ end }: ObservedRun): boolean => end.how === 'limit';
 

@@ -107,6 +107,26 @@ for (const [at, answer] of [
   });
 }
 
+test('UNBLOCKED closes the connection after the error, as a demoted Redis does', async () => {
+  set({ kind: 'error', code: 'UNBLOCKED' }, 'blpop', { next: 1 });
+  const client = await open();
+  client.send(pipeline('blpop jobs 0', 'set behind 1'));
+  await until('the end', () => client.closed);
+  assert.match(client.received, /^-UNBLOCKED force unblock from blocking operation.*\r\n$/);
+  assert.is(await stored('exists', 'behind'), ':0\r\n');
+});
+
+test('a cut message reaches its subscriber in half, and the publisher stays connected', async () => {
+  set({ kind: 'cause', event: 'cut-message' }, 'publish', { next: 1 });
+  const [subscriber, publisher] = [await open(), await open()];
+  subscriber.send(pipeline('subscribe news'));
+  await until('the confirmation', () => subscriber.received.endsWith(':1\r\n'));
+  const confirmation = subscriber.received;
+  publisher.send(pipeline('publish news rain', 'ping'));
+  await until('the end', () => subscriber.closed && publisher.received.endsWith('+PONG\r\n'));
+  assert.is(subscriber.received, `${confirmation}*3\r\n$7\r\nmessage\r\n$4`);
+});
+
 test('of many clients at several nodes the next three are struck, not one more or less', async () => {
   const others = await Promise.all([startGateway(), startGateway()]);
   const { id } = list.add({

@@ -39,7 +39,7 @@ const LONGEST_LOCK_MS = 60_000;
 const RECOVERY_MARGIN_MS = 5_000;
 
 /** These take seconds, so only a function that asks for them gets them. */
-const SLOW_FAULTS: readonly FaultKind[] = ['node', 'outage', 'loading'];
+const SLOW_FAULTS: readonly FaultKind[] = ['node', 'outage', 'loading', 'unblock'];
 
 const DISTURBED =
   'The search has stopped, because a run that has hung may disturb the later ones, for example with a worker that takes their jobs. Give the function a timeout of its own, and close its workers in finally.';

@@ -1,0 +1,178 @@
+/**
+ * Tests the verdicts on services that never fail by themselves. Each service is a function from its fault and its duration to a record.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { NotedTimer } from '../../../../tools/try/hook-notes.js';
+import { linesOf } from '../../../../tools/try/schedule.js';
+import { Judge } from '../../../../tools/try/verdict/judge.js';
+import type { ObservedRun, RunOn } from '../../../../tools/try/verdict/run.js';
+import { BEGAN_AT_MS, Recording } from './findings/recording.js';
+import { observe, planOf } from './programs.js';
+
+type Service = (hasFault: boolean, forMs: number) => Recording;
+
+interface Setting {
+  readonly faults?: readonly string[];
+  /** `exited`: the program exits by itself after its usual time. */
+  readonly how?: 'ended' | 'exited';
+  /** What the hook sees at the end of a run. Default: there is no hook. */
+  readonly timers?: (hasFault: boolean) => readonly Omit<NotedTimer, 'dueAtMs'>[];
+}
+
+const USUAL_MS = 10_000;
+const LIMIT_MS = 120_000;
+const NEVER = Number.POSITIVE_INFINITY;
+const LOADING = 'cause loading at next brpop';
+const ORIGIN = { process: '1', id: '1', after: [], joinsBatch: false };
+
+/** Returns the verdict with its findings, and the seconds of all runs after the first. */
+function judged(service: Service, { faults = [LOADING], how = 'ended', timers }: Setting = {}) {
+  const runFor = (lines: readonly string[], elapsedMs: number): ObservedRun => {
+    const run = observe(() => [service(lines.length > 0, elapsedMs), { how, elapsedMs }], lines);
+    if (timers === undefined) return run;
+    const atMs = BEGAN_AT_MS + elapsedMs;
+    const noted = timers(lines.length > 0).map(timer => ({ ...timer, dueAtMs: atMs + 1 }));
+    const seen = { rejected: [], unsettled: [], uncaught: [], failedWith: null };
+    const events = run.events.map(event => (event.kind === 'call' ? { ...event, origin: ORIGIN } : event));
+    return { ...run, events, hookReport: { ...seen, timers: [{ process: '1', atMs, timers: noted }] } };
+  };
+  const execute = (lines: readonly string[], runOn?: RunOn): ObservedRun => {
+    const limitMs = USUAL_MS + (runOn === undefined ? 0 : (runOn.forMs ?? LIMIT_MS));
+    for (let ms = USUAL_MS; ; ms += 1000) {
+      const run = runFor(lines, Math.min(ms, limitMs));
+      if (ms >= limitMs || runOn?.until(run) === true) return run;
+    }
+  };
+  const judge = new Judge({ accepted: [], isStrict: false });
+  judge.addBaseline(execute([]));
+  const runs = judge.search(planOf(faults));
+  const seconds: number[] = [];
+  for (let next = runs.next(); !next.done; ) {
+    const { schedule, runOn } = next.value;
+    const run = execute(schedule === 'script' ? [] : linesOf(schedule), runOn);
+    seconds.push(run.end.elapsedMs / 1000);
+    next = runs.next(run);
+  }
+  const { verdict, findings } = judge.verdict();
+  const kinds = findings.flatMap(({ rule, finding }) =>
+    ['never-recovered', 'inconclusive'].includes(rule) ? finding.kind : [],
+  );
+  return { verdict: [verdict, ...kinds].join(' '), seconds };
+}
+
+/** Blocks for 2 s at a time. Its second call gets the fault. It makes no call after `deadlineMs`. */
+const worker =
+  (backOffMs: number, deadlineMs = NEVER): Service =>
+  (hasFault, forMs) => {
+    const recording = new Recording().opened(0, 1);
+    for (let [atMs, count] = [0, 1]; atMs < Math.min(forMs, deadlineMs); count++) {
+      const line = count % 2 === 0 ? 'brpop high low 2' : 'brpop low high 2';
+      const isStruck = hasFault && count === 2;
+      if (isStruck) recording.call(atMs, line, { outcome: 'refused', told: '(error) LOADING', fault: 7 });
+      else recording.call(atMs, line, { told: atMs + 2000 > forMs ? null : '(nil)', tookMs: 2000 });
+      atMs += isStruck ? backOffMs : 2001;
+    }
+    return recording;
+  };
+
+test('a worker that stays silent for a whole time limit fails', () => {
+  assert.equal(judged(worker(NEVER)), { verdict: 'fail worker-stopped', seconds: [10, 10, 13, 130, 130] });
+});
+
+test('a worker without any timer needs no long wait', () => {
+  assert.equal(judged(worker(NEVER), { timers: () => [] }), {
+    verdict: 'fail worker-stopped',
+    seconds: [10, 10, 13, 13],
+  });
+});
+
+test('a worker that recovers within the run costs no further run', () => {
+  assert.equal(judged(worker(1500)), { verdict: 'pass', seconds: [10] });
+});
+
+test('a worker that backs off for longer than the run passes, and the judge waits for it only once', () => {
+  assert.equal(judged(worker(60_000), { faults: [LOADING, LOADING] }), {
+    verdict: 'pass',
+    seconds: [10, 10, 13, 63, 10],
+  });
+});
+
+test('a back-off beyond the time limit is undecided if the hook sees its timer', () => {
+  const heartbeat = { ms: 100_000, isOwn: true };
+  const backOff = (hasFault: boolean) => [heartbeat, ...(hasFault ? [{ ms: 600_000, isOwn: true }] : [])];
+  assert.is(judged(worker(600_000), { timers: backOff }).verdict, 'undecided worker-stopped');
+  assert.is(judged(worker(NEVER), { timers: () => [heartbeat] }).verdict, 'fail worker-stopped');
+});
+
+test('a worker that has finished its work passes, also if it finishes only after the usual run', () => {
+  assert.equal(judged(worker(NEVER, 5000)), { verdict: 'pass', seconds: [10] });
+  assert.is(judged(worker(30_000, 20_000)).verdict, 'pass');
+});
+
+test('a fault that never ends accuses nobody', () => {
+  assert.equal(judged(worker(NEVER), { faults: ['error LOADING of brpop'] }), {
+    verdict: 'pass',
+    seconds: [10],
+  });
+});
+
+test('a worker that exits by itself fails only if none of its timers may restart it', () => {
+  const verdictWith = (timers?: Setting['timers']): string =>
+    judged(worker(NEVER), { how: 'exited', ...(timers && { timers }) }).verdict;
+  assert.is(verdictWith(), 'undecided worker-stopped');
+  assert.is(
+    verdictWith(hasFault => (hasFault ? [{ ms: 15_000, isOwn: false }] : [])),
+    'undecided worker-stopped',
+  );
+  assert.is(
+    verdictWith(() => [{ ms: 30_000, isOwn: true }]),
+    'undecided worker-stopped',
+  );
+  assert.is(
+    verdictWith(() => [
+      { ms: 30_000, isOwn: false },
+      { ms: 500, isOwn: true },
+    ]),
+    'fail worker-stopped',
+  );
+});
+
+const subscriber =
+  (again: string | null): Service =>
+  hasFault => {
+    const recording = new Recording().opened(0, 1).call(1, 'subscribe news').call(2, 'subscribe alerts');
+    if (hasFault) recording.closed(500, 1).opened(600, 2);
+    return hasFault && again !== null ? recording.call(700, again, { connection: 2 }) : recording;
+  };
+
+test('a subscriber must subscribe to each of its channels again, in any order', () => {
+  const verdicts = [null, 'subscribe news', 'subscribe alerts news'].map(
+    again => judged(subscriber(again), { faults: ['cause break-others at next get'] }).verdict,
+  );
+  assert.equal(verdicts, ['fail never-resubscribed', 'fail never-resubscribed', 'pass']);
+});
+
+/** Each request runs a script. `reaction` follows each NOSCRIPT. */
+const limiter =
+  (requests: number, reaction?: string): Service =>
+  hasFault => {
+    const recording = new Recording().opened(0, 1);
+    const missing = { outcome: 'refused', told: '(error) NOSCRIPT No matching script', fault: 7 } as const;
+    for (let atMs = 100; atMs <= 100 * requests; atMs += 100) {
+      recording.call(atMs, 'evalsha abc 1 visits', hasFault ? missing : {});
+      if (hasFault && reaction !== undefined) recording.call(atMs + 10, reaction);
+    }
+    return recording;
+  };
+
+test('a script that gets NOSCRIPT again fails, unless the program has another way', () => {
+  const verdicts = [limiter(3), limiter(1), limiter(3, 'incr visits')].map(
+    service => judged(service, { faults: ['cause noscript at next evalsha'], how: 'exited' }).verdict,
+  );
+  assert.equal(verdicts, ['fail never-reloaded', 'pass', 'pass']);
+});
+
+test.run();

@@ -1,0 +1,262 @@
+/**
+ * Judges a plain program that has not failed, but has not recovered either: a service catches its errors and keeps running.
+ *
+ * A dead service looks like one that backs off, or that has finished its work. So the judge repeats the run and lets the program run on
+ * until it recovers, and then lets it run as long without faults. A program that exits cannot run on. Only its timers tell then whether it
+ * would have come back.
+ *
+ * @module
+ */
+import { EVENT_MS } from '../../../src/contract/calls/client-fault.js';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
+import type { NotedTimer } from '../hook-notes.js';
+import { NODE_LINES } from '../search/plan-faults.js';
+import { BASELINE_RUNS, type CheckRuns } from './check-runs.js';
+import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.js';
+import { hasReportedError } from './early-end.js';
+import { FailedRun } from './failed-calls.js';
+import type { Finding } from './finding.js';
+import type { FaultRun } from './finding-list.js';
+import { commandText } from './findings/describe.js';
+import { isNamed, type ProgramOperation, SUBSCRIBE } from './findings/operation.js';
+import { KEEP_WORKING, keepsFailing, SUBSCRIBE_AGAIN } from './recovery.js';
+import { inconclusive, isProof, type Ruling } from './rules.js';
+import { firedFaultsIn, hasFailed, type ObservedRun, type RunOn, type Runs, stopMsOf } from './run.js';
+
+/** Client libraries pause for up to about 2 s before they reconnect. */
+const RECONNECT_MS = 3_000;
+/** A fault that a script sets for longer may outlast the wait for the program. */
+const LONGEST_FAULT_MS = 60_000;
+
+const EXITS_TOO_SOON =
+  'the program exited before it had recovered, and may only back off: let it run on, and end it with --stop-after';
+const MAY_RESTART =
+  'the program has reported an error and exited with status 0, and a supervisor may restart it';
+
+/** One way in which the program has not recovered by the end of a run. */
+interface Symptom {
+  /** Equal in each run that shows it. */
+  readonly id: string;
+  readonly finding: Finding;
+  /** Since then, neither a fault nor a call of its own explains the state of the program. */
+  readonly sinceMs: number;
+  /** A call of the process that should recover. */
+  readonly request: ProgramOperation | undefined;
+  /** Absent if the calls of the program keep failing. */
+  readonly lapse?: Lapse;
+}
+
+/** Returns the time from which the store was usable again. Infinity if a script may have taken it away for good. */
+function faultsEndMsOf({ run, broken, lost, served }: FailedRun): number {
+  const firstMs = Math.min(lost[0]?.call.atMs ?? Infinity, [...broken.values()][0]?.atMs ?? Infinity);
+  const lastMs = Math.max(lost.at(-1)?.call.atMs ?? 0, [...broken.values()].at(-1)?.atMs ?? 0);
+  // Only a call that gets through shows that the store is back after a line such as `kill 0`.
+  const backMs = served.find(({ call }) => call.atMs > lastMs)?.call.atMs ?? Infinity;
+  const ends = firedFaultsIn(run).map(({ effect, next, forMs, setAtMs }) => {
+    if (next === null) return forMs === null || forMs > LONGEST_FAULT_MS ? Infinity : setAtMs + forMs;
+    if (effect.kind === 'run') return NODE_LINES.includes(effect.line) ? lastMs : backMs;
+    const lastsMs = effect.kind === 'cause' ? (EVENT_MS[effect.event] ?? 0) : 0;
+    return lastsMs === 0 ? 0 : firstMs + lastsMs;
+  });
+  return Math.max(0, ...ends, (run.otherFaults ?? 0) > 0 ? backMs : 0);
+}
+
+function findingOf({ record }: FailedRun, { example, last, failedCall, sinceMs }: Lapse): Finding {
+  const cause =
+    failedCall === undefined
+      ? `A connection broke ${record.momentOf({ atMs: sinceMs })}`
+      : `${commandText(failedCall)} failed ${record.momentOf(failedCall.call)}${record.faultOf(failedCall.call)}`;
+  const [kind, what, remedy] = isNamed(example, SUBSCRIBE)
+    ? (['never-resubscribed', 'the program never subscribed again', SUBSCRIBE_AGAIN] as const)
+    : (['worker-stopped', 'the worker never asked for work again', KEEP_WORKING] as const);
+  const harm = `${what}, although without faults it keeps up ${commandText(example)} until the end`;
+  const finding = record.finding({ kind, text: `${cause}, and ${harm}`, harm, remedy }, [last ?? example]);
+  // The example is no line of this record.
+  const [{ names = [], keys = [], source } = {}] = finding.calls;
+  const aim = { names, keys, ...(source === undefined ? {} : { source }) };
+  return last === undefined ? { ...finding, atMs: record.since({ atMs: sinceMs }), calls: [], aim } : finding;
+}
+
+function symptomsIn(failed: FailedRun, duties: readonly Duty[]): readonly Symptom[] {
+  const faultsEndMs = faultsEndMsOf(failed);
+  if (faultsEndMs === Infinity) return [];
+  const finding = keepsFailing(failed);
+  const request = failed.lost.at(-1);
+  if (finding !== null) return [{ id: finding.kind, finding, request, sinceMs: request?.call.atMs ?? 0 }];
+  return (duties.length === 0 ? [] : lapsesIn(failed, duties)).map(lapse => ({
+    id: lapse.id,
+    finding: findingOf(failed, lapse),
+    sinceMs: Math.max(lapse.sinceMs, faultsEndMs),
+    request: lapse.last ?? lapse.failedCall,
+    lapse,
+  }));
+}
+
+/** Returns the timers that were set when the process of the symptom ended. Null if no hook has seen them after the failure. */
+function timersAfter({ hookReport }: ObservedRun, { request, lapse, sinceMs }: Symptom) {
+  const noted = hookReport?.timers?.findLast(({ process }) => process === request?.call.origin?.process);
+  return noted !== undefined && noted.atMs > (lapse?.sinceMs ?? sinceMs) ? noted.timers : null;
+}
+
+/** Returns the timers that are due after the end of the run, and whose duration no run without faults has. Each may be a back-off. */
+function backOffsIn(run: ObservedRun, baselines: readonly ObservedRun[]): readonly NotedTimer[] {
+  const usual = baselines
+    .flatMap(({ hookReport }) => hookReport?.timers ?? [])
+    .flatMap(({ timers }) => timers);
+  const known = new Set(usual.map(({ ms }) => ms));
+  const latest = new Map(run.hookReport?.timers?.map(({ process, timers }) => [process, timers]));
+  return [...latest.values()].flat().filter(({ ms, dueAtMs }) => !known.has(ms) && dueAtMs > stopMsOf(run));
+}
+
+/** Judges a program that has exited with status 0. Returns null if it has only come to its end. */
+function ruleOnExit(failed: FailedRun, symptom: Symptom): Ruling | null {
+  const { run, baselines, served } = failed;
+  const { finding, lapse, sinceMs, request } = symptom;
+  const proof = { rule: 'never-recovered', finding } as const;
+  const undecided = inconclusive(finding, 'time-limit', EXITS_TOO_SOON);
+  const mayBackOff = backOffsIn(run, baselines).length > 0;
+  if (lapse === undefined) return mayBackOff ? undecided : proof;
+  if (baselines.every(({ end }) => end.how === 'ended'))
+    return hasReportedError(failed)
+      ? { rule: 'tolerable-state', finding: { ...finding, doubt: MAY_RESTART } }
+      : proof;
+  const silentMs = stopMsOf(run) - sinceMs;
+  if (Math.min(silentMs, lapse.keptMs) < Math.max(RECONNECT_MS, lapse.pauseMs)) return null;
+  // A worker with a backlog may get its jobs from other commands.
+  const loop = lapse.last?.call.request;
+  if (
+    loop !== undefined &&
+    served.some(({ call }) => call.request === loop && call.atMs > sinceMs + silentMs / 2)
+  )
+    return null;
+  // A timer of the program may restart the worker, unless it has had its chance. One that polls may also skip some turns on purpose.
+  const mayRestart = ({ isOwn, ms, dueAtMs }: NotedTimer): boolean =>
+    isOwn && dueAtMs > stopMsOf(run) && (ms > silentMs || isPoll(request ?? lapse.example));
+  return mayBackOff || (timersAfter(run, symptom)?.some(mayRestart) ?? true) ? undecided : proof;
+}
+
+export class RunningService {
+  readonly #runs: CheckRuns;
+  /** The time that the program has needed to recover, for each symptom and its cause. A shorter silence is no reason to wait again. */
+  readonly #recoveryMs = new Map<string, number>();
+  /** The longest run without faults that was asked to run on. */
+  #control: ObservedRun | undefined;
+
+  constructor(runs: CheckRuns) {
+    this.#runs = runs;
+  }
+
+  /** Returns whether the program has stayed dead. */
+  *judge(faultRun: FaultRun): Runs<boolean> {
+    const runs = this.#runs;
+    const { run } = faultRun;
+    const mayRunOn = run.end.how === 'ended' || runs.hasServer;
+    const rulingsNow = (): readonly Ruling[] =>
+      mayRunOn
+        ? this.#suspectsIn(run).map(({ finding }) => ({ rule: 'never-recovered', finding }))
+        : this.#ruleOnExit(run);
+    if (rulingsNow().length === 0) return false;
+    yield* runs.baselines(faultRun, BASELINE_RUNS);
+    const [seen] = rulingsNow();
+    if (seen === undefined || runs.isFlaky(faultRun)) return false;
+    if (!runs.isNew(faultRun, seen) || !isProof(seen)) {
+      runs.add(faultRun, seen);
+      return isProof(seen);
+    }
+    const release = runs.list.hold({ ...faultRun, ...inconclusive(seen.finding, 'unchecked'), again: null });
+    const checked = mayRunOn ? yield* this.#wait(faultRun) : yield* this.#repeat(faultRun, seen);
+    release();
+    if (checked === null) return false;
+    runs.add({ ...faultRun, run: checked.run }, checked, isProof(checked) ? { failed: 1, runs: 1 } : null);
+    return isProof(checked);
+  }
+
+  /** Whether the run shows this finding again. */
+  shows(run: ObservedRun, isSame: (finding: Finding) => boolean): boolean {
+    return this.#symptomsIn(run).some(({ finding }) => isSame(finding));
+  }
+
+  #symptomsIn(run: ObservedRun): readonly Symptom[] {
+    const baselines = this.#runs.known({});
+    // A server takes elements for its requests.
+    const duties = dutiesOf(baselines).filter(({ example }) => !(this.#runs.hasServer && isPoll(example)));
+    return symptomsIn(new FailedRun(run, baselines), duties);
+  }
+
+  #suspectsIn(run: ObservedRun): readonly Symptom[] {
+    return this.#symptomsIn(run).filter(symptom => {
+      const neededMs = this.#recoveryMs.get(causeIdOf(run, symptom));
+      return neededMs === undefined || stopMsOf(run) - symptom.sinceMs > neededMs + RECONNECT_MS;
+    });
+  }
+
+  #ruleOnExit(run: ObservedRun): readonly Ruling[] {
+    const failed = (): FailedRun => new FailedRun(run, this.#runs.known({}));
+    return hasFailed(run)
+      ? []
+      : this.#symptomsIn(run).flatMap(symptom => ruleOnExit(failed(), symptom) ?? []);
+  }
+
+  *#repeat(faultRun: FaultRun, seen: Ruling): Runs<Ruling & Pick<FaultRun, 'run'>> {
+    const run = yield* this.#runs.run(faultRun, faultRun.schedule);
+    const isRepeated = this.#ruleOnExit(run).some(({ finding }) => finding.kind === seen.finding.kind);
+    return { ...(isRepeated ? seen : inconclusive(seen.finding, 'failed-once')), run: faultRun.run };
+  }
+
+  /** Repeats the run, and lets the program run on. Returns null if it recovers, or has finished its work. */
+  *#wait(faultRun: FaultRun): Runs<(Ruling & Pick<FaultRun, 'run'>) | null> {
+    const runs = this.#runs;
+    const suspects = this.#suspectsIn(faultRun.run);
+    const leftIn = (run: ObservedRun) =>
+      this.#symptomsIn(run).filter(({ id }) => suspects.some(each => each.id === id));
+    const until: RunOn['until'] = soFar => leftIn({ ...faultRun.run, ...soFar }).length === 0;
+    const hasNoTimer = (run: ObservedRun): boolean =>
+      leftIn(run).every(each => timersAfter(run, each)?.length === 0);
+    // Nothing can wake a process that has no timer, so a short wait is enough for it.
+    const hasTimer = suspects.some(each => (timersAfter(faultRun.run, each)?.length ?? 0) > 0);
+    let run = yield* runs.runOn(faultRun, faultRun.schedule, {
+      until,
+      forMs: hasTimer ? null : RECONNECT_MS,
+    });
+    if (!hasTimer && run.end.how === 'ended' && !hasNoTimer(run))
+      run = yield* runs.runOn(faultRun, faultRun.schedule, { until, forMs: null });
+    // A server that has exited has passed its error on.
+    const [exit] = run.end.how === 'ended' || runs.hasServer ? [] : this.#ruleOnExit(run);
+    if (exit !== undefined) return { ...exit, run };
+    const isSilent = ({ lapse, sinceMs }: Symptom): boolean =>
+      stopMsOf(run) - sinceMs > (lapse?.pauseMs ?? 0);
+    const left = run.end.how === 'ended' ? leftIn(run).filter(isSilent) : [];
+    const kept = left.some(({ lapse }) => lapse !== undefined) ? yield* this.#dutiesAfter(faultRun, run) : [];
+    const symptom = left.find(({ id, lapse }) => lapse === undefined || kept.includes(id));
+    const silentMs = ({ sinceMs }: Symptom): number => run.end.elapsedMs - (sinceMs - faultRun.run.beganAtMs);
+    const usual = [...runs.known(faultRun), ...(this.#control === undefined ? [] : [this.#control])];
+    const waitedMs = stopMsOf(run) - (symptom?.sinceMs ?? 0);
+    const backOff = backOffsIn(run, usual).find(({ ms }) => ms > waitedMs / 2);
+    if (symptom === undefined || backOff !== undefined)
+      for (const each of suspects) this.#recoveryMs.set(causeIdOf(faultRun.run, each), silentMs(each));
+    if (symptom === undefined) return null;
+    const text = `${symptom.finding.text}. try has waited for ${Math.floor(waitedMs / 1000)} s`;
+    const finding = { ...symptom.finding, text };
+    if (backOff === undefined) return { rule: 'never-recovered', finding, run };
+    const doubt = `the program has set a timer of ${Math.ceil(backOff.ms / 1000)} s, and may recover after it: raise the time limit`;
+    return { ...inconclusive(finding, 'time-limit', doubt), run };
+  }
+
+  /** Returns the ids of the duties that the program still performs without faults, after as long a time as this run has had. */
+  *#dutiesAfter(faultRun: FaultRun, run: ObservedRun): Runs<readonly string[]> {
+    const lastedMs = stopMsOf(run) - run.beganAtMs;
+    const until: RunOn['until'] = ({ end }) => end.elapsedMs >= lastedMs;
+    if (this.#control === undefined || this.#control.end.elapsedMs + RECONNECT_MS < lastedMs)
+      this.#control = yield* this.#runs.runOn(faultRun, [], { until, forMs: lastedMs });
+    return this.#control.end.how === 'ended' ? dutiesOf([this.#control]).map(({ id }) => id) : [];
+  }
+}
+
+/** A program may treat each error in its own way, and may give up only in a long outage. */
+function causeIdOf(run: ObservedRun, { id, lapse }: Symptom): string {
+  const isLong = firedFaultsIn(run).some(
+    ({ effect }) => effect.kind === 'cause' && effect.event === 'long-outage',
+  );
+  const { call, shape } = lapse?.failedCall ?? {};
+  return JSON.stringify([id, isLong, errorCodeOf(call?.reply ?? null), call?.reply ? shape : null]);
+}
