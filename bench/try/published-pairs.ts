@@ -27,6 +27,8 @@ interface Pair {
   readonly others?: readonly FindingKind[];
   /** Only if the default faults cannot show the bug. */
   readonly faults?: string;
+  /** Seconds, for a program that does not exit. */
+  readonly stopAfter?: number;
   /** Set if a correct program has the same calls, so that the finding is a risk. */
   readonly isDoubted?: true;
 }
@@ -101,6 +103,15 @@ const PAIRS: readonly Pair[] = [
   },
   { name: 'bullmq-idle', program: 'idle-worker.cjs', fault: /long-outage/, causes: ['worker-stopped'] },
   {
+    name: 'bullmq-quiet',
+    program: 'quiet-worker.cjs',
+    fault: /long-outage/,
+    causes: ['worker-stopped'],
+    stopAfter: 10,
+  },
+  { name: 'limiter-quiet', program: 'quiet-limiter.cjs', fault: /noscript/, causes: ['never-reloaded'] },
+  { name: 'node-redis-cut', program: 'checked-value.cjs', fault: /amid/, causes: ['check-failed'] },
+  {
     name: 'semaphore-refresh',
     program: 'refreshed-lock.cjs',
     fault: /takeover|expire/,
@@ -119,10 +130,13 @@ export interface PairScore {
 }
 
 async function failuresOf(
-  { name, program, faults, isDoubted }: Pair,
+  { name, program, faults, stopAfter, isDoubted }: Pair,
   release: string,
 ): Promise<readonly TryFinding[]> {
-  const options = faults === undefined ? [] : ['--faults', faults];
+  const options = [
+    ...(faults === undefined ? [] : ['--faults', faults]),
+    ...(stopAfter === undefined ? [] : ['--stop-after', String(stopAfter)]),
+  ];
   const { result, ms } = await runTry([join(FOLDER, program), `${name}-${release}`], options);
   const failures = result.findings.filter(
     ({ status, evidence }) => status === 'fail' || (isDoubted === true && evidence === 'risk'),

@@ -363,7 +363,7 @@ export class TrySession {
     if (this.#runSignal.aborted || this.#hasThrown || this.#broken !== null) return null;
     const isSearch = request.purpose === 'search';
     if (request.runOn !== undefined)
-      this.#progress.update(null, 'letting the program run on, to see whether it recovers');
+      this.#progress.update(null, 'a longer run, to see whether the program recovers');
     else if (what === undefined) this.#showProgress(request);
     else this.#progress.update(null, what);
     this.#maySeeHang ||= request.runOn !== undefined;

@@ -109,16 +109,21 @@ export function dutiesOf(baselines: readonly ObservedRun[]): readonly Duty[] {
 export function lapsesIn(failed: FailedRun, duties: readonly Duty[]): readonly Lapse[] {
   const stopMs = stopMsOf(failed.run);
   const all = turnsIn(failed);
-  const breaks = [...failed.broken.values()].filter(({ atMs }) => atMs < stopMs);
+  const breaks = new Map([...failed.broken].filter(([, { atMs }]) => atMs < stopMs));
+  // `isFailed` may take a call that still waits for a dropped one, and counts the usual NOSCRIPT of a first use.
+  const isStruck = ({ call }: ProgramOperation): boolean =>
+    failed.isFailed(call) && (call.fault !== null || breaks.has(call.connection));
+  const isServed = (request: ProgramOperation): boolean =>
+    request.call.reply === null ? !isStruck(request) : !failed.isFailed(request.call);
   return duties.flatMap(duty => {
     const turns = (all.get(duty.id) ?? []).filter(({ request }) => request.call.atMs < stopMs);
-    const isCutOff = ({ request: { call } }: Turn): boolean =>
-      failed.isFailed(call) || breaks.some(({ connection }) => connection === call.connection);
+    const isCutOff = ({ request }: Turn): boolean =>
+      !isServed(request) || breaks.has(request.call.connection);
     if (turns.some(turn => !isCutOff(turn) && stopMs - turn.untilMs <= duty.pauseMs)) return [];
-    const servedAtMs =
-      turns.findLast(({ request }) => !failed.isFailed(request.call))?.request.call.atMs ?? 0;
-    const failedCall = failed.lost.find(({ call }) => call.atMs >= servedAtMs && call.fault !== null);
-    const troubleMs = failedCall?.call.atMs ?? breaks.find(({ atMs }) => atMs >= servedAtMs)?.atMs;
+    const servedAtMs = turns.findLast(({ request }) => isServed(request))?.request.call.atMs ?? 0;
+    const failedCall = failed.lost.find(each => each.call.atMs >= servedAtMs && isStruck(each));
+    const troubleMs =
+      failedCall?.call.atMs ?? [...breaks.values()].find(({ atMs }) => atMs >= servedAtMs)?.atMs;
     if (troubleMs === undefined) return [];
     const last = turns.at(-1);
     // A call without a reply stays open on a silent connection.

@@ -30,6 +30,8 @@ const LONGEST_FAULT_MS = 60_000;
 
 const EXITS_TOO_SOON =
   'the program exited before it had recovered, and may only back off: let it run on, and end it with --stop-after';
+const MAY_BE_DROPPED =
+  'If the call never returned, upgrade the client: ioredis before 5.3.1 drops it if a proxy closes its next connection too';
 const MAY_RESTART =
   'the program has reported an error and exited with status 0, and a supervisor may restart it';
 
@@ -66,9 +68,10 @@ function findingOf({ record }: FailedRun, { example, last, failedCall, sinceMs }
     failedCall === undefined
       ? `A connection broke ${record.momentOf({ atMs: sinceMs })}`
       : `${commandText(failedCall)} failed ${record.momentOf(failedCall.call)}${record.faultOf(failedCall.call)}`;
+  const hint = failedCall?.call.reply === null ? `. ${MAY_BE_DROPPED}` : '';
   const [kind, what, remedy] = isNamed(example, SUBSCRIBE)
     ? (['never-resubscribed', 'the program never subscribed again', SUBSCRIBE_AGAIN] as const)
-    : (['worker-stopped', 'the worker never asked for work again', KEEP_WORKING] as const);
+    : (['worker-stopped', 'the worker never asked for work again', KEEP_WORKING + hint] as const);
   const harm = `${what}, although without faults it keeps up ${commandText(example)} until the end`;
   const finding = record.finding({ kind, text: `${cause}, and ${harm}`, harm, remedy }, [last ?? example]);
   // The example is no line of this record.
@@ -209,7 +212,11 @@ export class RunningService {
     const suspects = this.#suspectsIn(faultRun.run);
     const leftIn = (run: ObservedRun) =>
       this.#symptomsIn(run).filter(({ id }) => suspects.some(each => each.id === id));
-    const until: RunOn['until'] = soFar => leftIn({ ...faultRun.run, ...soFar }).length === 0;
+    let hasRecovered = false;
+    const until: RunOn['until'] = soFar => {
+      hasRecovered ||= leftIn({ ...faultRun.run, ...soFar }).length === 0;
+      return hasRecovered;
+    };
     const hasNoTimer = (run: ObservedRun): boolean =>
       leftIn(run).every(each => timersAfter(run, each)?.length === 0);
     // Nothing can wake a process that has no timer, so a short wait is enough for it.
@@ -218,14 +225,14 @@ export class RunningService {
       until,
       forMs: hasTimer ? null : RECONNECT_MS,
     });
-    if (!hasTimer && run.end.how === 'ended' && !hasNoTimer(run))
+    if (!hasTimer && !hasRecovered && run.end.how === 'ended' && !hasNoTimer(run))
       run = yield* runs.runOn(faultRun, faultRun.schedule, { until, forMs: null });
     // A server that has exited has passed its error on.
     const [exit] = run.end.how === 'ended' || runs.hasServer ? [] : this.#ruleOnExit(run);
     if (exit !== undefined) return { ...exit, run };
     const isSilent = ({ lapse, sinceMs }: Symptom): boolean =>
       stopMsOf(run) - sinceMs > (lapse?.pauseMs ?? 0);
-    const left = run.end.how === 'ended' ? leftIn(run).filter(isSilent) : [];
+    const left = run.end.how === 'ended' && !hasRecovered ? leftIn(run).filter(isSilent) : [];
     const kept = left.some(({ lapse }) => lapse !== undefined) ? yield* this.#dutiesAfter(faultRun, run) : [];
     const symptom = left.find(({ id, lapse }) => lapse === undefined || kept.includes(id));
     const silentMs = ({ sinceMs }: Symptom): number => run.end.elapsedMs - (sinceMs - faultRun.run.beganAtMs);

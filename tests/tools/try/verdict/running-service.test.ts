@@ -112,6 +112,23 @@ test('a worker that has finished its work passes, also if it finishes only after
   assert.is(judged(worker(30_000, 20_000)).verdict, 'pass');
 });
 
+test('a call that still waits at the end has not failed, also after a dropped command', () => {
+  const waiting = { outcome: 'not-executed', told: null } as const;
+  const resent: Service = hasFault => {
+    const recording = new Recording().opened(0, 1).call(1, 'brpop jobs 0', waiting);
+    return hasFault
+      ? recording
+          .closed(1, 1)
+          .opened(50, 2)
+          .call(60, 'brpop jobs 0', { ...waiting, connection: 2 })
+      : recording;
+  };
+  assert.equal(judged(resent, { faults: ['break before command of next brpop'] }), {
+    verdict: 'pass',
+    seconds: [10],
+  });
+});
+
 test('a fault that never ends accuses nobody', () => {
   assert.equal(judged(worker(NEVER), { faults: ['error LOADING of brpop'] }), {
     verdict: 'pass',

@@ -28,6 +28,14 @@ test('a program may miss its write at a replica if it then asks the primary', ()
   assert.equal(levelsIn(recording.call(30, 'get k', { told: '"v"' })), ['stale-read risk']);
 });
 
+test('a script may log twice that it has found nothing, and must not log one of its arguments twice', () => {
+  const levels = ["'drained'", 'ARGV[1]'].map(word => {
+    const line = `eval redis.call('xadd',KEYS[1],'*','event',${word}) 1 events paid`;
+    return levelsIn(new Recording().lost(0, line).call(10, line, { told: '(nil)' }));
+  });
+  assert.equal(levels, [['sent-twice risk'], ['sent-twice wrong']]);
+});
+
 const other = { connection: 2 };
 const retried = (command: string, between: string, before = 'ping'): readonly string[] =>
   levelsIn(new Recording().call(0, before).lost(10, command).call(20, between, other).call(30, command));

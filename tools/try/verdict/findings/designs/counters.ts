@@ -31,6 +31,18 @@ export const onlyKeepsBooks = ({ operation, effect, retry }: Repeated): boolean 
 const lastWordsIn = (value: KeyChange['after']): readonly string[] =>
   value instanceof StreamValue ? (value.last()?.values ?? []).filter(text => /^[a-z_-]+$/i.test(text)) : [];
 
+/** True if a script has found nothing, and has only logged that: the entry has none of its arguments. A queue logs `drained` like this. */
+export const logsEmptyResult = ({ operation, effect, retry }: Repeated): boolean =>
+  operation.commands.every(({ command }) => command.family === 'scripting') &&
+  retry.operation.call.reply?.type === 'nil' &&
+  retry.effect.changes.length > 0 &&
+  [...(effect?.changes ?? []), ...retry.effect.changes].every(
+    ({ after }) =>
+      after instanceof StreamValue &&
+      after.last()?.values.every(text => !operation.commands.some(({ args }) => args.includes(text))) ===
+        true,
+  );
+
 /** True if the retry logged a word that the first execution did not, such as `duplicated`. */
 export function logsNewEvent({ effect, retry }: Repeated): boolean {
   const first = effect?.changes.flatMap(({ after }) => lastWordsIn(after)) ?? [];

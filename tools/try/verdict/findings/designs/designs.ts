@@ -14,7 +14,13 @@ import { isMove } from '../change.js';
 import { retryProfileOf } from '../client-library.js';
 import { isDeletion, isDelivery, isTaken, shareKey, storedBy } from '../operation.js';
 import { isCache } from './cache.js';
-import { countsInExpiringKey, logsNewEvent, mayStepVersion, onlyKeepsBooks } from './counters.js';
+import {
+  countsInExpiringKey,
+  logsEmptyResult,
+  logsNewEvent,
+  mayStepVersion,
+  onlyKeepsBooks,
+} from './counters.js';
 import { isDrawnForNames } from './id-counter.js';
 import { isLikeLateCommand } from './last-writer.js';
 import { isLease } from './lease.js';
@@ -114,7 +120,7 @@ export const DESIGNS: readonly Design[] = [
   {
     name: 'a script whose retry only counts or logs',
     excuses: ['sent-twice'],
-    matches: byRetry(onlyKeepsBooks),
+    matches: byRetry(each => onlyKeepsBooks(each) || logsEmptyResult(each)),
     allows: 'its keys',
     rule: 'tolerable-state',
     doubt:
