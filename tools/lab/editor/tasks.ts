@@ -12,6 +12,8 @@ export interface Task {
   readonly goal: string;
   /** Challenge of Gossip Glomers that tests the same on the bench. */
   readonly challenge: string;
+  /** Whether that challenge cuts the cluster in two. A program then passes only after such a run. */
+  readonly hasPartition: boolean;
   /** Requests per second of all clients together. */
   readonly rate: number;
   readonly start: string;
@@ -50,6 +52,7 @@ export const TASKS: readonly Task[] = [
     title: 'Echo',
     goal: 'Reply to each "echo" request with "echo_ok" and the same text.',
     challenge: '1',
+    hasPartition: false,
     rate: 20,
     start: program(
       'Replies to each request with the text of the request. Something is wrong with the text.',
@@ -65,6 +68,7 @@ export const TASKS: readonly Task[] = [
     title: 'Unique ids',
     goal: 'Reply to each "generate" request with an id that no node ever returns again.',
     challenge: '2',
+    hasPartition: true,
     rate: 50,
     start: program(
       'Returns a new id for each request. Do all nodes together return each id only once?',
@@ -80,7 +84,8 @@ export const TASKS: readonly Task[] = [
     workload: 'broadcast',
     title: 'Broadcast',
     goal: 'Each message that a client sends to one node must reach all nodes, also when messages between nodes get lost.',
-    challenge: '3b',
+    challenge: '3c',
+    hasPartition: true,
     rate: 20,
     start: program(
       'Keeps the messages of its clients. The other nodes never hear of them.',
@@ -102,8 +107,9 @@ export const TASKS: readonly Task[] = [
   {
     workload: 'g-counter',
     title: 'Counter',
-    goal: 'Each node must return the sum of all numbers that clients have added at any node.',
+    goal: 'Each node must return the sum of all numbers that clients have added at any node, also when messages between nodes get lost.',
     challenge: '4',
+    hasPartition: true,
     rate: 20,
     start: program(
       'Adds the numbers of its own clients. What do the other nodes know?',

@@ -26,6 +26,8 @@ export interface Chapter {
 }
 
 export interface ChapterRule {
+  /** The name of the rule in the menu and in the manual. */
+  readonly title: string;
   readonly text: string;
   /** What the nodes do while the switch is off. */
   readonly without: string;

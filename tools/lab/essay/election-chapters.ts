@@ -33,6 +33,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'But the leader may be cut off at that very moment, and the others will carry on without it.',
     ],
     rule: {
+      title: 'Commit with a majority',
       text: 'The leader commits an entry of its own term when a majority has stored it. Only then does it answer the client.',
       without: 'The leader commits what it alone has stored.',
       paper: 'section 5.3',
@@ -72,6 +73,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'Two timers can run out at nearly the same time. Then two {candidate:candidates} ask for votes in the same term. Each needs a majority, the two majorities share a node, and everything depends on what this node does.',
     ],
     rule: {
+      title: 'Vote once per term',
       text: 'A node votes for at most one candidate in a term, and remembers that candidate in {word!votedFor}.',
       without: 'A node votes for every candidate that asks.',
       paper: 'section 5.2',
@@ -115,6 +117,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'This time the clients draw tickets. `INCR ticket` adds one to a counter and returns it, so no two clients should get the same number.',
     ],
     rule: {
+      title: 'Store the vote',
       text: 'A node keeps three things on its disk: its log, its current term, and votedFor.',
       without: 'A node forgets its vote when it crashes.',
       paper: 'figure 2, persistent state',
@@ -168,6 +171,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'A voter could save this time, and answer while its disk is still working.',
     ],
     rule: {
+      title: 'Sync before voting',
       text: 'A node answers RequestVote only after fsync has made its vote durable.',
       without: 'The vote leaves while the disk is still writing it.',
       paper: 'figure 2, “updated on stable storage before responding to RPCs”',
@@ -224,6 +228,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'The followers got the last heartbeat at the same moment. With equal timeouts they will also become candidates at the same moment, and the next time too.',
     ],
     rule: {
+      title: 'Draw timeouts at random',
       text: 'For every election, a node draws its timeout at random from a range.',
       without: 'All nodes have the same timeout.',
       paper: 'sections 5.2 and 5.6',
@@ -275,6 +280,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'But every majority of voters contains a node that has the entry, and this node can say no. {vote:RequestVote} therefore carries the index and the term of the candidate’s last entry, `lastLogIndex` and `lastLogTerm`.',
     ],
     rule: {
+      title: 'Refuse candidates that are behind',
       text: 'A node votes only for a candidate whose log is at least as up-to-date as its own: the last entry has a later term, or it has the same term and the log is at least as long.',
       without: 'A voter ignores the length of the candidate’s log.',
       paper: 'section 5.4.1',

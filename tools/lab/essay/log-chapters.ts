@@ -15,6 +15,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'The count is only as good as each confirmation. A follower that confirms from memory is faster, until its power fails.',
     ],
     rule: {
+      title: 'Sync before confirming',
       text: 'A follower answers AppendEntries only after fsync has made the entries durable.',
       without: 'A follower confirms entries while the disk is still writing them.',
       paper: 'figure 2, persistent state',
@@ -54,6 +55,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'To see a follower’s data, we let a client talk to one. In the paper, a follower sends such a client to the leader. Here it {word!forwards} the command instead, and answers when it has applied the entry itself.',
     ],
     rule: {
+      title: 'Apply only committed entries',
       text: 'A node applies entries only up to its commitIndex, which a follower learns from the leader.',
       without: 'A follower applies each entry when it arrives.',
       paper: 'sections 5.3 and 5.4.3',
@@ -86,6 +88,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'For each follower, the leader guesses where to continue: the {next!nextIndex}. Each {append:AppendEntries} also names the index and the term of the entry just before that place, `prevLogIndex` and `prevLogTerm`. If the follower has another entry there, or none, it refuses. The leader then steps back and tries again, until they agree. From there on, its entries replace the follower’s.',
     ],
     rule: {
+      title: 'Check the preceding entry',
       text: 'A follower refuses AppendEntries unless its own log has the preceding entry, with the same index and the same term.',
       without: 'A follower checks only that its log is long enough.',
       paper: 'section 5.3',
@@ -134,6 +137,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'But the network can delay a message, and let newer ones overtake it. An old message carries fewer entries than the follower has confirmed since.',
     ],
     rule: {
+      title: 'Delete only conflicting entries',
       text: 'A follower deletes entries only from the first one that conflicts with a new entry: same index, different term.',
       without: 'A follower deletes every entry after the last one in an AppendEntries.',
       paper: 'figure 2, AppendEntries, step 3',
@@ -186,6 +190,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'But voters compare the term of the last entry first. A node whose entry at that index has a later term can still win an election, and will then replace all copies. This is figure 8 of the paper, with three nodes in place of five. Each AppendEntries carries one entry here.',
     ],
     rule: {
+      title: 'Count only entries of the current term',
       text: 'A leader commits by counting copies only for entries of its own term. All earlier entries are committed together with such an entry.',
       without: 'A leader commits every entry that a majority has.',
       paper: 'section 5.4.2, figure 8',

@@ -15,6 +15,7 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
       'Now a follower can be so far behind that the leader has already deleted the entries that it needs.',
     ],
     rule: {
+      title: 'Send snapshots',
       text: 'If the leader no longer has the next entry for a follower, it sends its snapshot with {word!InstallSnapshot}. The follower replaces its data and its log with it.',
       without: 'The leader sends only entries, never its snapshot.',
       paper: 'section 7',
@@ -61,6 +62,7 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
       'A change is therefore an entry in the log. A new node first copies the log as a {word!learner}, which does not count for majorities. A second entry makes it a member. The figure shows these entries as `learn n4` and `add n4`, a removal as `drop n4`, and the members that each node knows beside its log.',
     ],
     rule: {
+      title: 'Change one member at a time',
       text: 'The members change by one node at a time. The next change waits until the previous one is committed.',
       without: 'The leader switches to any new list at once.',
       paper: 'section 6, figure 10',

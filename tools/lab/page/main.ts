@@ -13,7 +13,7 @@ import { openExerciseMenu } from './dialogs/exercise-menu.js';
 import { GUIDE } from './dialogs/guide.js';
 import { openHistoryCheck } from './dialogs/history-check.js';
 import { openRuleMenu, showOtherRules } from './dialogs/rule-menu.js';
-import { openSceneMenu, showScenes } from './dialogs/scene-menu.js';
+import { openSceneMenu, showMistakes, showScenes } from './dialogs/scene-menu.js';
 import { share, shareSolution } from './dialogs/share.js';
 import { FaultButtons } from './fault-buttons.js';
 import { listenToKeys } from './keys.js';
@@ -31,7 +31,11 @@ let pictures = 0;
 const control = new RunControl({ onAnswer, chooseScene, nextScene });
 const opener = new Opener(control);
 const exerciseCard = new ExerciseCard({
-  reopen: (exercise, acts, atMs) => opener.openExercise(exercise, acts, atMs),
+  reopen: (exercise, acts, atMs) => {
+    const { isPlaying } = control;
+    opener.openExercise(exercise, acts, atMs);
+    if (atMs !== undefined) control.play(isPlaying);
+  },
   act: line => control.act(line),
   share: shareSolution,
   onGoal: () => control.selection.select(null),
@@ -59,9 +63,13 @@ function onAnswer(answer: StageReply): void {
   if (answer.kind === 'frame') {
     opener.lesson.showCaption(answer.frame.caption);
     exerciseCard.show(answer.experiment, answer.frame);
-    if (answer.isNew) faultButtons.showSize(answer.experiment.nodes);
+    if (answer.isNew) faultButtons.showSize(answer.frame.view.places);
   } else if (answer.kind === 'completed') commands.offer(answer.line, answer.completion);
-  else if (answer.kind === 'mutants') {
+  else if (answer.kind === 'script-read') {
+    showMistakes(answer.mistakes);
+    // The seed is the default of `raftkv run --simulated`.
+    if (answer.mistakes === null) opener.openRun({ script: answer.text, seed: 1 });
+  } else if (answer.kind === 'mutants') {
     opener.lesson.others = answer.rules;
     showOtherRules(answer.rules, name => opener.turnOff(name));
   } else if (answer.kind === 'scenes') {
@@ -71,7 +79,7 @@ function onAnswer(answer: StageReply): void {
 }
 
 function chooseScene(): void {
-  openSceneMenu(script => opener.openRun({ script }));
+  openSceneMenu(text => control.ask({ kind: 'read-script', text }));
 }
 
 /** After the last scene, the menu opens. */
@@ -111,6 +119,11 @@ listenToKeys([
   [['%', '-'], () => control.controls.changeSpeed(-1)],
   [['Escape'], () => control.selection.select(null)],
   [['K', 'k'], () => control.act('try kill leader')],
+  [['r'], () => control.selection.act(({ node }) => `revive ${node}`)],
+  [
+    ['p'],
+    () => control.selection.act(({ node, role }) => `${role === 'paused' ? 'resume' : 'pause'} ${node}`),
+  ],
   [['H'], () => control.act('heal')],
   [['1', 'y'], () => control.screen.scene.guess(true)],
   [['2', 'n'], () => control.screen.scene.guess(false)],
@@ -136,13 +149,9 @@ if (theme !== null) document.documentElement.dataset.theme = theme;
 document.body.classList.toggle('embedded', new URLSearchParams(location.search).has('embed'));
 byId('guide').append(...GUIDE.flatMap(([name, text]) => [html('dt', {}, name), html('dd', {}, text)]));
 
-addEventListener('hashchange', () => void opener.openLink(location.hash.slice(1)));
+// Unlike `hashchange`, this event also reports a step between two runs with the same address.
+addEventListener('popstate', () => void opener.openLink(location.hash.slice(1)));
 void opener.openLink(location.hash.slice(1) || byId('first').textContent);
-// A link to the current address causes no `hashchange`, but the reader may have moved on since it was opened.
-addEventListener('click', ({ target, ctrlKey, metaKey }) => {
-  const link = target instanceof Element ? target.closest('a') : null;
-  if (link?.href === location.href && !ctrlKey && !metaKey) void opener.openLink(location.hash.slice(1));
-});
 requestAnimationFrame(draw);
 // An interface for programs that embed the page: the current time, the actions up to now, and whether the picture is still.
 Object.assign(globalThis, {

@@ -21,6 +21,7 @@ import { type LinkTarget, momentOf } from '../experiment/link.js';
 import { type NamedLink, namedLinkOf, repairedLink } from '../experiment/named-link.js';
 import { experimentWithout, type Rule, ruleNamed } from '../rules/rules.js';
 import type { Request } from '../session/stage.js';
+import { closeWindows } from './dialogs/dialog.js';
 import { openExerciseMenu } from './dialogs/exercise-menu.js';
 import { openHistoryCheck } from './dialogs/history-check.js';
 import { Editor } from './editor/editor.js';
@@ -28,6 +29,7 @@ import { Essay } from './essay/essay.js';
 import { Lesson } from './panel/lesson.js';
 import { showNotice } from './panel/notice.js';
 import type { RunControl } from './run-control.js';
+import { type Place, Visits } from './visits.js';
 
 export const VERSION = byId('version').textContent;
 /** The default start time. It is shortly before the first election, so that something happens immediately. */
@@ -37,14 +39,15 @@ const ROUNDING_MS = 0.005;
 /** A solution is played for this long after its last move, which is enough for any election or repair. */
 const AFTER_MOVES_MS = 1_000;
 
-/** Replaces the link in the address, so that a reload does not open another run. */
-const setAddress = (code: string): void => history.replaceState(null, '', `#${code}`);
-
 export class Opener {
   readonly essay = new Essay();
-  readonly lesson = new Lesson(rule => this.#underLoad(rule));
+  readonly lesson = new Lesson(rule => {
+    this.#visits.add('');
+    this.#underLoad(rule);
+  });
   readonly #control: RunControl;
   readonly #editor: Editor;
+  readonly #visits = new Visits(scrollY => this.#placeNow(scrollY));
 
   constructor(control: RunControl) {
     this.#control = control;
@@ -53,13 +56,13 @@ export class Opener {
 
   /** Opens a new run with the given changes to the default. */
   openRun(changes: Partial<Experiment>): void {
-    setAddress(changes.scene ? `scene=${changes.scene}` : '');
+    this.#visits.add(changes.scene ? `scene=${changes.scene}` : '');
     this.#begin({ ...DEFAULT_EXPERIMENT, ...changes }, 0);
   }
 
   /** Turns a rule off. If the rule has a chapter, its scene plays until a client is misled. */
   turnOff(name: string): void {
-    setAddress('');
+    this.#visits.add('');
     const chapter = chapterNamed(name);
     if (chapter === undefined) {
       this.#openWithoutChapter(name);
@@ -76,6 +79,11 @@ export class Opener {
 
   async openLink(received: string): Promise<void> {
     const code = repairedLink(received);
+    const place = this.#visits.arrive();
+    if (place !== null) {
+      this.#return(place);
+      return;
+    }
     // The link "To the cluster" only moves the focus.
     if (code === 'ring' && this.#control.frame !== null) return;
     try {
@@ -86,6 +94,22 @@ export class Opener {
       this.#beginPaused();
       showNotice(messageOf(error));
     }
+  }
+
+  #placeNow(scrollY: number): Place | null {
+    if (this.essay.isOpen) return { kind: 'essay', scrollY };
+    const { experiment, frame } = this.#control;
+    return frame === null ? null : { kind: 'run', experiment, atMs: frame.view.atMs };
+  }
+
+  /** Shows what the user has left. A run continues paused. */
+  #return(place: Place): void {
+    closeWindows();
+    if (place.kind === 'essay') {
+      this.#control.play(false);
+      this.essay.returnTo(place.scrollY);
+    } else if (place.experiment === this.#control.experiment) this.essay.close();
+    else this.#beginPaused(place.experiment, place.atMs);
   }
 
   #begin(experiment: Experiment, atMs: number, request: Request = { kind: 'open', experiment, atMs }): void {
@@ -175,6 +199,7 @@ export class Opener {
   }
 
   #openEssay(chapter: string | null): void {
+    closeWindows();
     this.#control.play(false);
     this.essay.open(chapter);
   }

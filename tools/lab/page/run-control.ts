@@ -78,6 +78,10 @@ export class RunControl {
     return this.#frame;
   }
 
+  get isPlaying(): boolean {
+    return this.#simulation.isPlaying;
+  }
+
   /** Whether time is paused, and the screen shows the result of all requests. */
   get isAtRest(): boolean {
     return !this.#simulation.isPlaying && this.#simulation.isIdle && this.#drawn === this.#frame;
@@ -147,7 +151,7 @@ export class RunControl {
     for (const line of lines) this.ask({ kind: 'act', line });
   }
 
-  /** Runs a line of the command line. A Redis command goes to the selected node. */
+  /** Runs a line of the command line. A Redis command goes to the selected node, if that node is running. */
   type(line: string): void {
     const { node } = this.selection;
     this.#branch();
@@ -214,8 +218,9 @@ export class RunControl {
     awaited.onReached(frame);
   }
 
-  #receiveReply({ reply, isListed }: StageReply & { readonly kind: 'said' }): void {
+  #receiveReply({ reply, isListed, isShown }: StageReply & { readonly kind: 'said' }): void {
     if (!isListed) this.screen.addLine({ atMs: this.#frame?.view.atMs ?? 0, ...reply });
+    if (isShown) this.screen.showReply(reply);
     say(reply.text);
   }
 }

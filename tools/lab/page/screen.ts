@@ -64,11 +64,13 @@ export class Screen {
     this.#messageLayer.clear();
     this.#eventList.forgetFrom(0);
     this.showStop(null);
+    this.showReply(null);
   }
 
   /** Removes the recorded future. It will not happen again after a new action. */
   branch(atMs: number): void {
     this.lanes.branch(atMs);
+    this.showReply(null);
     this.#eventList.forgetFrom(atMs + 0.001);
   }
 
@@ -87,6 +89,14 @@ export class Screen {
 
   addLine(line: Line): void {
     this.#eventList.add([line]);
+  }
+
+  /** Shows the latest reply beside the command line, where no card can hide it. */
+  showReply(reply: Pick<Line, 'kind' | 'text'> | null): void {
+    byId('reply').className = reply?.kind ?? '';
+    byId('reply').replaceChildren(
+      ...(reply === null ? [] : [foreignText(reply.text.split('\n', 1)[0] ?? '')]),
+    );
   }
 
   /** Shows a sentence above the list of events. An empty one removes it. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { byId } from '../../../src/explain/page/viewer/elements.js';
-import type { LiveView } from '../session/lab-view.js';
+import type { LiveNode, LiveView } from '../session/lab-view.js';
 import type { Request } from '../session/stage.js';
 import { Inspector } from './panel/inspector.js';
 import type { LiveRing } from './picture/ring.js';
@@ -22,12 +22,16 @@ export class Selection {
   readonly #ring: LiveRing;
   readonly #ask: (request: Request) => void;
   readonly #inspector: Inspector;
+  readonly #act: (line: string) => void;
+  /** The selected node as it was last drawn. */
+  #shown: LiveNode | null = null;
   #selected: Selected = null;
   #explainedAtMs = 0;
 
   constructor(ring: LiveRing, ask: (request: Request) => void, act: (...lines: readonly string[]) => void) {
     this.#ring = ring;
     this.#ask = ask;
+    this.#act = act;
     this.#inspector = new Inspector(byId('inspector'), { act, close: () => this.select(null) });
   }
 
@@ -36,7 +40,13 @@ export class Selection {
     return this.#selected?.kind === 'node' ? this.#selected.node : null;
   }
 
+  /** Runs a command for the selected node, if there is one. */
+  act(lineFor: (node: LiveNode) => string): void {
+    if (this.#shown !== null) this.#act(lineFor(this.#shown));
+  }
+
   select(next: Selected): void {
+    this.#shown = null;
     this.#selected = next;
     this.#explainedAtMs = 0;
     this.#ring.selected = next?.kind === 'link' ? next.ends : this.node;
@@ -70,6 +80,7 @@ export class Selection {
       this.select(null);
       return;
     }
+    this.#shown = node;
     this.#inspector.showNode(node, view);
     if (nowMs - this.#explainedAtMs < EXPLAIN_EVERY_MS) return;
     this.#explainedAtMs = nowMs;

@@ -5,19 +5,23 @@
  */
 const PREFIX = 'raftkv-lab:';
 
-export function stored(name: string): string | null {
+/** `tab`: only this tab sees the text, and the text ends with the tab. */
+type Scope = 'browser' | 'tab';
+
+const storageOf = (scope: Scope): Storage => (scope === 'tab' ? sessionStorage : localStorage);
+
+export function stored(name: string, scope: Scope = 'browser'): string | null {
   try {
-    return localStorage.getItem(PREFIX + name);
+    return storageOf(scope).getItem(PREFIX + name);
   } catch {
     return null;
   }
 }
 
-/** Returns whether the browser has kept the text. Null removes it. */
-export function store(name: string, text: string | null): boolean {
+/** Returns whether the browser has kept the text. */
+export function store(name: string, text: string, scope: Scope = 'browser'): boolean {
   try {
-    if (text === null) localStorage.removeItem(PREFIX + name);
-    else localStorage.setItem(PREFIX + name, text);
+    storageOf(scope).setItem(PREFIX + name, text);
     return true;
   } catch {
     return false;

@@ -322,7 +322,7 @@ export class LabSession {
   }
 
   #refused(act: Act): Promise<CommandResult> | null {
-    const text = this.referee?.refusalOf(act) ?? null;
+    const text = this.referee?.refusalOf(act, this.machine.runtime.roster.size) ?? null;
     return text === null ? null : Promise.resolve({ kind: 'invalid', text });
   }
 

@@ -16,6 +16,7 @@ import { exerciseOf } from '../exercises/exercises.js';
 import { type Act, type Experiment, isDirected } from '../experiment/experiment.js';
 import { KNOWN_SEEDS } from '../rules/known-seeds.js';
 import { experimentWithMutant } from '../rules/mutant-experiment.js';
+import { isLoggedFault } from './act-kinds.js';
 import { type Checked, checkText } from './check-text.js';
 import { explainFlight, explainOne } from './explain.js';
 import { type LabView, type Line, Projector, replyLine, type Stop } from './lab-view.js';
@@ -80,8 +81,14 @@ export type StageReply =
       /** Progress (0–1) of a longer replay. */
       readonly progress: number;
     }
-  /** The reply to an action. `isListed`: the frames contain this reply, or the fault that the action has caused. */
-  | { readonly kind: 'said'; readonly reply: Omit<Line, 'atMs'>; readonly isListed: boolean }
+  | {
+      readonly kind: 'said';
+      readonly reply: Omit<Line, 'atMs'>;
+      /** Whether the frames contain this reply, or the fault that the action has caused. */
+      readonly isListed: boolean;
+      /** False for a fault that has worked, because the picture shows it. */
+      readonly isShown: boolean;
+    }
   | { readonly kind: 'script-read'; readonly text: string; readonly mistakes: string | null }
   | { readonly kind: 'film'; readonly chapter: string; readonly on: Playback; readonly off: Playback | null }
   /** Describes the event at which a step stopped. */
@@ -373,7 +380,10 @@ export class Stage {
     const before = session.actCount;
     const { answer } = await session.act(line);
     const isListed = session.actCount > before;
-    void answer.then(result => this.#post({ kind: 'said', reply: replyLine({ line, result }), isListed }));
+    void answer.then(result => {
+      const isShown = result.kind !== 'done' || !isLoggedFault(line);
+      this.#post({ kind: 'said', reply: replyLine({ line, result }), isListed, isShown });
+    });
     // Runs the events that the action causes at once. The replay of a link to this moment runs them as well.
     await this.#replay(session.nowMs);
     this.#show(false, 1);

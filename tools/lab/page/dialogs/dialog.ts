@@ -7,6 +7,10 @@ import { html } from '../../../../src/explain/page/viewer/elements.js';
 
 type Child = Node | string;
 
+export function closeWindows(): void {
+  for (const dialog of document.querySelectorAll('dialog')) dialog.close();
+}
+
 export class Window {
   readonly #element: HTMLDialogElement;
   readonly #body = html('div', { class: 'body' });
@@ -21,8 +25,13 @@ export class Window {
       close,
       this.#body,
     );
-    this.#element.addEventListener('click', event => {
-      if (event.target === this.#element) this.close();
+    // A selection that is dragged out of the dialog also ends with a click on the backdrop.
+    let pressed: EventTarget | null = null;
+    this.#element.addEventListener('pointerdown', ({ target }) => {
+      pressed = target;
+    });
+    this.#element.addEventListener('click', ({ target }) => {
+      if (target === this.#element && pressed === target) this.close();
     });
     document.body.append(this.#element);
   }

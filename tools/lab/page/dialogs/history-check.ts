@@ -60,6 +60,7 @@ input.addEventListener('drop', event => {
   event.preventDefault();
   void read(event.dataTransfer?.files[0]);
 });
+input.addEventListener('input', () => result.replaceChildren());
 input.addEventListener('paste', () => setTimeout(() => void check()));
 
 async function read(file: File | undefined): Promise<void> {
@@ -71,7 +72,11 @@ async function read(file: File | undefined): Promise<void> {
 /** Checks the history in a separate thread. A hard history takes seconds, and the simulated cluster must continue to run. */
 async function check(initial: string | null = null): Promise<void> {
   const text = input.value;
-  if (text.trim() === '') return;
+  if (text.trim() === '') {
+    worker?.terminate();
+    result.replaceChildren();
+    return;
+  }
   result.replaceChildren(html('p', {}, 'Searching for an order that explains every reply…'));
   const started = await startThread();
   worker?.terminate();

@@ -4,7 +4,7 @@
  * @module
  */
 import { html } from '../../../../src/explain/page/viewer/elements.js';
-import { CHAPTERS } from '../../essay/chapters.js';
+import { CHAPTERS, chapterNamed } from '../../essay/chapters.js';
 import { plainText } from '../../essay/prose.js';
 import { RULES, type Rule, ruleNamed } from '../../rules/rules.js';
 import type { OtherRule } from '../../session/stage.js';
@@ -16,7 +16,11 @@ export function openRuleMenu(choose: (name: string) => void): void {
   const groups = [...new Set(RULES.map(({ group }) => group))];
   const inEssay = CHAPTERS.filter(({ name }) => ruleNamed(name) === undefined);
   window.show(
-    html('p', {}, 'Choose a rule of Raft, and the nodes break it. Time stops when this causes damage.'),
+    html(
+      'p',
+      {},
+      'Choose a rule of Raft, and the nodes break it. Time stops when this causes damage. Without some rules no reply is wrong, but clients wait in vain.',
+    ),
     ...groups.map(group =>
       sectionOf(
         group,
@@ -47,10 +51,12 @@ function sectionOf(
   choose: (name: string) => void,
 ): HTMLElement {
   const choices = rules.map(({ name, rule, without }) => {
+    const short = chapterNamed(name)?.rule?.title;
     const button = html(
       'button',
       { type: 'button', 'data-rule': name },
-      html('b', {}, rule),
+      html('b', {}, short ?? rule),
+      ...(short === undefined ? [] : [html('span', {}, rule)]),
       html('span', {}, `Turned off: ${without}`),
     );
     button.addEventListener('click', () => {

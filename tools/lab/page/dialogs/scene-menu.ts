@@ -5,6 +5,7 @@
  */
 import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
 import type { SceneTitle } from '../../session/stage.js';
+import { Draft } from '../draft.js';
 import { Window } from './dialog.js';
 
 interface Example {
@@ -17,6 +18,17 @@ const EXAMPLES = JSON.parse(byId('examples').textContent) as readonly Example[];
 const window = new Window('Scenes', 'scenes');
 
 const tour = html('ul', { class: 'choices' });
+const own = html('textarea', {
+  rows: 5,
+  spellcheck: 'false',
+  'aria-label': 'Your own script',
+  placeholder: 'nodes 5\nput x 1\nkill leader\nexpect available within 3s',
+});
+const mistakes = html('pre', { class: 'mistakes', role: 'alert' });
+const draft = new Draft('script', '', () => {
+  own.value = draft.read();
+});
+own.addEventListener('input', () => draft.write(own.value));
 
 function choice(title: string, text: string, choose: () => void): HTMLElement {
   const button = html(
@@ -43,19 +55,19 @@ export function showScenes(scenes: readonly SceneTitle[], choose: (name: string)
   );
 }
 
+/** Shows the mistakes of the chosen script below its text. Null closes the menu. */
+export function showMistakes(text: string | null): void {
+  mistakes.replaceChildren(
+    ...(text ?? '').split('\n').flatMap(line => (line === '' ? [] : [foreignText(line), '\n'])),
+  );
+  if (text === null) window.close();
+  else mistakes.scrollIntoView({ block: 'nearest' });
+}
+
 export function openSceneMenu(choose: (text: string) => void): void {
-  const own = html('textarea', {
-    rows: 5,
-    spellcheck: 'false',
-    'aria-label': 'Your own script',
-    placeholder: 'nodes 5\nwait until converged\nput x 1\nkill leader\nexpect available within 3s',
-  });
+  own.value = draft.read();
   const run = html('button', { type: 'button' }, 'Play this script');
-  run.addEventListener('click', () => {
-    if (own.value.trim() === '') return;
-    window.close();
-    choose(own.value);
-  });
+  run.addEventListener('click', () => choose(own.value));
   window.show(
     html('p', {}, 'Each scene explains one thing, step by step, and asks what you expect.'),
     tour,
@@ -80,7 +92,8 @@ export function openSceneMenu(choose: (text: string) => void): void {
     ),
     html('h3', {}, 'Your own script'),
     own,
-    run,
+    mistakes,
+    html('div', { class: 'buttons' }, run, draft.menu),
   );
 }
 

@@ -10,6 +10,7 @@ import { asScript, whyNoScript } from '../../experiment/as-script.js';
 import type { Act } from '../../experiment/experiment.js';
 import { codeOf, type LinkTarget } from '../../experiment/link.js';
 import { chapterLink, exerciseLink } from '../../experiment/named-link.js';
+import { setAddress } from '../visits.js';
 import { Window } from './dialog.js';
 
 const window = new Window('Share', 'share');
@@ -36,7 +37,7 @@ export function shareChapter(chapter: Chapter): void {
 
 export function shareSolution({ name }: Exercise, acts: readonly Act[]): void {
   const code = exerciseLink(name, acts);
-  history.replaceState(null, '', `#${code}`);
+  setAddress(code);
   window.show(
     html(
       'p',
@@ -49,7 +50,7 @@ export function shareSolution({ name }: Exercise, acts: readonly Act[]): void {
 
 export async function share(moment: LinkTarget): Promise<void> {
   const code = await codeOf(moment);
-  history.replaceState(null, '', `#${code}`);
+  setAddress(code);
   const refusal = whyNoScript(moment.experiment);
   const script = [
     html(

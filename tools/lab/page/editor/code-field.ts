@@ -74,7 +74,8 @@ export class CodeField {
     }
     if (key === 'Tab' && !this.#leaves && !ctrlKey && !altKey && !metaKey) {
       event.preventDefault();
-      if (shiftKey) this.#outdent();
+      const { value, selectionStart, selectionEnd } = this.#text;
+      if (shiftKey || value.slice(selectionStart, selectionEnd) !== '') this.#shiftLines(shiftKey);
       else this.#insert(INDENT);
       return;
     }
@@ -96,12 +97,18 @@ export class CodeField {
     this.#text.dispatchEvent(new Event('input'));
   }
 
-  #outdent(): void {
-    const { value, selectionStart } = this.#text;
-    const start = value.lastIndexOf('\n', selectionStart - 1) + 1;
-    if (!value.startsWith(INDENT, start)) return;
-    this.#text.setSelectionRange(start, start + INDENT.length);
-    if (!document.execCommand('delete')) this.#text.setRangeText('', start, start + INDENT.length, 'end');
-    this.#text.setSelectionRange(selectionStart - INDENT.length, selectionStart - INDENT.length);
+  /** Indents the selected lines, or removes one level of their indentation. */
+  #shiftLines(isLeft: boolean): void {
+    const { value, selectionStart, selectionEnd } = this.#text;
+    const start = value.slice(0, selectionStart).lastIndexOf('\n') + 1;
+    const lineEnd = value.indexOf('\n', Math.max(selectionStart, selectionEnd - 1));
+    const lines = value.slice(start, lineEnd === -1 ? value.length : lineEnd);
+    const shifted = isLeft ? lines.replace(/^ {1,2}/gm, '') : lines.replace(/^(?=.)/gm, INDENT);
+    if (shifted === lines) return;
+    this.#text.setSelectionRange(start, start + lines.length);
+    this.#insert(shifted);
+    const caret = Math.max(start, selectionStart + shifted.length - lines.length);
+    if (selectionStart === selectionEnd) this.#text.setSelectionRange(caret, caret);
+    else this.#text.setSelectionRange(start, start + shifted.length);
   }
 }

@@ -7,6 +7,7 @@ import { byId, foreignText, html } from '../../../../src/explain/page/viewer/ele
 import { TASKS, type Task } from '../../editor/tasks.js';
 import { CUT_MS, LOAD_MS, NODES, type TrialResult } from '../../editor/trial-facts.js';
 import { Window } from '../dialogs/dialog.js';
+import { Draft } from '../draft.js';
 import { store, stored } from '../stored.js';
 import { CodeField } from './code-field.js';
 import { Links } from './links.js';
@@ -29,10 +30,13 @@ export class Editor {
   readonly #details = html('div', { class: 'details' });
   readonly #bench = html('code');
   readonly #tabs: readonly HTMLButtonElement[];
-  /** The text of each task, so that a change of the task or a reload loses nothing. */
-  readonly #texts = new Map<Task, string>(
-    TASKS.map(task => [task, stored(`program:${task.workload}`) ?? task.start]),
+  readonly #drafts = new Map(
+    TASKS.map(task => [task, new Draft(`program:${task.workload}`, task.start, () => this.#showText())]),
   );
+  readonly #versions = html('span');
+  readonly #again = html('button', { type: 'button' });
+  /** The text that “Start over” has replaced. Null after the next change. */
+  #discarded: string | null = null;
   #task: Task = TASKS.find(({ workload }) => workload === stored('task')) ?? firstTask;
   #worker: Worker | null = null;
   #typing = 0;
@@ -45,6 +49,7 @@ export class Editor {
       tab.addEventListener('click', () => this.#choose(task));
       return tab;
     });
+    this.#again.addEventListener('click', () => this.#startOver());
     byId('editor').addEventListener('click', () => {
       onOpen();
       this.open();
@@ -56,12 +61,6 @@ export class Editor {
     run.addEventListener('click', () => this.#run());
     const download = html('button', { type: 'button', id: 'download-program' }, 'Download');
     download.addEventListener('click', () => this.#download());
-    const again = html('button', { type: 'button' }, 'Start over');
-    again.addEventListener('click', () => {
-      this.#texts.set(this.#task, this.#task.start);
-      store(`program:${this.#task.workload}`, null);
-      this.#choose(this.#task);
-    });
     const seconds = (ms: number): string => `${ms / 1_000}`;
     this.#window.show(
       html('div', { class: 'tasks', role: 'tablist' }, ...this.#tabs),
@@ -69,7 +68,12 @@ export class Editor {
       html(
         'div',
         { class: 'halves' },
-        html('div', {}, this.#code.element, html('div', { class: 'buttons' }, run, download, again)),
+        html(
+          'div',
+          {},
+          this.#code.element,
+          html('div', { class: 'buttons' }, run, download, this.#again, this.#versions),
+        ),
         html(
           'div',
           {},
@@ -94,15 +98,42 @@ export class Editor {
     for (const tab of this.#tabs)
       tab.setAttribute('aria-selected', String(tab.dataset.task === task.workload));
     this.#goal.textContent = task.goal;
-    this.#code.text = this.#texts.get(task) ?? task.start;
-    // A broadcast must survive lost messages, so its task begins with a partition.
-    this.#links.split(task.workload === 'broadcast');
+    this.#versions.replaceChildren(this.#draft.menu);
+    this.#offerUndo(null);
+    this.#code.text = this.#draft.read();
+    this.#links.split(task.hasPartition);
+  }
+
+  get #draft(): Draft {
+    return this.#drafts.get(this.#task) as Draft;
+  }
+
+  /** Shows a text that has changed without typing. */
+  #showText(): void {
+    const text = this.#draft.read();
+    if (!this.#window.isOpen || text === this.#code.text) return;
+    this.#code.text = text;
+    this.#offerUndo(null);
+    this.#run();
+  }
+
+  #startOver(): void {
+    const discarded = this.#discarded;
+    const { text } = this.#code;
+    this.#draft.replace(discarded ?? this.#task.start, 'before “Start over”');
+    this.#showText();
+    if (discarded === null && text !== this.#task.start) this.#offerUndo(text);
+  }
+
+  #offerUndo(discarded: string | null): void {
+    this.#discarded = discarded;
+    this.#again.textContent = discarded === null ? 'Start over' : 'Undo “Start over”';
   }
 
   /** Runs the program when the user stops typing. */
   #later(): void {
-    this.#texts.set(this.#task, this.#code.text);
-    if (!store(`program:${this.#task.workload}`, this.#code.text))
+    this.#offerUndo(null);
+    if (!this.#draft.write(this.#code.text))
       this.#goal.textContent = `${this.#task.goal} This browser does not keep your program over a reload: download it first.`;
     clearTimeout(this.#typing);
     this.#typing = window.setTimeout(() => this.#run(), TYPING_MS);
@@ -188,8 +219,11 @@ export class Editor {
 
   #show({ isGood, verdict, line, evidence, mistakes, logs, messages, facts }: TrialResult): void {
     if (!isGood) this.#setStatus('fail', verdict, line);
-    else if (this.#task.workload === 'broadcast' && this.#links.cuts.length === 0)
-      this.#setStatus('doubt', 'Not tested yet: no message was lost in this run. Cut some links first.');
+    else if (this.#task.hasPartition && !this.#links.isSplit)
+      this.#setStatus(
+        'doubt',
+        `Not tested yet: challenge ${this.#task.challenge} has a partition. Cut the cluster in two.`,
+      );
     else if (mistakes.length > 0)
       this.#setStatus(
         'doubt',

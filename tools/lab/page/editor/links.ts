@@ -71,6 +71,16 @@ export class Links {
     return this.#lines.map(({ pair }) => pair).filter(pair => this.#cut.has(String(pair)));
   }
 
+  /** Whether some node cannot reach another one, not even through others. */
+  get isSplit(): boolean {
+    const open = this.#lines.map(({ pair }) => pair).filter(pair => !this.#cut.has(String(pair)));
+    const reached = new Set([0]);
+    // The loop also visits the nodes that it adds.
+    for (const node of reached)
+      for (const [one, other] of open) if (one === node || other === node) reached.add(one).add(other);
+    return this.#lines.some(({ pair }) => !reached.has(pair[1]));
+  }
+
   /** Cuts the cluster in two, or heals all links. */
   split(isCut: boolean): void {
     this.#cut.clear();

@@ -36,9 +36,7 @@ export class Essay {
 
   /** @param name the chapter to scroll to, or null for the beginning */
   open(name: string | null): void {
-    document.body.classList.add('reading');
-    document.title = TITLE;
-    if (this.#sections.size === 0) this.#build();
+    this.#show();
     for (const [other, section] of this.#sections) section.classList.toggle('chosen', other === name);
     this.#element.classList.toggle('has-chosen', name !== null);
     const section = this.#sections.get(name ?? '');
@@ -46,6 +44,17 @@ export class Essay {
     scrollTo(0, section === undefined ? 0 : scrollY + section.getBoundingClientRect().top);
     if (window.self === window.top)
       (section ?? this.#element).querySelector<HTMLElement>('h1, h3')?.focus({ preventScroll: true });
+  }
+
+  returnTo(top: number): void {
+    this.#show();
+    scrollTo(0, top);
+  }
+
+  #show(): void {
+    document.body.classList.add('reading');
+    document.title = TITLE;
+    if (this.#sections.size === 0) this.#build();
   }
 
   get isOpen(): boolean {

@@ -12,6 +12,7 @@ import type { LabView } from '../../session/lab-view.js';
 import type { ExerciseState } from '../../session/story/referee.js';
 import { say } from '../announcer.js';
 import { rememberSolved } from '../solved-exercises.js';
+import { setAddress } from '../visits.js';
 
 export interface ExerciseEvents {
   /** Opens the exercise with these moves, at this time. */
@@ -47,7 +48,7 @@ function ignoredMoves({ ignored }: ExerciseState): readonly HTMLElement[] {
 /** Writes the moves into the address, so that a reload keeps them. The reader may have left the exercise already. */
 function keepInAddress({ name }: Exercise, acts: readonly Act[]): void {
   if (new URLSearchParams(location.hash.slice(1)).get('exercise') === name)
-    history.replaceState(null, '', `#${exerciseLink(name, acts)}`);
+    setAddress(exerciseLink(name, acts));
 }
 
 const MOVE_EXAMPLES = 'timeout 1 · isolate 0 · SET price 9 · GET price';
@@ -123,7 +124,11 @@ export class ExerciseCard {
     ];
   }
 
-  #buttonsOf(exercise: Exercise, { result }: ExerciseState, acts: readonly Act[]): readonly HTMLElement[] {
+  #buttonsOf(
+    exercise: Exercise,
+    { result, moves }: ExerciseState,
+    acts: readonly Act[],
+  ): readonly HTMLElement[] {
     const { reopen, act, share } = this.#events;
     const again = button('Start again', () => reopen(exercise, []));
     if (result === 'solved') {
@@ -137,13 +142,9 @@ export class ExerciseCard {
       ];
     }
     const lastMs = acts.at(-1)?.atMs;
-    const undo = button('Undo', () =>
-      reopen(
-        exercise,
-        acts.filter(({ atMs }) => atMs !== lastMs),
-        lastMs,
-      ),
-    );
+    // A move that cuts or changes both directions of a link has two actions.
+    const kept = acts.slice(0, moves.at(-1)?.endsWith(' and back') ? -2 : -1);
+    const undo = button('Undo', () => reopen(exercise, kept, lastMs));
     undo.disabled = lastMs === undefined;
     const heal = exercise.hasOnlyTimeouts ? [] : [button('Heal all links', () => act('heal'))];
     return [...heal, undo, again, this.#hintOf(exercise)];

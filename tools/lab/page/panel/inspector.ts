@@ -129,7 +129,6 @@ export class Inspector {
   }
 
   #fill(title: string, buttons: readonly HTMLElement[]): void {
-    const isNew = this.#element.hidden || this.#element.querySelector('h2')?.textContent !== title;
     const close = html('button', { type: 'button', class: 'close', 'aria-label': 'Close' }, '×');
     close.addEventListener('click', () => this.#events.close());
     const focused = [...this.#element.querySelectorAll('.buttons button')].indexOf(
@@ -144,7 +143,7 @@ export class Inspector {
     );
     this.#element.hidden = false;
     // The buttons were replaced, so the focus moves to the new button at the same place.
-    if (hadFocus && !isNew) (buttons[focused] ?? buttons[0])?.focus({ preventScroll: true });
+    if (hadFocus) (buttons[focused] ?? buttons[0])?.focus({ preventScroll: true });
   }
 
   #button(name: string, tone: Tone, ...lines: readonly string[]): HTMLElement {

@@ -4,6 +4,7 @@
  * @module
  */
 import type { PlainAction } from '../../../../src/cluster/chaos/language/command-table.js';
+import { parseQuietly } from '../../../../src/cluster/chaos/local-files.js';
 import type { EventQueue } from '../../../../src/sim/event-queue.js';
 import type { Facts } from '../../essay/story.js';
 import { EXERCISE_BEGIN_MS, type Exercise } from '../../exercises/exercises.js';
@@ -65,7 +66,7 @@ export class Referee {
   }
 
   /** Returns null if the move is allowed, and otherwise the reason. */
-  refusalOf({ atMs, line }: Act): string | null {
+  refusalOf({ atMs, line }: Act, nodes: number): string | null {
     if (atMs < EXERCISE_BEGIN_MS) return 'the exercise has not begun yet at this time';
     const redis = redisLineOf(line);
     const kind = redis === null ? actionOf(line)?.kind : undefined;
@@ -74,7 +75,8 @@ export class Referee {
     const isMove = redis === null ? kind !== undefined && MOVES.has(kind) : isPlainCall(redis.words);
     if (!isMove)
       return 'the moves in an exercise are SET, GET, INCR, timeout, kill, revive, isolate, partition, cut, edit, heal and snapshot';
-    return null;
+    const hasNode = redis === null ? parseQuietly(line, { nodes }) !== null : (redis.node ?? 0) < nodes;
+    return hasNode ? null : `the nodes are 0 to ${nodes - 1}`;
   }
 
   count({ atMs, line }: Act): void {
