@@ -6,7 +6,18 @@
  */
 import { hideSecrets, jsonWithoutSecrets } from './secrets.js';
 
-const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]/gu;
+/** Scripts whose spelling needs U+200C or U+200D after a letter, such as that of Persian. */
+const JOINING_LETTER = `[${'Arab Syrc Mong Deva Beng Guru Gujr Orya Taml Telu Knda Mlym Sinh'.replace(/(\w+) ?/g, String.raw`\p{scx=$1}`)}]`;
+
+/** Format characters in places where they only shape the visible text. Elsewhere they would hide a difference between two texts. */
+const READABLE = [
+  String.raw`\u200d(?<=\p{Extended_Pictographic}[\ufe0f\p{Emoji_Modifier}]?.)(?=\p{Extended_Pictographic})`,
+  String.raw`[\u200c\u200d](?<=(?=[\p{L}\p{M}])${JOINING_LETTER}.)`,
+  // The flags of England, Scotland and Wales.
+  String.raw`\u{1f3f4}\u{e0067}\u{e0062}[\u{e0061}-\u{e007a}]{3}\u{e007f}`,
+].join('|');
+
+const UNPRINTABLE = new RegExp(String.raw`(${READABLE})|[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]`, 'gu');
 
 const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
 
@@ -21,12 +32,13 @@ const escaped = (character: string): string => {
 };
 
 /** Escapes all control characters, including line breaks. */
-export const printableLine = (text: string): string => text.replace(UNPRINTABLE, escaped);
+export const printableLine = (text: string): string =>
+  text.replace(UNPRINTABLE, (character, readable?: string) => readable ?? escaped(character));
 
 /** Escapes control characters except line breaks and tabs. */
 export const printable = (text: string): string =>
-  text.replace(UNPRINTABLE, character =>
-    character === '\n' || character === '\t' ? character : escaped(character),
+  text.replace(UNPRINTABLE, (character, readable?: string) =>
+    readable !== undefined || character === '\n' || character === '\t' ? character : escaped(character),
   );
 
 /** GitHub Actions runs a line that begins with `::name::`. It, Azure Pipelines and TeamCity also run `##name[…]` anywhere in a line. */

@@ -95,6 +95,7 @@ export function reportOf(run: FinishedRun): ScriptResult | null {
   if (observed === null) return null;
   const { ok, verdict, elapsedMs, expectations } = outcome;
   const { config } = file;
+  const failed = outcome.failure?.result;
   return {
     script: basename(file.path),
     text: file.text,
@@ -102,6 +103,7 @@ export function reportOf(run: FinishedRun): ScriptResult | null {
     verdict,
     notes,
     explanation: ok ? [] : circumstanceLines(outcome),
+    proof: failed?.kind === 'failed' ? (failed.proof as ScriptResult['proof']) : undefined,
     nodes: file.nodes,
     seed,
     simulated,

@@ -324,7 +324,14 @@ function failureOf(error: unknown): CommandResult {
     error instanceof NotLogged ||
     error instanceof SentTooEarly ||
     (error instanceof ExpectationFailure && error.isUndecided);
-  return { kind: 'failed', text: (error as Error).message, code, ...(isUndecided && { isUndecided }) };
+  const proof = error instanceof ExpectationFailure ? error.proof : undefined;
+  return {
+    kind: 'failed',
+    text: (error as Error).message,
+    code,
+    ...(isUndecided && { isUndecided }),
+    ...(proof !== undefined && { proof }),
+  };
 }
 
 /** A person who slows time in the terminal UI wants to watch, so no key may expire meanwhile. */

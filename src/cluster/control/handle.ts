@@ -29,6 +29,8 @@ export type CommandResult =
       readonly text: string;
       readonly code: string;
       readonly isUndecided?: true;
+      /** The checker's proof, if `expect linearizable` has failed. */
+      readonly proof?: unknown;
       /** The line was sent, but its result has not arrived. */
       readonly isUnanswered?: true;
       readonly call?: EndedCall;

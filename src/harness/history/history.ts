@@ -46,6 +46,9 @@ export const stepOf = ({ op }: Pick<Operation, 'op'>): string => op.slice(op.las
 export const clientNamed = (name: string): Pick<Operation, 'client' | 'clientName'> =>
   /^\d{1,15}$/.test(name) ? { client: Number(name) } : { client: TextPool.hashOf(name), clientName: name };
 
+/** The numbers of the harness's clients grow by this step after an unknown outcome. It is larger than the client numbers of all phases. */
+export const CLIENT_STEP = 1_000_000;
+
 /** Returns the name of the client for messages. */
 export const clientText = ({ client, clientName }: Operation): string =>
   `client ${clientName === undefined ? client : found(clientName)}`;

@@ -6,7 +6,7 @@
 
 import { plainCount } from '../../base/text/count.js';
 import type { HistoryGaps } from '../../contract/calls/script-call.js';
-import type { CheckResult } from '../check.js';
+import type { CheckResult, Violation } from '../check.js';
 import { doubtAbout, NO_WRITE } from './thin-evidence.js';
 
 export interface HistoryVerdict {
@@ -15,6 +15,8 @@ export interface HistoryVerdict {
   readonly isRefuted?: boolean;
   readonly seen: string;
   readonly gaps?: HistoryGaps;
+  /** The calls that contradict each other, for a report. */
+  readonly proof?: Violation;
 }
 
 /** Maximum number of lines of a proof, or of lost writes, in a message. */
@@ -58,9 +60,15 @@ export function checkedFinding(result: CheckResult): HistoryVerdict {
     case 'undecided':
       return { holds: false, seen: `undecided for ${undecidedKeys.slice(0, MAX_SHOWN).join(', ')}` };
     case 'not-linearizable': {
-      const lines = (violations[0]?.explanation ?? '').split('\n');
+      const [proof] = violations;
+      const lines = (proof?.explanation ?? '').split('\n');
       const rest = lines.length > MAX_SHOWN ? ['  …'] : [];
-      return { holds: false, isRefuted: true, seen: [...lines.slice(0, MAX_SHOWN), ...rest].join('\n') };
+      return {
+        holds: false,
+        isRefuted: true,
+        seen: [...lines.slice(0, MAX_SHOWN), ...rest].join('\n'),
+        ...(proof && { proof }),
+      };
     }
   }
 }

@@ -88,6 +88,8 @@ export interface Measurements {
   /** Consecutive windows from the beginning of the run, each `windowMs` long. */
   readonly windows: readonly Window[];
   readonly windowMs: number;
+  /** The times in which no client was meant to run. Absent if there were none. */
+  readonly idle?: readonly Gap[];
   readonly longestGap: Gap;
   /** All gaps longer than `GAP_MS`, in order. */
   readonly gaps: readonly Gap[];
@@ -266,6 +268,7 @@ class Collector {
       failed,
       unknown,
       ...period,
+      ...(this.#idle.length > 0 && { idle: this.#idle }),
       latency,
       ...this.#speedsIn(calls.phases),
       byPhase: calls.phases.map(phase => ({

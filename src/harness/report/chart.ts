@@ -8,6 +8,7 @@
 
 import { colourOf } from '../../contract/faults/fault-kinds.js';
 import type { FaultPeriod } from '../../contract/faults/fault-period.js';
+import type { Gap } from '../load/gaps.js';
 import { escapeHtml, grouped } from './html.js';
 
 /** Width of the SVG coordinate system, from the first to the last moment. */
@@ -49,7 +50,8 @@ export function ticks(from: number, to: number, count: number): readonly number[
 /** Formats milliseconds as seconds, such as `12.3 s`. */
 export const seconds = (ms: number): string => `${grouped(round(ms / 1000))} s`;
 
-const timesOf = ({ fromMs, toMs }: TimeScale): readonly number[] => ticks(fromMs, toMs, 7);
+const timesOf = ({ fromMs, toMs }: TimeScale): readonly number[] =>
+  ticks(fromMs, toMs, Math.min(7, toMs - fromMs));
 
 /** Draws the shaded fault periods behind a chart. The lane of faults above the chart names them. */
 function bandsOf(faults: readonly FaultPeriod[], scale: TimeScale, height: number): string {
@@ -78,13 +80,25 @@ export interface Chart {
   readonly marks: readonly Mark[];
   /** SVG shapes in a coordinate system of `WIDTH` by `height`. */
   readonly shapes?: string;
+  /** Times without measured clients. Unmarked, they would look like outages. */
+  readonly unmeasured?: readonly Gap[];
   /** HTML for elements that contain text. */
   readonly bars?: string;
   readonly hasTimes?: boolean;
 }
 
 export function chartHtml(chart: Chart): string {
-  const { label, height, scale, faults, marks, shapes = '', bars = '', hasTimes = true } = chart;
+  const {
+    label,
+    height,
+    scale,
+    faults,
+    marks,
+    shapes = '',
+    bars = '',
+    hasTimes = true,
+    unmeasured = [],
+  } = chart;
   const times = timesOf(scale);
   const line = (x1: number, x2: number, y1: number, y2: number): string =>
     `<line class="grid" x1="${round(x1)}" x2="${round(x2)}" y1="${round(y1)}" y2="${round(y2)}"/>`;
@@ -95,11 +109,17 @@ export function chartHtml(chart: Chart): string {
   const values = marks.map(
     ({ y, text }) => `<span class="value" style="top:${round(y)}px">${escapeHtml(text)}</span>`,
   );
-  const axis = times.map(ms => `<span style="left:${scale.at(ms)}">${seconds(ms)}</span>`);
+  const axis = times.map(ms => `<span style="left:${scale.at(ms)}">${grouped(ms / 1000, 3)} s</span>`);
+  const blanks = unmeasured
+    .filter(({ fromMs, toMs }) => scale.x(toMs) - scale.x(fromMs) > WIDTH / 100)
+    .map(
+      ({ fromMs, toMs }) =>
+        `<span class="unmeasured" style="left:${scale.at(fromMs)};right:calc(100% - ${scale.at(toMs)})">not measured</span>`,
+    );
   return (
     `<div class="chart" role="img" aria-label="${escapeHtml(label)}"><div class="plot" style="height:${height}px">` +
     `<svg viewBox="0 0 ${WIDTH} ${height}" preserveAspectRatio="none" aria-hidden="true">${bandsOf(faults, scale, height)}${grid.join('')}${shapes}</svg>` +
-    `${bars}${values.join('')}<i class="cursor"></i></div>${hasTimes ? `<div class="times">${axis.join('')}</div>` : ''}</div>`
+    `${blanks.join('')}${bars}${values.join('')}<i class="cursor"></i></div>${hasTimes ? `<div class="times">${axis.join('')}</div>` : ''}</div>`
   );
 }
 

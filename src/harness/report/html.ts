@@ -34,7 +34,8 @@ const foldoutHtml = ({ text, lines }: Foldout): string =>
   `<details><summary>${escapeHtml(text)}</summary>${lines.map(line => `<p>${escapeHtml(line)}</p>`).join('')}</details>`;
 
 /** Formats a number with thousands separators, such as `16,138`. */
-export const grouped = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 2 });
+export const grouped = (value: number, decimals = 2): string =>
+  value.toLocaleString('en-US', { maximumFractionDigits: decimals });
 
 const cellContent = (cell: Cell): string =>
   typeof cell === 'object' ? foldoutHtml(cell) : escapeHtml(typeof cell === 'number' ? grouped(cell) : cell);

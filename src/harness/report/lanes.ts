@@ -57,7 +57,11 @@ function laneHtml(what: string, periods: readonly Period[], scale: TimeScale): s
 }
 
 export const faultLane = (faults: readonly FaultPeriod[], scale: TimeScale): string =>
-  periodLane('faults', faults, scale);
+  periodLane(
+    'faults',
+    faults.toSorted((a, b) => a.fromMs - b.fromMs),
+    scale,
+  );
 
 const periodLane = (what: string, periods: readonly FaultPeriod[], scale: TimeScale): string =>
   laneHtml(

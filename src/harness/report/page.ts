@@ -10,12 +10,13 @@ import type { Violation } from '../check.js';
 import { endingsText } from '../conversations/endings.js';
 import { isConversation } from '../conversations/recording.js';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.js';
-import { clientText, READS } from '../history/history.js';
+import { CLIENT_STEP, clientText, READS } from '../history/history.js';
 import { intervalsOf, operationText } from '../history/picture.js';
 import { lengthOf } from '../load/gaps.js';
 import { isRace } from '../probes/races/check-race.js';
 import {
   callsPerSecond,
+  electionsOf,
   lackTexts,
   operationGroups,
   phaseSummary,
@@ -39,7 +40,18 @@ function violationsHtml(violations: readonly Violation[]): string {
   return shown.join('') + (rest > 0 ? `<p>and ${grouped(rest)} more keys</p>` : '');
 }
 
-function violationHtml({ key, operations, explanation }: Violation): string {
+/** After an unknown outcome, a client continues under a higher number in the history. A page shows the number that it began with. */
+export const withFirstNumbers = (text: string, { operations }: Violation): string =>
+  text.replace(/(?<=\bclient )\d+/g, digits =>
+    operations.some(({ client }) => client === Number(digits))
+      ? String(Number(digits) % CLIENT_STEP)
+      : digits,
+  );
+
+export function violationHtml(violation: Violation): string {
+  const { key } = violation;
+  const explanation = withFirstNumbers(violation.explanation, violation);
+  const operations = violation.operations.map(call => ({ ...call, client: call.client % CLIENT_STEP }));
   if (isConversation({ operations }) || isRace({ operations }))
     return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${escapeHtml(explanation)}</pre></article>`;
   const [summary = ''] = explanation.split('\n', 1);
@@ -103,7 +115,9 @@ const VERDICTS = { linearizable: 'yes', 'not-linearizable': 'no', undecided: 'un
 
 const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
-function tilesOf({ check, measurements, lost, checkedWrites, faults }: TestResult): readonly Tile[] {
+function tilesOf(result: TestResult): readonly Tile[] {
+  const { check, measurements, lost, checkedWrites, faults } = result;
+  const elections = electionsOf(result);
   const ofChecked = checkedWrites === undefined ? '' : `, of ${grouped(checkedWrites)} checked`;
   const reads = readCounts(check, measurements);
   const isLinearizable = check.verdict === 'linearizable';
@@ -122,6 +136,7 @@ function tilesOf({ check, measurements, lost, checkedWrites, faults }: TestResul
     },
     { name: 'longest gap', value: `${grouped(Math.round(lengthOf(measurements.longestGap)))} ms` },
     { name: 'faults', value: faults.length },
+    ...(elections === null ? [] : [{ name: 'elections', value: elections }]),
     { name: 'unknown outcomes', value: measurements.unknown },
   ];
 }

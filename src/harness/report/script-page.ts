@@ -6,6 +6,7 @@
 
 import { plainCount } from '../../base/text/count.js';
 import type { FaultPeriod } from '../../contract/faults/fault-period.js';
+import type { Violation } from '../check.js';
 import { lengthOf } from '../load/gaps.js';
 import type { Measurements } from '../load/measure.js';
 import type { Timeline } from '../observer.js';
@@ -13,7 +14,7 @@ import type { RunMetadata } from '../run-metadata.js';
 import { timeScale } from './chart.js';
 import { framed, type Tile } from './frame.js';
 import { escapeHtml, grouped, type Section, table } from './html.js';
-import { operationsTable } from './page.js';
+import { operationsTable, violationHtml, withFirstNumbers } from './page.js';
 import { timelineData, timelineSections } from './timeline.js';
 
 /** One command that ran. Times are in milliseconds since the script began. */
@@ -36,6 +37,8 @@ export interface ScriptResult {
   readonly notes: readonly string[];
   /** Unless the script passed: the faults so far, the last events and the table of nodes. */
   readonly explanation: readonly string[];
+  /** Set if the script failed because its history is not linearizable. */
+  readonly proof?: Violation | undefined;
   readonly simulated: boolean;
   readonly nodes: number;
   readonly seed: number;
@@ -52,7 +55,7 @@ export interface ScriptResult {
 }
 
 const MAX_STEPS = 2_000;
-const MAX_SEEN = 160;
+const MAX_SEEN = 500;
 
 const inSeconds = (ms: number): string => (ms / 1000).toFixed(3);
 
@@ -66,11 +69,18 @@ function purposeOf(text: string): string {
 
 const failureOf = ({ steps }: ScriptResult): ReportedStep | undefined => steps.findLast(({ ok }) => !ok);
 
+/** The page draws the proof, so only the first line of its text remains. */
+function answerOf(step: ReportedStep, { proof }: ScriptResult): string {
+  return step.ok || proof === undefined
+    ? step.answer
+    : withFirstNumbers(step.answer.split('\n', 1).join(''), proof);
+}
+
 function leadOf(result: ScriptResult): string {
   const failure = failureOf(result);
   if (result.ok) return purposeOf(result.text) || `All ${result.expectations} expectations held.`;
   if (failure === undefined) return result.notes[0] ?? '';
-  const [answer = ''] = failure.answer.split('\n', 1);
+  const [answer = ''] = answerOf(failure, result).split('\n', 1);
   const seen = answer.length > MAX_SEEN ? `${answer.slice(0, MAX_SEEN)}…` : answer;
   return `Line ${failure.line}, «${failure.command}»: ${seen}`;
 }
@@ -127,7 +137,9 @@ function failureSection(result: ScriptResult): readonly Section[] {
   const failure = failureOf(result);
   if (result.ok || failure === undefined) return [];
   const { line, command, answer } = failure;
-  const body = `<p>Line ${line}: <code>${escapeHtml(command)}</code></p><pre>${escapeHtml([answer, ...result.explanation].join('\n'))}</pre>`;
+  const { proof, explanation } = result;
+  const text = (proof === undefined ? [answer, ...explanation] : explanation).join('\n');
+  const body = `<p>Line ${line}: <code>${escapeHtml(command)}</code></p>${proof === undefined ? '' : violationHtml(proof)}<pre>${escapeHtml(text)}</pre>`;
   return [{ id: 'verdict', title: 'Verdict', body }];
 }
 
@@ -136,16 +148,17 @@ function notesSection({ notes }: ScriptResult): readonly Section[] {
   return notes.length === 0 ? [] : [{ id: 'notes', title: 'Notes', body }];
 }
 
-function stepsHtml({ steps }: ScriptResult): string {
+function stepsHtml(result: ScriptResult): string {
+  const { steps } = result;
   // Only the last steps are shown, because the failure is among them.
   const shown = steps.slice(-MAX_STEPS);
-  const rows = shown.map(({ line, command, atMs, elapsedMs, ok, answer }) => [
-    ok ? '✓' : '✗',
-    inSeconds(atMs),
-    Math.round(elapsedMs),
-    line,
-    command,
-    answer,
+  const rows = shown.map(step => [
+    step.ok ? '✓' : '✗',
+    inSeconds(step.atMs),
+    Math.round(step.elapsedMs),
+    step.line,
+    step.command,
+    answerOf(step, result),
   ]);
   const left = steps.length - shown.length;
   const note = left > 0 ? `<p class="soft">${left} earlier steps are not shown.</p>` : '';
@@ -165,7 +178,7 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
   const rows = links.map(({ result, href }) => {
     const { script, ok, expectations, steps, elapsedMs, text } = result;
     const says = ok ? purposeOf(text) : leadOf(result);
-    return `<tr${ok ? '' : ' class="failed"'}><td>${ok ? '✓' : '✗'}</td><td><a href="${escapeHtml(encodeURI(href))}">${escapeHtml(script)}</a></td><td class="number">${expectations}</td><td class="number">${steps.length}</td><td class="number">${(elapsedMs / 1000).toFixed(1)}</td><td>${escapeHtml(says)}</td></tr>`;
+    return `<tr${ok ? '' : ' class="failed"'}><td>${ok ? '✓' : '✗'}</td><td><a href="${escapeHtml(href.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(script)}</a></td><td class="number">${expectations}</td><td class="number">${steps.length}</td><td class="number">${(elapsedMs / 1000).toFixed(1)}</td><td>${escapeHtml(says)}</td></tr>`;
   });
   const head = ['', 'script', 'held', 'steps', 's', 'what it shows'].map(
     name => `<th scope="col">${name}</th>`,
@@ -193,7 +206,7 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
 
 /** Returns the result as JSON-compatible data, without the points of the charts. */
 export function scriptSummary(result: ScriptResult): object {
-  const { text: _text, measurements, timeline, ...rest } = result;
+  const { text: _text, proof: _proof, measurements, timeline, ...rest } = result;
   const failure = failureOf(result);
   return {
     ...rest,

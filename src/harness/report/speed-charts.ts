@@ -15,6 +15,12 @@ const MS_MIN = 0.1;
 
 type Points = Measurements['points'];
 
+/** The conversations at the end of a test have no measured clients, and neither has a script while its workload pauses. */
+const unmeasuredIn = ({ idle = [], toMs }: Measurements, scale: TimeScale) => [
+  ...idle,
+  { fromMs: toMs, toMs: scale.toMs },
+];
+
 /** Draws the calls as dots. All dots with the same operation and outcome share one SVG path, because thousands of elements would be slow. */
 function dots(points: Points, scale: TimeScale, y: (ms: number) => number): string {
   const groups = new Map<string, Points[number][]>();
@@ -76,6 +82,7 @@ export function latencyChart(
     height: HEIGHT,
     scale,
     faults,
+    unmeasured: unmeasuredIn(measured, scale),
     marks: marks.map(ms => ({ y: y(ms), text: `${grouped(ms)} ms`, hasLine: true })),
     shapes: dots(measured.points, scale, y) + lines(measured, scale, y),
   });
@@ -119,6 +126,7 @@ export function throughputChart(
     height,
     scale,
     faults,
+    unmeasured: unmeasuredIn(measured, scale),
     marks: ticks(0, highest, 4).map(rate => ({ y: y(rate), text: grouped(rate), hasLine: true })),
     shapes: bars.join('') + gaps.join(''),
   });

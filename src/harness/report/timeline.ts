@@ -94,7 +94,7 @@ function matrixHtml(changes: readonly MatrixChange[]): string {
   if (changes.length === 0) return '<p>The matrix was not seen.</p>';
   const buttons = changes.map(({ atMs, rows }) => {
     const text = describeMatrix(rows);
-    return `<li><button type="button" class="thumb" data-at="${Math.round(atMs)}" title="${escapeHtml(text)}" aria-label="Matrix from ${seconds(atMs)} on: ${escapeHtml(text)}">${thumbnail(rows)}<span>${seconds(atMs)}</span></button></li>`;
+    return `<li><button type="button" class="thumb" data-at="${atMs}" title="${escapeHtml(text)}" aria-label="Matrix from ${seconds(atMs)} on: ${escapeHtml(text)}">${thumbnail(rows)}<span>${seconds(atMs)}</span></button></li>`;
   });
   return `<div class="now"><div class="large" tabindex="0" role="region" aria-label="Matrix at this moment"><table class="matrix" id="matrix"><caption>From row to column: probability that a message is dropped</caption></table></div><ul class="nodes" id="nodes" aria-label="Nodes at this moment"></ul></div><ol class="strip" tabindex="0" aria-label="The matrix at each change">${buttons.join('')}</ol>`;
 }
@@ -196,7 +196,9 @@ function gapsHtml({ gaps }: Measurements): string {
 
 function faultSection({ faults }: OverTime): readonly Section[] {
   if (faults.length === 0) return [];
-  const rows = faults.map(({ line, fromMs, toMs }) => [inSeconds(fromMs), inSeconds(toMs), line]);
+  const rows = faults
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .map(({ line, fromMs, toMs }) => [inSeconds(fromMs), inSeconds(toMs), line]);
   return [
     {
       id: 'faults',

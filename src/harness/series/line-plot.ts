@@ -72,7 +72,7 @@ export function linePlot(
       ? parameterAxis(labels.map(text => ({ text, value: positions.get(text) ?? 0 })))
       : nameAxis(labels),
     y: figureAxis(cells, figure),
-    xTitle: name,
+    xTitle: name === 'loss' ? 'loss (share of messages)' : name,
     notes: notesOn(cells, figure),
     isStaggered: isNumeric,
     inset: isNumeric ? INSET : 0,

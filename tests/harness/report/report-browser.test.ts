@@ -31,7 +31,17 @@ const test = suite('report in a browser');
 
 const EMPTY_TIMELINE = scripts[0].timeline;
 
+/** Changes of the matrix at times between the steps of the slider. Each has its own loss. */
+const MATRICES = [0.2, 403.4, 407.9, 1_234.5, 2_002.49].map((atMs, at) => ({
+  atMs,
+  rows: [
+    [0, (at + 1) / 10],
+    [0, 0],
+  ],
+}));
+
 const PAGES = {
+  matrices: reportPage(description, { ...result, timeline: { ...EMPTY_TIMELINE, matrices: MATRICES } }),
   test: reportPage(description, result),
   script: scriptPage(scripts[0]),
   wrong: scriptPage(scripts[1]),
@@ -169,6 +179,20 @@ if (!hasBrowser()) {
     await page.keyboard.press('Enter');
     assert.is(await page.evaluate(CHOSEN_THEME), 'dark');
     assert.equal(noises, []);
+    await page.close();
+  });
+
+  test('each thumbnail opens its own matrix', async () => {
+    const page = await open('matrices');
+    for (const [at, { rows }] of MATRICES.entries()) {
+      const thumb = page.locator('.thumb').nth(at);
+      await thumb.click();
+      assert.is(
+        await page.locator('#matrix tr:nth-of-type(2) td').last().textContent(),
+        String(rows[0]?.[1]),
+      );
+      assert.is(await thumb.getAttribute('aria-current'), 'true');
+    }
     await page.close();
   });
 

@@ -127,4 +127,44 @@ test('the summary compares reads, and counts the ones that cannot be explained',
   assert.is(json.violations[0].operations[0].client, 4);
 });
 
+test('time without measured clients is marked, and does not look like an outage', () => {
+  const marks = (elapsedMs: number) =>
+    scriptPage({ ...scripts[1], elapsedMs }).match(/class="unmeasured" style="[^"]*"/g);
+  assert.equal(
+    marks(4_000),
+    new Array(2).fill('class="unmeasured" style="left:75%;right:calc(100% - 100%)"'),
+  );
+  assert.is(marks(3_000), null);
+  const measurements = { ...result.measurements, idle: [{ fromMs: 0, toMs: 1_000 }] };
+  assert.match(scriptPage({ ...scripts[1], measurements }), 'style="left:0%;right:calc(100% - 50%)"');
+});
+
+test('the proof of a script is drawn, with the numbers that the clients began with', () => {
+  const read = { client: 2_000_003, op: 'get', key: 'k', output: 'old', ok: true, callNs: 1, returnNs: 2 };
+  const explanation = `${'No order explains the replies. '.repeat(8)}See client 2000003.\n  client 2000003 called get`;
+  const page = scriptPage({
+    ...scripts[1],
+    steps: scripts[1].steps.map(step => (step.ok ? step : { ...step, answer: explanation })),
+    proof: { key: 'k', operations: [read], explanation },
+  });
+  assert.match(page, /class="lead">[^<]*See client 3\.<.*class="picture".*client 3: get/s);
+  assert.not.match(page, '2000003');
+});
+
+test('faults are in the order of their start, a short axis has distinct times, and any name has a link', () => {
+  const faults = [
+    { kind: 'kill', line: 'kill 1', fromMs: 50, toMs: 60 },
+    { kind: 'kill', line: 'kill 0', fromMs: 10, toMs: 200 },
+  ] as const;
+  const page = scriptPage({ ...scripts[0], elapsedMs: 200, faults });
+  assert.match(page, /<td>kill 0<\/td>.*<td>kill 1<\/td>/s);
+  assert.match(page, />0 s<.*>0\.05 s<.*>0\.1 s<.*>0\.15 s</s);
+  assert.match(
+    scriptsPage([{ result: scripts[0], href: 'a#b?/report.html' }]),
+    'href="a%23b%3F/report.html"',
+  );
+  const timeline = { ...scripts[0].timeline, firstTerm: 1, term: 4 };
+  assert.match(reportPage(description, { ...result, timeline }), '<b>3</b>elections');
+});
+
 test.run();

@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { CHALLENGES } from '../../../tools/challenge/challenge/challenges.js';
+import { TASKS } from '../../../tools/lab/editor/tasks.js';
 import { inLongForm } from '../../helpers/long-form.js';
 import { RAFTKV } from '../../helpers/serve.js';
 import { skipFile } from '../../helpers/skip-file.js';
@@ -120,6 +122,26 @@ inLongForm(test)('a broadcast is mended step by step, and passes on the bench un
   const path = await saved();
   assert.is(readFileSync(path, 'utf8'), await page.inputValue(FIELD));
   assert.match(await onBench(path), /^PASS$/m);
+});
+
+test('a counter that forwards each delta once fails, and passes no run without a partition', async () => {
+  await choose('g-counter');
+  await change(
+    'sum += delta;',
+    "sum += delta;\n    for (const other of nodes) if (other !== me) send(other, { type: 'more', delta });",
+  );
+  await change('  read() {', '  more({ delta }) {\n    sum += delta;\n  },\n  read() {');
+  assert.not.match(await verdict(), /^PASS|^Not tested/);
+  await page.click('text=Heal all');
+  assert.match(await verdict(), /^Not tested yet: challenge 4 has a partition/);
+});
+
+test('a task has a partition if its challenge has one', () => {
+  for (const { challenge, hasPartition } of TASKS)
+    assert.is(
+      CHALLENGES.find(({ id }) => id === challenge)?.line.includes('--nemesis partition'),
+      hasPartition,
+    );
 });
 
 test('an endless loop, a syntax error and a crash are named with their line, and the page goes on', async () => {

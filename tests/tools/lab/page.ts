@@ -26,7 +26,22 @@ export class LabBrowser {
   }
 
   async page(address = '', width = 1_280, colorScheme: 'light' | 'dark' = 'light'): Promise<Page> {
-    const page = await this.#browser.newPage({ viewport: { width, height: 860 }, colorScheme });
+    return this.#load(
+      await this.#browser.newPage({ viewport: { width, height: 860 }, colorScheme }),
+      address,
+    );
+  }
+
+  /** Opens two tabs that share the storage of the browser. */
+  async twoTabs(address: string): Promise<readonly [Page, Page]> {
+    const context = await this.#browser.newContext();
+    return [
+      await this.#load(await context.newPage(), address),
+      await this.#load(await context.newPage(), address),
+    ];
+  }
+
+  async #load(page: Page, address: string): Promise<Page> {
     page.setDefaultTimeout(HANG_MS);
     page.on('request', request => {
       const { protocol } = new URL(request.url());

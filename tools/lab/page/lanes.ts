@@ -35,6 +35,8 @@ export class LiveLanes {
   }
 
   show(nowMs: number, nodes: number, { before, changes }: LabView['lanes'], acts: readonly Act[]): void {
+    // A late frame of the previous run continues nothing.
+    if (before > this.#changes.length) return;
     // After going back, the session reports the same changes again.
     for (const [at, change] of changes.entries()) this.#changes[before + at] = change;
     this.#past = before + changes.length;

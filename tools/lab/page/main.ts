@@ -152,6 +152,11 @@ byId('guide').append(...GUIDE.flatMap(([name, text]) => [html('dt', {}, name), h
 // Unlike `hashchange`, this event also reports a step between two runs with the same address.
 addEventListener('popstate', () => void opener.openLink(location.hash.slice(1)));
 void opener.openLink(location.hash.slice(1) || byId('first').textContent);
+// Not every browser reports a link to the current address, but the reader may have moved on since it was opened.
+addEventListener('click', ({ target, ctrlKey, metaKey }) => {
+  const link = target instanceof Element ? target.closest('a') : null;
+  if (link?.href === location.href && !ctrlKey && !metaKey) void opener.openLink(location.hash.slice(1));
+});
 requestAnimationFrame(draw);
 // An interface for programs that embed the page: the current time, the actions up to now, and whether the picture is still.
 Object.assign(globalThis, {

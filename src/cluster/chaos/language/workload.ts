@@ -45,6 +45,8 @@ export interface WorkloadCounts {
 
 /** Whether a history meets an expectation, and what was found in it. */
 export interface HistoryFinding {
+  /** The checker's proof that the history is not linearizable. */
+  readonly proof?: unknown;
   readonly holds: boolean;
   /** Set if the history is proven to break the expectation. Absent if it could not be decided. */
   readonly isRefuted?: boolean;

@@ -61,10 +61,13 @@ function leaderText(nodes: readonly NodeRole[]): string {
   return leader === -1 ? 'no leader' : `leader n${leader}, term ${term}`;
 }
 
-function show(slider: HTMLInputElement, { fromMs, toMs, roles, matrices, faults }: Timeline): void {
-  const atMs = Number(slider.value);
+function show(
+  slider: HTMLInputElement,
+  atMs: number,
+  { fromMs, toMs, roles, matrices, faults }: Timeline,
+): void {
   for (const line of all('.cursor'))
-    line.style.left = `${(100 * (atMs - fromMs)) / Math.max(1, toMs - fromMs)}%`;
+    line.style.left = `${(100 * Math.max(0, atMs - fromMs)) / Math.max(1, toMs - fromMs)}%`;
   byId('moment-time').textContent = clock(atMs);
   const nodes = roles.flatMap(list => lastAt(list, atMs) ?? []);
   const active = faults.filter(fault => fault.fromMs <= atMs && atMs < fault.toMs).map(({ line }) => line);
@@ -81,24 +84,24 @@ function show(slider: HTMLInputElement, { fromMs, toMs, roles, matrices, faults 
   showMatrix(table, change.rows);
   showNodes(nodes);
   for (const thumb of all('.thumb'))
-    thumb.setAttribute('aria-current', String(Number(thumb.dataset.at) === Math.round(change.atMs)));
+    thumb.setAttribute('aria-current', String(Number(thumb.dataset.at) === change.atMs));
 }
 
 export function startSlider(slider: HTMLInputElement): void {
   const timeline = JSON.parse(byId('timeline-data').textContent) as Timeline;
   const { fromMs, toMs } = timeline;
   const moveTo = (atMs: number): void => {
+    // The slider rounds to its step, which may lie before a change.
     slider.value = String(atMs);
-    show(slider, timeline);
+    show(slider, atMs, timeline);
   };
-  slider.addEventListener('input', () => show(slider, timeline));
-  for (const thumb of all('.thumb'))
-    thumb.addEventListener('click', () => moveTo(Math.max(fromMs, Number(thumb.dataset.at))));
+  slider.addEventListener('input', () => moveTo(Number(slider.value)));
+  for (const thumb of all('.thumb')) thumb.addEventListener('click', () => moveTo(Number(thumb.dataset.at)));
   for (const plot of all('.plot')) {
     plot.addEventListener('click', ({ clientX }) => {
       const { left, width } = plot.getBoundingClientRect();
       moveTo(fromMs + Math.min(1, Math.max(0, (clientX - left) / width)) * (toMs - fromMs));
     });
   }
-  show(slider, timeline);
+  moveTo(Number(slider.value));
 }

@@ -61,9 +61,11 @@ export class ExpectationFailure extends Error {
   readonly code = 'expectation-failed';
   /** Whether there is too little evidence for the expectation, and none against it. */
   readonly isUndecided: boolean;
+  readonly proof: unknown;
 
-  constructor(message: string, isUndecided: boolean) {
+  constructor(message: string, isUndecided: boolean, proof?: unknown) {
     super(message);
+    this.proof = proof;
     this.isUndecided = isUndecided;
   }
 }
@@ -266,6 +268,7 @@ export const SESSION_COMMANDS = {
         holds,
         seen,
         gaps,
+        proof,
         isUndecided = false,
         isFirst = false,
       }: Omit<PollResult, 'elapsedMs'> = limit === null
@@ -280,6 +283,7 @@ export const SESSION_COMMANDS = {
       throw new ExpectationFailure(
         `expected ${wanted}; seen: ${limit?.kind === 'within' ? withStoppedTime(seen, context) : seen}`,
         isUndecided,
+        proof,
       );
     },
     logs: { expect: 'command' },

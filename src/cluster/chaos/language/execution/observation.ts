@@ -13,6 +13,8 @@ export interface Observation {
   readonly isEarly?: boolean;
   /** The observation in words, for the error message of a failed expectation. */
   readonly seen: string;
+  /** The checker's proof that a history is not linearizable, for a report. */
+  readonly proof?: unknown;
   /** What a check of the history has not covered. */
   readonly gaps?: HistoryGaps;
 }

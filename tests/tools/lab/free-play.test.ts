@@ -1,0 +1,282 @@
+/** Tests in a browser that free play gives true verdicts and hints, and loses no work. */
+import { readFileSync } from 'node:fs';
+import type { Page } from 'playwright-core';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { skipFile } from '../../helpers/skip-file.js';
+import { atRest, hasLabBrowser, LabBrowser, secondsOf, textOf, until } from './page.js';
+
+const test = suite('free play in the lab');
+let browser: LabBrowser;
+
+test.before(async () => {
+  browser = await LabBrowser.open();
+});
+test.after(() => browser.close());
+
+const SCRIPT = '[aria-label="Your own script"]';
+const PROGRAM = 'dialog.editor textarea';
+
+const shows = (page: Page, id: string, pattern: RegExp): Promise<void> =>
+  until(page, `${pattern}.test(document.getElementById('${id}').textContent)`);
+
+async function type(page: Page, ...lines: readonly string[]): Promise<void> {
+  for (const line of lines) {
+    await page.fill('#line', line);
+    await page.press('#line', 'Enter');
+  }
+}
+
+async function press(page: Page, selector: string): Promise<void> {
+  await page.click(selector);
+  await atRest(page);
+}
+
+/** Moves the paused run by a virtual time. */
+async function pass(page: Page, ms: number): Promise<void> {
+  await atRest(page);
+  await page.evaluate(`{
+    const slider = document.getElementById('slider');
+    slider.value = slider.max = lab.moment().atMs + ${ms};
+    slider.dispatchEvent(new Event('input'));
+  }`);
+  await atRest(page);
+}
+
+/** Opens the lab, and pauses it when it has a leader. */
+async function paused(): Promise<{ readonly page: Page; readonly leader: string }> {
+  const page = await browser.page();
+  await shows(page, 'state', /leads/);
+  await press(page, '#play');
+  await pass(page, 500);
+  return { page, leader: /n(\d)/.exec(await textOf(page, 'state'))?.[1] ?? '' };
+}
+
+async function playScript(page: Page, text: string): Promise<void> {
+  await page.click('#scenes');
+  await page.fill(SCRIPT, text);
+  await page.click('text=Play this script');
+}
+
+/** Returns whether the whole element is in the window, and nothing covers it. */
+const isInView = (page: Page, selector: string): Promise<boolean> =>
+  page.evaluate(`{
+    const element = document.querySelector(${JSON.stringify(selector)});
+    const { left, width, top, bottom } = element.getBoundingClientRect();
+    [top + 2, bottom - 2].every(y => [0.2, 0.5].every(x => element.contains(document.elementFromPoint(left + x * width, y))));
+  }`);
+
+test('a node that is killed twice breaks no rule, also after going back and in a link, which have all replies', async () => {
+  const { page, leader } = await paused();
+  for (const line of ['put a 1', `kill ${leader}`, `revive ${leader}`, `kill ${leader}`, 'get a', 'status']) {
+    await type(page, line);
+    await pass(page, 1_200);
+  }
+  await press(page, '#back-message');
+  await page.click('#share');
+  const reader = await browser.page(new URL(await page.inputValue('dialog.share textarea')).hash);
+  await shows(reader, 'story', /status → leader/);
+  await atRest(reader);
+  for (const tab of [page, reader]) {
+    assert.match(await textOf(tab, 'verdict'), '✓');
+    assert.is(await textOf(tab, 'notice'), '');
+    assert.match(await textOf(tab, 'story'), /status → leader.*get a → "1".*put a 1 → OK/s);
+  }
+  assert.is(await textOf(reader, 'trace'), await textOf(page, 'trace'));
+  await Promise.all([page.close(), reader.close()]);
+});
+
+test('a script waits for the first leader, obeys its config, and begins with no node down', async () => {
+  const page = await browser.page();
+  const lines = 'let t = term\nisolate follower\nwait 1s\nexpect term > $t';
+  for (const [script, verdict] of [
+    [`nodes 3\nconfig pre_vote no\n${lines}`, /^The script holds/],
+    [`nodes 3\n${lines}`, /^The script failed/],
+    ['nodes 3\nworkload register\nwait 300ms\nexpect linearizable', /^The script holds/],
+  ] as const) {
+    await playScript(page, script);
+    await page.waitForSelector('dialog.scenes', { state: 'hidden' });
+    await page.press('#speed', 'End');
+    assert.match((await page.textContent('#stop h2')) ?? '', verdict);
+  }
+  assert.is(await page.inputValue('#size'), '3');
+  const redPixels = `{
+    const canvas = document.querySelector('#lanes canvas');
+    const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d');
+    copy.drawImage(canvas, 0, 0);
+    const { data } = copy.getImageData(0, 0, canvas.width, canvas.height);
+    data.filter((red, at) => at % 4 === 0 && red > 200 && data[at + 1] < 100 && data[at + 3] > 200).length;
+  }`;
+  assert.is(await page.evaluate(redPixels), 0);
+  await playScript(page, 'kill leader\nexpect leader within 5s');
+  await shows(page, 'state', /of 5 up/);
+  await shows(page, 'stop', /holds/);
+  assert.ok((await page.evaluate<number>(redPixels)) > 0, 'a killed node is red');
+  await page.click('#scenes');
+  assert.is(await page.locator('[data-script="slow-election"]').count(), 0);
+  await page.close();
+});
+
+test('a script survives a mistake, Esc and a reload, and the cluster goes on', async () => {
+  const page = await browser.page();
+  for (const [script, mistake] of [
+    ['config snapshot_entrys 20\nput a 1', /snapshot_entrys/],
+    ['nodes 5\nput a 1\nkil leader', /line 3/],
+  ] as const) {
+    await playScript(page, script);
+    await until(page, `${mistake}.test(document.querySelector('.mistakes').textContent)`);
+    await page.keyboard.press('Escape');
+  }
+  await until(page, `lab.moment().atMs > ${1_000 * (await secondsOf(page)) + 50}`);
+  await page.reload();
+  await page.click('#scenes');
+  assert.is(await page.inputValue(SCRIPT), 'nodes 5\nput a 1\nkil leader');
+  await page.close();
+});
+
+test('two tabs keep both programs, “Start over” can be undone, and Tab indents a block', async () => {
+  const [first, second] = await browser.twoTabs('#editor');
+  await first.fill(PROGRAM, '// first');
+  await until(second, `document.querySelector('${PROGRAM}').value === '// first'`);
+  await second.fill(PROGRAM, '// second\n// line');
+  await first.reload();
+  assert.is(await first.inputValue(PROGRAM), '// first');
+  await first.fill(PROGRAM, '// first again');
+  assert.is(await second.inputValue(PROGRAM), '// second\n// line');
+  await second.close();
+  await first.selectOption('dialog.editor select', { index: 1 });
+  assert.is(await first.inputValue(PROGRAM), '// second\n// line');
+
+  await first.click('button:text-is("Start over")');
+  assert.match(await first.inputValue(PROGRAM), 'createInterface');
+  await first.click('button:has-text("Undo")');
+  await first.press(PROGRAM, 'Control+a');
+  await first.press(PROGRAM, 'Tab');
+  assert.is(await first.inputValue(PROGRAM), '  // second\n  // line');
+  await first.context().close();
+});
+
+test('after Kill, a command goes to a living node unless it names one, and the keys of the card work', async () => {
+  const { page, leader } = await paused();
+  await page.click(`[data-node="${leader}"]`);
+  await press(page, '#inspector button:text-is("Kill")');
+  await shows(page, 'inspector', /Press r to restart/);
+  assert.is(await page.evaluate('document.activeElement.textContent'), 'Start');
+  await type(page, 'GET price');
+  await pass(page, 3_000);
+  assert.match(await textOf(page, 'reply'), /^GET price → .*nil/);
+  await type(page, `n${leader}> GET price`);
+  await shows(page, 'reply', /is down/);
+  await page.focus('#ring');
+  await page.keyboard.press('r');
+  await pass(page, 300);
+  await page.keyboard.press('p');
+  await shows(page, 'inspector', /Press p to resume/);
+  await page.keyboard.press('p');
+  await shows(page, 'inspector', /· follower/);
+  await type(page, 'kill all', 'GET price');
+  await shows(page, 'reply', /no node is running/);
+  await page.close();
+});
+
+test('a write of the minority that is sent again says that its first entry was deleted', async () => {
+  const { page, leader } = await paused();
+  await type(page, `isolate ${leader}`, `n${leader}> SET price 9`);
+  await press(page, '#next-election');
+  await pass(page, 100);
+  await type(page, 'heal');
+  await pass(page, 1_000);
+  const story = await textOf(page, 'story');
+  assert.match(story, 'SET price 9 → OK');
+  assert.match(story, /sent SET price 9 again.* \d+ of term 1, was deleted.* entry \d+ of term 2/);
+  await page.close();
+});
+
+test('on a short phone, Kill, the reply and every caption of a scene are in view', async () => {
+  const { page, leader } = await paused();
+  for (const [width, height] of [
+    [360, 560],
+    [390, 664],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    await page.click(`[data-node="${leader}"]`);
+    await type(page, 'GET price');
+    await pass(page, 500);
+    for (const selector of ['#inspector .bad', '#reply']) assert.ok(await isInView(page, selector), selector);
+    await page.click('#inspector .close');
+  }
+  await page.evaluate(`location.hash = 'scene=old-term'`);
+  await page.waitForSelector('#scene button');
+  await page.press('#speed', 'End');
+  for (;;) {
+    await atRest(page);
+    const caption = await textOf(page, 'scene');
+    for (const selector of ['#scene p', '#scene p:last-of-type', '#scene button'])
+      assert.ok(await isInView(page, selector), `${selector} of ${caption}`);
+    if (caption.includes('Next scene')) break;
+    await page.click('#scene button');
+  }
+  await page.close();
+});
+
+test('Back returns to the same place in the essay, and to the same run', async () => {
+  const { page } = await paused();
+  await type(page, 'kill leader');
+  await pass(page, 1_000);
+  const trace = await textOf(page, 'trace');
+  const isSameRun = async (): Promise<void> => {
+    await until(page, `document.getElementById('trace').textContent === ${JSON.stringify(trace)}`);
+    await atRest(page);
+    assert.ok(await page.isVisible('#ring'));
+  };
+  await page.click('#to-essay');
+  await page.goBack();
+  await isSameRun();
+
+  await page.goForward();
+  const link = page.locator('[data-chapter="commit-old-term"] .to-lab');
+  await page.locator('[data-chapter="commit-old-term"] .figure').scrollIntoViewIfNeeded();
+  await page.waitForSelector('[data-chapter="commit-old-term"] .ready');
+  await link.scrollIntoViewIfNeeded();
+  const top = await page.evaluate<number>('scrollY');
+  assert.ok(top > 3_000);
+  await link.click();
+  await page.waitForSelector('#lesson h2');
+  await page.goBack();
+  await until(page, `Math.abs(scrollY - ${top}) < 2`);
+  await page.goBack();
+  await isSameRun();
+
+  for (const leave of [() => page.selectOption('#size', '3'), () => page.goto('about:blank')]) {
+    await leave();
+    await page.goBack();
+    await isSameRun();
+  }
+  await page.close();
+});
+
+test('an exercise counts no move at a missing node, and Undo takes back one move and stays paused', async () => {
+  const page = await browser.page('#exercise=two-leaders');
+  await shows(page, 'exercise', /0 of 2 moves/);
+  await press(page, '#play');
+  await type(page, 'kill 7', 'kill 1', 'kill 2');
+  await shows(page, 'exercise', /2 of 2 moves.*kill 1 · kill 2/);
+  await press(page, '#exercise button:text-is("Undo")');
+  assert.match(await textOf(page, 'exercise'), '1 of 2 moves');
+  await page.close();
+});
+
+test('the menu has each rule under the name that the manual gives it', async () => {
+  const page = await browser.page();
+  await page.click('#rules');
+  const manual = readFileSync(new URL('../../../../docs/learn/lab.md', import.meta.url), 'utf8');
+  const rules = [...manual.matchAll(/^- `#rule=(.*)`: (.*)\.$/gm)];
+  assert.is(rules.length, 15);
+  for (const [, rule, name] of rules) assert.is(await page.textContent(`[data-rule="${rule}"] b`), name);
+  await page.close();
+});
+
+test('the page has made no request, and has reported no error', () => assert.equal(browser.noises, []));
+
+if (hasLabBrowser()) test.run();
+else skipFile('free play in the lab');
