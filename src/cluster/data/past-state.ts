@@ -54,6 +54,11 @@ function replayPast(log: HostLog, level: number, evidence: HashEvidence, options
     new NoSuchEntry(`${what}: the history of this host has ${rangesText(historyRanges(log))}`);
   const cannotGoBack = (): NoSuchEntry =>
     refusal(before === undefined || first < end ? `entry ${first} cannot be skipped` : cannotReach(before));
+  for (const index of skip) {
+    if (index >= end) throw new NoSuchEntry(`entry ${index} cannot be skipped: the backup ends before it`);
+    const [found] = log.entries({ index: index - 1, term: 0 });
+    if (found?.entry.index !== index) throw refusal(`entry ${index} cannot be skipped`);
+  }
   let { machine, node } = stateBefore(log, first, level);
   let commit = machine.lastApplied;
   const replay = new Replay(machine, evidence, options);
@@ -75,15 +80,10 @@ function replayPast(log: HostLog, level: number, evidence: HashEvidence, options
   if (before === undefined) {
     if (log.wholeNodes.size === 0)
       throw new NoSuchEntry('the log of no node can be read to its end: raftkv inspect names the damage');
-    if (log.snapshots.some(({ index }) => index > machine.lastApplied)) throw cannotGoBack();
+    if (Math.max(log.snapshots.at(-1)?.index ?? 0, ...skip) > machine.lastApplied) throw cannotGoBack();
   } else if (machine.lastApplied !== end - 1 || ('timeMs' in before && !isBefore(machine, before.timeMs))) {
     throw refusal(cannotReach(before));
   }
-  const absent = skip.find(index => index < 1 || index > machine.lastApplied);
-  if (absent !== undefined)
-    throw new NoSuchEntry(
-      `entry ${absent} cannot be skipped: the backup ends at entry ${machine.lastApplied}`,
-    );
   return { node: node ?? 0, machine, commit, checkedIndex: replay.checkedIndex };
 }
 
