@@ -99,8 +99,7 @@ async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Pro
     const print = (text: string): void => void process.stdout.write(textFor(process.stdout, `${text}\n`));
     if (tour !== null) {
       const { playTour } = await import('./headless/headless-tour.js');
-      const { trace: traceFile } = args;
-      return await playTour({ handle, scene: tour.scene, json: args.json, traceFile, print, ended });
+      return await playTour({ handle, args, scene: tour.scene, json: args.json, print, ended });
     }
     return await runHeadless({ args, handle, facts, theme, script, print, ended, language: CHAOS_LANGUAGE });
   } finally {

@@ -7,21 +7,22 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { InvalidOperation } from '../base/console/cli-error.js';
-import { printError } from '../base/console/terminal.js';
 import { textOfBytes } from '../base/stored-text.js';
 import { readProc } from '../base/system/proc-files.js';
 import { closest } from '../base/text/closest.js';
-import { keyPlaces } from '../store/kv/execution/key-places.js';
 
-/** Options of redis-cli that choose the server, the database or the user, with what replaces them here. Each takes a value. */
+/** Options of redis-cli and its relatives that choose the server, the database or the user, with what replaces them here. Each takes a value. */
 const OF_REDIS_CLI: ReadonlyMap<string, string> = new Map([
   ['-n', '--database'],
   ['-p', '--port'],
   ['-u', '--connect'],
+  ['--url', '--connect'],
   ['--host', '--connect'],
   ['-a', 'RAFTKV_PASSWORD'],
   ['--pass', 'RAFTKV_PASSWORD'],
+  ['--password', 'RAFTKV_PASSWORD'],
   ['--user', 'RAFTKV_USER'],
+  ['--username', 'RAFTKV_USER'],
 ]);
 const DATABASE_OPTIONS: readonly string[] = ['--database', '--db'];
 const TAKE_NUMBERS: readonly string[] = [...DATABASE_OPTIONS, '--port'];
@@ -55,21 +56,17 @@ interface Suspect {
   readonly at: number;
   readonly name: string;
   readonly meant: string;
-  /** Number of its words: 2 if a number follows. */
-  readonly length: number;
 }
 
 export const takesOperation = (command: Command): boolean => ['client', 'chaos'].includes(command.name());
 
 /**
  * Returns the words after the name of the command as `OPTIONS -- OPERATION`.
- * @param warn gets a line for each word that resembles an option, but is data
- * @throws InvalidOperation if such a word would be a key, no argument at all, or the choice of a database for a complete command
+ * @throws InvalidOperation if a word before `--` was probably meant as an option
  */
 export async function withOptionsFirst(
   command: Command,
   words: readonly string[],
-  warn: (line: string) => void = printError,
 ): Promise<readonly string[]> {
   demandText(words);
   const [options, operands]: [string[], string[]] = [[], []];
@@ -80,8 +77,7 @@ export async function withOptionsFirst(
     const option = command.options.find(({ long }) => long === name);
     if (option === undefined && !QUESTIONS.has(word)) {
       const meant = optionMeant(command, name, name === word ? rest[0] : word.slice(name.length + 1));
-      const length = name === word && /^\d+$/.test(rest[0] ?? '') ? 2 : 1;
-      if (meant !== null) suspects.push({ at: operands.length, name, meant, length });
+      if (meant !== null) suspects.push({ at: operands.length, name, meant });
       operands.push(word);
     } else if (option?.required !== true || name !== word) options.push(word);
     else if (rest.length === 0) throw new InvalidOperation(`option '${option.flags}' argument missing`);
@@ -90,14 +86,10 @@ export async function withOptionsFirst(
   operands.push(...rest);
   const nameAt = existsSync(operands[0] ?? '') ? 1 : 0;
   for (const suspect of suspects) {
-    if (!(await isData(operands.slice(nameAt), suspect.at - nameAt, suspect)))
+    if (OF_REDIS_CLI.has(suspect.name) || !(await isData(operands.slice(nameAt), suspect.at - nameAt)))
       throw new InvalidOperation(`unknown option ${suspect.name} (${guess(command, suspect)}). ${AS_DATA}`);
   }
   if (operands.length > nameAt + 1) refuseQuestion(command, options);
-  for (const suspect of suspects)
-    warn(
-      `warning: ${suspect.name} is sent as data (${guess(command, suspect)}). Put -- before it to hide this warning`,
-    );
   return [...options, '--', ...operands];
 }
 
@@ -106,22 +98,14 @@ const guess = (command: Command, { meant }: Suspect): string =>
     ? `did you mean raftkv client ${meant}?`
     : `did you mean ${meant}?`;
 
-/**
- * A word is data if the operation would be incomplete without it, as in `get --data`. A value is data too, unless it seems to choose a database:
- * the command would then change the wrong one.
- */
-async function isData(operation: readonly string[], at: number, suspect: Suspect): Promise<boolean> {
+/** A word is data only if the operation would be incomplete without it, as in `get --row`. Otherwise the command might change the wrong store. */
+async function isData(operation: readonly string[], at: number): Promise<boolean> {
   const name = operation[0]?.toLowerCase() ?? '';
   const skipped = PREFIXES.get(name);
-  if (skipped !== undefined) return at >= skipped && isData(operation.slice(skipped), at - skipped, suspect);
+  if (skipped !== undefined) return at >= skipped && isData(operation.slice(skipped), at - skipped);
   // This module is loaded late, because it imports the whole store.
   const { commandNamed } = await import('../store/kv/commands/all-commands.js');
-  const { arity = 0, keys = null } = commandNamed(name) ?? {};
-  const needed = Math.abs(OWN_ARITIES.get(name) ?? arity);
-  if (operation.length === needed) return true;
-  if (DATABASE_OPTIONS.includes(suspect.meant) && operation.length - suspect.length >= needed) return false;
-  const takesValues = arity < 0 && keys !== null;
-  return takesValues && !keyPlaces(keys, place => operation[place], operation.length).includes(at);
+  return operation.length === Math.abs(OWN_ARITIES.get(name) ?? commandNamed(name)?.arity ?? 0);
 }
 
 /** Returns null if the word resembles no option. An abbreviation or an option of redis-cli counts only with a value that fits. */

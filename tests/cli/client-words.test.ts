@@ -10,8 +10,8 @@ import { withOptionsFirst } from '../../src/cli/operation-words.js';
 import { printedReply } from '../../src/cli/remote/printed-reply.js';
 import { withVirtualCluster } from '../helpers/virtual/cluster.js';
 
-const sorted = async (line: string, warnings: string[] = []): Promise<string> =>
-  (await withOptionsFirst(clientCommand(), line.split(' '), text => warnings.push(text))).join(' ');
+const sorted = async (line: string): Promise<string> =>
+  (await withOptionsFirst(clientCommand(), line.split(' '))).join(' ');
 const atEachPlace = (words: string): string[] => [
   `${words} unlink cart`,
   `unlink ${words} cart`,
@@ -46,7 +46,7 @@ test('a word that was probably meant as an option is refused at each place, and 
   }
 });
 
-/** The table of the rule for words that resemble an option. `warned` and `silent` lines run as typed. */
+/** The table of the rule for words that resemble an option. `needed` and `silent` lines run as typed. */
 const LINES_BY_OUTCOME = {
   silent: [
     ...['-5', '-inf', '-', '---', '-n', '-Vx3k9', '-hx', '--force', '-----BEGIN'].map(
@@ -57,25 +57,21 @@ const LINES_BY_OUTCOME = {
     'hdel cart item -- --databse 2',
     'rpush jobs x -- -n 2',
   ],
-  warned: [
-    // The operation needs the word.
-    'put k --data=2',
-    'put -n 2',
-    'get --row',
-    'cas k -a x',
-    'HSET h f -json',
-    'set k --databse',
-    'rpush args -n 2',
-    'sadd s --databse=2',
-    // The word is a value, and chooses no database.
-    'rpush args -p 80',
-    'rpush args x -p 80',
-    'sadd s a --jsonl',
-    'publish flags --jsonl',
-    'mset a 1 b --jsno',
-    'as ann redis rpush l -p 80',
-  ],
+  needed: ['put k --data=2', 'get --row', 'HSET h f -json', 'set k --databse', 'publish flags --jsonl'],
   refused: [
+    // The word seems to choose a server or a login.
+    'srem online ann -p 7001',
+    'hdel cart book --conect db1:7001',
+    'hdel cart book --confg other.txt',
+    'sadd guests bob -a secret',
+    'sadd guests bob --password=secret',
+    'hset h -a secret',
+    'rpush args -p 80',
+    'as ann redis rpush l -p 80',
+    'put -n 2',
+    // The operation is complete without the word.
+    'sadd s a --jsonl',
+    'mset a 1 b --jsno',
     // The word would be a key, or no argument.
     'put k v --data 2',
     'scan --jsno',
@@ -102,19 +98,13 @@ const LINES_BY_OUTCOME = {
 for (const [outcome, lines] of Object.entries(LINES_BY_OUTCOME))
   test(`words that resemble an option: ${outcome}`, async () => {
     for (const line of lines) {
-      const warnings: string[] = [];
       if (outcome === 'refused') await rejects(sorted(line), /put -- before it/, line);
-      else assert.is(await sorted(line, warnings), `-- ${line.replace(' -- ', ' ')}`);
-      assert.match(
-        warnings.join('\n'),
-        outcome === 'warned' ? /^warning: -\S+ is sent as data.*$/ : /^$/,
-        line,
-      );
+      else assert.is(await sorted(line), `-- ${line.replace(' -- ', ' ')}`);
     }
   });
 
 test('an option still works after a word that is data', async () => {
-  for (const line of ['put k --data', 'put -n 2', 'get --row', 'cas k -a -p', 'set k --data ex 9'])
+  for (const line of ['put k --data', 'get --row', 'cas k -x -p', 'set k --data ex 9'])
     assert.is(await sorted(`${line} --json`), `--json -- ${line}`);
 });
 

@@ -93,7 +93,7 @@ check(
 );
 
 check('a spawned etcd shows its alarm', () =>
-  checkAlarm(['--spawn', '1', '--etcd-port', String(ETCD_PORT)], `127.0.0.1:${ETCD_PORT}`, etcd =>
+  checkAlarm(['--spawn', '1', '--memory', '--etcd-port', String(ETCD_PORT)], `127.0.0.1:${ETCD_PORT}`, etcd =>
     etcd.maintenance.alarm({ action: 'Activate', memberID: 1, alarm: 'Nospace' }),
   ),
 );

@@ -191,7 +191,7 @@ check('what would need a hand inside etcd is refused, and says so', async () => 
 
 check('when the program is killed, its etcd ends and what it wrote is removed', async () => {
   const space = workspace(1, PORT);
-  const server = await startServer([space.config, '--engine', 'etcd', '--spawn', '1']);
+  const server = await startServer([space.config, '--engine', 'etcd', '--spawn', '1', '--memory']);
   try {
     const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
     const { events } = JSON.parse(String(plain(await client.command(['RAFT', 'STATUS'])))) as ClusterStatus;
@@ -211,7 +211,7 @@ check(
   'programs written for etcd find its members at the ports they were given, also after a kill',
   async () => {
     const space = workspace(MEMBERS, PORT);
-    const serve = [space.config, '--engine', 'etcd', '--spawn', `${MEMBERS}`];
+    const serve = [space.config, '--engine', 'etcd', '--spawn', `${MEMBERS}`, '--memory'];
     const server = await startServer([...serve, '--etcd-port', `${ETCD_PORT}`]);
     const [, said = ''] = /^clients of etcd: (.*)$/m.exec(server.output()) ?? [];
     const hosts = said.split(',').map(endpoint => `http://${endpoint}`);
@@ -257,7 +257,7 @@ check(
 test('without the program etcd there is one clear line', () => {
   const { status, stderr } = spawnSync(
     process.execPath,
-    [RAFTKV, 'serve', '--engine', 'etcd', '--spawn', '3', '--port', String(PORT)],
+    [RAFTKV, 'serve', '--engine', 'etcd', '--spawn', '3', '--memory', '--port', String(PORT)],
     { encoding: 'utf8', timeout: HANG_MS, env: { PATH: '/nowhere' } },
   );
   assert.is(status, 1);

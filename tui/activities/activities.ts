@@ -35,7 +35,7 @@ import { watchClients } from './client-watch.js';
 import { type FateWatchContext, watchFates } from './fate-watch.js';
 import { watchFlights } from './flight-watch.js';
 import { type FollowWatchContext, watchFollowing } from './follow-watch.js';
-import { type GuestOptions, startGuest } from './guest-cluster.js';
+import { type GuestOptions, startGuest, TOUR_NODES } from './guest-cluster.js';
 import { Lesson } from './lesson.js';
 import { type LoadContext, LoadControl } from './load-control.js';
 import { watchMessages } from './message-watch.js';
@@ -67,9 +67,6 @@ export interface ActivityContext
   readonly open: (link: LinkAt) => void;
   readonly toast: (toast: Toast) => void;
 }
-
-/** Number of nodes in the tour, as in the Raft paper. */
-const TOUR_NODES = 5;
 
 export class Activities {
   readonly store: StoreWatch;

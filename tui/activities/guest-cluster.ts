@@ -17,6 +17,9 @@ export const SLOW_ELECTIONS: Partial<ClusterConfig> = {
   electionTimeoutMaxMs: 2_400,
 };
 
+/** Number of nodes in the tour, as in the Raft paper. */
+export const TOUR_NODES = 5;
+
 export interface GuestOptions {
   readonly nodes: number;
   readonly gateway?: boolean;

@@ -8,7 +8,9 @@ import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
 import { Stage } from '../../src/explain/tour/stage.js';
 import { Tour } from '../../src/explain/tour/tour.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
+import { startGuest, TOUR_NODES } from '../activities/guest-cluster.js';
 import { CaptionTrace } from '../activities/replay/caption-trace.js';
+import type { Arguments } from '../start/arguments.js';
 
 export interface HeadlessTour {
   /** Name of the scene to play; null: all scenes. */
@@ -17,9 +19,8 @@ export interface HeadlessTour {
 
 interface TourOptions extends HeadlessTour {
   readonly handle: ClusterHandle;
+  readonly args: Arguments;
   readonly json: boolean;
-  /** Trace file of the cluster, to which the captions are added; null or absent: this program writes no trace. */
-  readonly traceFile?: string | null;
   readonly print: (text: string) => void;
   /** Resolves with the exit code when a signal requests the end. */
   readonly ended: Promise<number>;
@@ -41,15 +42,30 @@ function viewLines({ scene, scenes, title, step, caption, state, outcome }: Tour
   }
 }
 
+/** The tour kills nodes and writes keys, so it uses only a cluster in memory that the user has started for the tour or its trace. */
+const isForTour = ({ connect, replay, data, exec, trace }: Arguments): boolean =>
+  (connect ?? replay ?? data) === null && (exec ?? trace) !== null;
+
 /** @returns the exit code: 0 if every scene reached its end, otherwise 1 */
 export async function playTour(options: TourOptions): Promise<number> {
-  const { handle, scene, json, traceFile = null, print, ended } = options;
-  const captions = traceFile === null ? null : new CaptionTrace(traceFile);
+  const { handle, args, scene, json, print, ended } = options;
+  const isHere = isForTour(args);
+  const captions = isHere && args.trace !== null ? new CaptionTrace(args.trace) : null;
+  let guest: Promise<ClusterHandle> | undefined;
+  const stopGuest = async (): Promise<void> =>
+    guest?.then(
+      cluster => cluster.stop(),
+      () => {},
+    );
   const named = scene === null ? null : sceneNamed(scene);
   const tour = new Tour({
     scenes: named === null ? SCENES : [named],
-    stageFor: async () => new Stage(handle, await handle.status()),
-    leave: () => new Stage(handle).restore().catch(() => {}),
+    stageFor: async () => {
+      if (isHere) return new Stage(handle, await handle.status());
+      guest = stopGuest().then(() => startGuest({ nodes: TOUR_NODES, gateway: false }));
+      return new Stage(await guest);
+    },
+    leave: async () => (isHere ? new Stage(handle).restore().catch(() => {}) : undefined),
     auto: true,
     pauseMs: () => 0,
     asks: false,
@@ -62,5 +78,10 @@ export async function playTour(options: TourOptions): Promise<number> {
     if (json) for (const report of reports) print(JSON.stringify(report));
     return reports.every(({ ok }) => ok) ? 0 : 1;
   });
-  return Promise.race([played, ended]);
+  try {
+    return await Promise.race([played, ended]);
+  } finally {
+    tour.move('stop');
+    await stopGuest();
+  }
 }

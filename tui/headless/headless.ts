@@ -37,6 +37,7 @@ import { playTour } from './headless-tour.js';
 type RunTest = (line: string) => Promise<CommandResult>;
 
 interface PlainOptions {
+  readonly args: Arguments;
   readonly runTest: RunTest;
   readonly handle: ClusterHandle;
   readonly print: (text: string) => void;

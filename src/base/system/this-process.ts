@@ -15,9 +15,6 @@ export const pidNamespace = (): string => /\d+/.exec(readProcLink('self/ns/pid')
 export const descriptorPath = (descriptor: number): string | null =>
   hasProc() ? `/proc/self/fd/${descriptor}` : null;
 
-/** Whether all addresses of 127.0.0.0/8 are loopback addresses. macOS has only 127.0.0.1 by default. */
-export const hasLoopbackRange = (): boolean => process.platform === 'linux';
-
 /** Returns how many files the process may have open. Infinite if the system has no `/proc`. */
 export function openFilesLimit(): number {
   const [, files] = /^Max open files\s+(\d+)/m.exec(readProc('self/limits')) ?? [];

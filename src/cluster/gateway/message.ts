@@ -1,10 +1,8 @@
 /** @module A message of PUBLISH or SPUBLISH. */
 
-export interface Message {
-  readonly channel: string;
-  readonly text: string;
-  readonly isShard: boolean;
-}
+import type { ChannelMessage } from '../../store/engine/engine.js';
+
+export type Message = ChannelMessage;
 
 /** Returns the message that a command publishes, or null for any other command. */
 export function messageOf([word = '', channel = '', text = '']: readonly string[]): Message | null {

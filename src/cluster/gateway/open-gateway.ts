@@ -29,6 +29,7 @@ export const openGateway: OpenNodeGateway = async context => {
       requestTimeoutMs: spec.config.rpcTimeoutMs,
       leaseReads: reads === 'lease',
       users: spec.users,
+      isDurable: spec.disk.kind === 'real',
       firstDatabase: spec.firstDatabase ?? 0,
       ...(tls === null ? {} : { tls }),
       limits: {

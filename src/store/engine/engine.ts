@@ -45,6 +45,31 @@ export interface WriteCopies {
   readonly isOnDisk: boolean;
 }
 
+/** A message of PUBLISH or SPUBLISH. */
+export interface ChannelMessage {
+  readonly channel: string;
+  readonly text: string;
+  readonly isShard: boolean;
+}
+
+export interface MessageListener {
+  published(message: ChannelMessage): void;
+  /** Called when messages are lost to this listener. */
+  missed(): void;
+}
+
+/** Carries messages between all gateways of a store that has no log of ours. */
+export interface MessageBus {
+  /** Whether the listener gets every message from now on, or else `missed`. */
+  readonly isListening: boolean;
+  /** Resolves when the engine is closed. */
+  listen(listener: MessageListener): Promise<void>;
+  /** Resolves with null when the store has the message, and otherwise with the error. */
+  publish(message: ChannelMessage): Promise<Reply>;
+  /** Resolves when the listener has got all acknowledged messages, or the attempt has failed. */
+  catchUp(): Promise<void>;
+}
+
 export interface Engine {
   /**
    * Executes the records in order, each of them completely or not at all. They become one log entry, or several transactions one after the
@@ -98,6 +123,8 @@ export interface Engine {
   readonly listenToWaits?: (listener: WaitListener) => void;
   /** Sets the listener for the Pub/Sub records of the log. Absent if the engine has no log. */
   readonly listenToChannels?: (listener: ChannelListener) => void;
+  /** Absent if the log carries the messages, or if all gateways of the store run in one thread. */
+  readonly messages?: MessageBus | undefined;
   /** Returns how far this replica has applied the log. Absent if the engine has no log. */
   readonly progress?: () => LogProgress;
   /** Level that the store has reached. The gateway rejects commands of higher levels (`kv/level.ts`). */

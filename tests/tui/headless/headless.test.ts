@@ -246,6 +246,19 @@ test('--connect shows and controls a cluster that runs elsewhere', async () => {
   assert.match(client?.stdout ?? '', /> get far\n"away"\n> status\n.*2 of 3 up/);
 });
 
+inLongForm(test)('the tour leaves an attached cluster alone', async () => {
+  const attached: Promise<readonly Ended[]>[] = [];
+  await run([configFile(PORT + 25, 3), '--json'], (stdout, child) => {
+    if (attached.length > 0 || !/"leader":\d/.test(stdout)) return;
+    const exec = (line: string) => run(['--connect', `localhost:${PORT + 25}`, '--exec', line]);
+    const both = exec('kill 2').then(async () => [await exec(':scene election'), await exec('status')]);
+    attached.push(both.finally(() => child.kill('SIGINT')));
+  });
+  const [tour, status] = (await attached[0]) ?? [];
+  assert.match(tour?.stdout ?? '', 'reached: another node leads in a newer term');
+  assert.match(status?.stdout ?? '', '2 of 3 up');
+});
+
 inLongForm(test)('ports that a cluster of ours holds: the line to type shows that cluster', async () => {
   let second: Promise<Ended> | null = null;
   let shown: Promise<Ended> | null = null;

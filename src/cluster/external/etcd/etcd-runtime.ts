@@ -4,7 +4,15 @@
  * @module
  */
 
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdEngine } from '../../../store/engine/etcd/etcd-engine.js';
@@ -37,9 +45,9 @@ interface Member {
 
 interface Setup {
   readonly plans: readonly MemberPlan[];
-  /** Directory that contains the data of all members. */
-  readonly directory: string;
-  /** If false, the directory is removed when the cluster ends. */
+  /** Has the sockets of the members, and is removed when the cluster ends. */
+  readonly temporaryDirectory: string;
+  /** If false, the data is in that directory too. */
   readonly isKept: boolean;
   /** Whether members wait until their writes are on the disk. */
   readonly isSynced: boolean;
@@ -59,10 +67,14 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
     checkTimings(spec.config);
     const version = await etcdVersion();
     const isKept = spec.dataDirectory !== null;
-    const directory = spec.dataDirectory ?? mkdtempSync(join(tmpdir(), 'raftkv-etcd-'));
-    if (isKept) claimDirectory(directory, spec.nodes);
-    const plans = await planMembers(spec.nodes, directory, spec.etcdPort);
-    const setup = { plans, directory, isKept, isSynced: isKept || !canSkipSync(version) };
+    if (spec.dataDirectory !== null) claimDirectory(spec.dataDirectory, spec.nodes);
+    const temporaryDirectory = mkdtempSync(join(tmpdir(), 'raftkv-etcd-'));
+    const directory = spec.dataDirectory ?? temporaryDirectory;
+    const plans = await planMembers(spec.nodes, directory, temporaryDirectory, spec.etcdPort).catch(error => {
+      rmdirSync(temporaryDirectory);
+      throw error;
+    });
+    const setup = { plans, temporaryDirectory, isKept, isSynced: isKept || !canSkipSync(version) };
     const runtime = new EtcdRuntime(spec, setup, execute);
     runtime.board.event(null, { code: 'etcd-started', version, members: spec.nodes, directory });
     return runtime;
@@ -73,18 +85,18 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
     setup: Setup,
     execute: (line: string) => Promise<CommandResult>,
   ) {
-    const { plans, directory, isKept } = setup;
+    const { plans, temporaryDirectory } = setup;
     super({
       spec,
       execute,
       createEngine: node =>
         new EtcdEngine({
-          endpoints: [`${plans[node]?.clientHost}:${plans[node]?.clientPort}`],
+          endpoints: [`unix:${join(temporaryDirectory, plans[node]?.clientSocket ?? '')}`],
           timeoutMs: spec.config.rpcTimeoutMs,
           readLimits: clientLimits(spec.config).script,
         }),
       maxValueBytes: ETCD_DEFAULTS.maxRequestBytes - REQUEST_MARGIN_BYTES,
-      temporaryDirectory: isKept ? null : directory,
+      temporaryDirectory,
     });
     this.#spec = spec;
     this.#setup = setup;

@@ -7,10 +7,10 @@
  * @module
  */
 
-import { createServer, type Server } from 'node:net';
-import { join } from 'node:path';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { resolve } from 'node:path';
 import type { ClusterConfig } from '../../../base/config/cluster-config.js';
-import { hasLoopbackRange } from '../../../base/system/this-process.js';
 import { messageOf } from '../../../base/text/errors.js';
 import { EtcdClusterError } from './etcd-cluster-error.js';
 
@@ -19,12 +19,13 @@ export interface MemberPlan {
   readonly name: string;
   /** Address at which the other members know this one, as host and port of a URL. */
   readonly peerName: string;
-  /** Real address and port for messages from other members. */
-  readonly host: string;
-  readonly peerPort: number;
-  /** Address and port for clients of etcd, including the gateway. */
-  readonly clientHost: string;
-  readonly clientPort: number;
+  /** Folder of the Unix sockets, which only this user can enter. A member serves all data without a password, also to its peers. */
+  readonly sockets: string;
+  /** Names of the sockets in that folder. etcd demands the form of an address. */
+  readonly peerSocket: string;
+  readonly clientSocket: string;
+  /** Port of 127.0.0.1 for other clients of etcd, or null. */
+  readonly clientPort: number | null;
   readonly directory: string;
   /** How long etcd keeps the old versions of keys. */
   readonly retention: string;
@@ -41,67 +42,42 @@ const RETENTION = { gateways: '10s', otherClients: '5m' };
 
 /**
  * @param directory directory for the data of all members
- * @param etcdPort port of member 0 for clients at 127.0.0.1; the other members have the next ports. Null: any free ports
+ * @param etcdPort port of member 0 for clients at 127.0.0.1; the other members have the next ports. Null: no port
  * @throws EtcdClusterError `port-in-use`
  */
 export async function planMembers(
   count: number,
   directory: string,
+  sockets: string,
   etcdPort: number | null,
 ): Promise<readonly MemberPlan[]> {
-  const block = 1 + Math.floor(Math.random() * 60_000);
   const retention = etcdPort === null ? RETENTION.gateways : RETENTION.otherClients;
   return Promise.all(
-    Array.from({ length: count }, async (_, node) => {
-      const host = hostOf(block, node);
-      const [clientPort, peerPort] = await freePorts(host);
-      const names = { node, name: `member-${node}`, peerName: `192.0.2.${node + 1}:${PEER_PORT}` };
-      const client =
-        etcdPort === null
-          ? { clientHost: host, clientPort }
-          : { clientHost: LOCALHOST, clientPort: await checkFree(etcdPort + node) };
-      return { ...names, host, ...client, peerPort, retention, directory: join(directory, `member-${node}`) };
-    }),
+    Array.from({ length: count }, async (_, node) => ({
+      node,
+      name: `member-${node}`,
+      peerName: `192.0.2.${node + 1}:${PEER_PORT}`,
+      sockets,
+      peerSocket: `peer:${node}`,
+      clientSocket: `client:${node}`,
+      clientPort: etcdPort === null ? null : await checkFree(etcdPort + node),
+      retention,
+      directory: resolve(directory, `member-${node}`),
+    })),
   );
 }
 
-/**
- * Returns the loopback address of a member. With an address of its own, a member finds its
- * ports free when it is restarted, even if other programs have opened connections meanwhile.
- */
-function hostOf(block: number, node: number): string {
-  if (!hasLoopbackRange()) return LOCALHOST;
-  return `127.${64 + (block >> 13)}.${(block >> 5) & 0xff}.${((block & 0x1f) << 3) + node + 1}`;
-}
-
-async function freePorts(host: string): Promise<readonly [number, number]> {
-  const servers = [createServer(), createServer()];
-  const ports = await Promise.all(servers.map(server => listen(server, host, 0)));
-  await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))));
-  return [ports[0] ?? 0, ports[1] ?? 0];
-}
-
 async function checkFree(port: number): Promise<number> {
-  const server = createServer();
+  const server = createServer().listen(port, LOCALHOST);
   try {
-    await listen(server, LOCALHOST, port);
+    await once(server, 'listening');
   } catch (error) {
     const why = messageOf(error);
     throw new EtcdClusterError('port-in-use', `clients of etcd cannot be served at port ${port}: ${why}`);
   }
-  await new Promise(resolve => server.close(resolve));
+  await once(server.close(), 'close');
   return port;
 }
-
-/** Resolves to the port that the server got. */
-const listen = (server: Server, host: string, port: number): Promise<number> =>
-  new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, host, () => {
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : 0);
-    });
-  });
 
 /** @throws EtcdClusterError `bad-options` if etcd does not accept the timings */
 export function checkTimings({ heartbeatMs, electionTimeoutMinMs }: ClusterConfig): void {
@@ -117,7 +93,7 @@ export function checkTimings({ heartbeatMs, electionTimeoutMinMs }: ClusterConfi
 }
 
 /**
- * Returns the command line of a member.
+ * Returns the command line of a member, which must run in the folder of its sockets.
  *
  * @param isKept if false, the member does not wait for the disk, because its data is not needed after a crash of the machine
  */
@@ -127,14 +103,15 @@ export function memberArguments(
   config: ClusterConfig,
   isKept: boolean,
 ): readonly string[] {
-  const clientUrl = `http://${member.clientHost}:${member.clientPort}`;
+  const own = `unix://${member.clientSocket}`;
+  const open = member.clientPort === null ? null : `http://${LOCALHOST}:${member.clientPort}`;
   const cluster = members.map(({ name, peerName }) => `${name}=http://${peerName}`).join(',');
   const options: Readonly<Record<string, string>> = {
     name: member.name,
     'data-dir': member.directory,
-    'listen-client-urls': clientUrl,
-    'advertise-client-urls': clientUrl,
-    'listen-peer-urls': `http://${member.host}:${member.peerPort}`,
+    'listen-client-urls': open === null ? own : `${own},${open}`,
+    'advertise-client-urls': open ?? own,
+    'listen-peer-urls': `unix://${member.peerSocket}`,
     'initial-advertise-peer-urls': `http://${member.peerName}`,
     'initial-cluster': cluster,
     'initial-cluster-token': 'raftkv',

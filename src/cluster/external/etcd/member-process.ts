@@ -4,7 +4,9 @@
  * @module
  */
 
+import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { Child, type ChildExit, childExitText } from '../../../base/system/child.js';
 import type { Watchdog } from '../../../base/system/watchdog.js';
 import type { NodeExit } from '../../supervisor/node-worker.js';
@@ -32,7 +34,7 @@ const STOP_LIMIT_MS = 2_000;
 const MAX_LINE = 500;
 
 export class MemberProcess implements SupervisedProcess {
-  /** Resolves when the peer port is open. Rejects with the reason if it cannot be opened. */
+  /** Resolves when the peer socket is open. Rejects with the reason if it cannot be opened. */
   readonly ready: Promise<void>;
   readonly ended: Promise<NodeExit>;
   readonly #options: MemberProcessOptions;
@@ -44,8 +46,16 @@ export class MemberProcess implements SupervisedProcess {
 
   constructor(options: MemberProcessOptions) {
     this.#options = options;
-    const { args, environment, watchdog } = options;
-    this.#child = new Child('etcd', args, { env: environment, watchdog, hasInput: false });
+    const { member, args, environment, watchdog } = options;
+    // A killed member leaves its sockets behind, and etcd 3.4.23 does not replace that of the clients.
+    for (const name of [member.clientSocket, member.peerSocket])
+      rmSync(join(member.sockets, name), { force: true });
+    this.#child = new Child('etcd', args, {
+      cwd: options.member.sockets,
+      env: environment,
+      watchdog,
+      hasInput: false,
+    });
     this.#child.stdout.resume();
     if (this.#child.pid !== undefined) options.onStarted();
     this.#readLines();
@@ -111,15 +121,15 @@ export class MemberProcess implements SupervisedProcess {
     });
   }
 
-  /** Waits until the peer port is open. All other services of a member need the other members. */
+  /** Waits until the peer socket is open. All other services of a member need the other members. */
   async #untilOpen(): Promise<void> {
-    const { host, peerPort } = this.#options.member;
+    const { sockets, peerSocket } = this.#options.member;
     const endMs = performance.now() + READY_LIMIT_MS;
     while (!this.#hasEnded) {
-      if (await accepts(host, peerPort)) return;
+      if (await accepts(join(sockets, peerSocket))) return;
       if (performance.now() > endMs) {
         await this.kill();
-        throw new EtcdClusterError('member-ended', `etcd opened no port within ${READY_LIMIT_MS} ms`);
+        throw new EtcdClusterError('member-ended', `etcd opened no socket within ${READY_LIMIT_MS} ms`);
       }
       await new Promise(resolve => setTimeout(resolve, POLL_MS));
     }
@@ -138,9 +148,9 @@ function messageOf(line: string): string {
   }
 }
 
-function accepts(host: string, port: number): Promise<boolean> {
+function accepts(path: string): Promise<boolean> {
   return new Promise(resolve => {
-    const socket = connect(port, host, () => {
+    const socket = connect(path, () => {
       socket.destroy();
       resolve(true);
     });

@@ -5,6 +5,7 @@
  * @module
  */
 import { Agent, request } from 'node:http';
+import { join } from 'node:path';
 import { alarmsIn } from '../../../store/engine/etcd/alarms.js';
 import type { MemberPlan } from './member-plan.js';
 
@@ -85,9 +86,9 @@ export class MemberClient {
   }
 
   #call(method: string, path: string, body: string, limitMs = LIMIT_MS): Promise<string> {
-    const { clientHost: host, clientPort: port } = this.#member;
+    const socketPath = join(this.#member.sockets, this.#member.clientSocket);
     return new Promise((resolve, reject) => {
-      const asked = request({ host, port, path, method, agent: this.#agent, timeout: limitMs }, answer => {
+      const asked = request({ socketPath, path, method, agent: this.#agent, timeout: limitMs }, answer => {
         const chunks: Buffer[] = [];
         let size = 0;
         answer.on('data', (chunk: Buffer) => {

@@ -14,6 +14,8 @@
  *
  * @module
  */
+
+import { randomBytes } from 'node:crypto';
 import {
   createServer,
   type IncomingMessage,
@@ -22,6 +24,7 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
+import { join } from 'node:path';
 import { nodeIndex } from '../../../store/node/peer-id.js';
 import type { Frame } from '../../../store/node/wire/frame.js';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
@@ -70,6 +73,8 @@ export class PeerNetwork {
   readonly #transfers = new Set<Exchange>();
   readonly #proposals = new RecentNumbers(REMEMBERED_PROPOSALS);
   readonly #timers = new Set<NodeJS.Timeout>();
+  /** Other local users can reach the proxies, and must not read the messages. Members get this login in their environment. */
+  readonly #login = `member:${randomBytes(16).toString('hex')}`;
   #lastNumber = 0;
 
   constructor(router: Router, members: readonly MemberPlan[], observe: MessageObserver) {
@@ -97,7 +102,7 @@ export class PeerNetwork {
   proxyOf(node: number): string {
     const address = this.#proxies[node]?.address();
     const port = typeof address === 'object' && address !== null ? address.port : 0;
-    return `http://127.0.0.1:${port}`;
+    return `http://${this.#login}@127.0.0.1:${port}`;
   }
 
   /** Called when the member runs, so that it can receive messages. */
@@ -134,7 +139,8 @@ export class PeerNetwork {
     const asked = this.#members.find(({ peerName }) => peerName === url?.host);
     incoming.on('error', () => response.destroy());
     response.on('error', () => incoming.destroy());
-    if (asked === undefined || url === null || !this.#running.has(asked.node)) {
+    const isMember = incoming.headers['proxy-authorization'] === `Basic ${btoa(this.#login)}`;
+    if (!isMember || asked === undefined || url === null || !this.#running.has(asked.node)) {
       incoming.destroy();
       return;
     }
@@ -272,8 +278,7 @@ export class PeerNetwork {
   ): RequestOptions {
     const member = this.#members[node];
     return {
-      host: member?.host,
-      port: member?.peerPort,
+      socketPath: join(member?.sockets ?? '', member?.peerSocket ?? ''),
       path,
       method,
       headers: passedOn(headers),
@@ -370,7 +375,13 @@ function abort({ request: incoming, response }: Exchange): void {
 }
 
 /** Headers that concern only one connection, or that the next connection sets itself. */
-const HOP_HEADERS = new Set(['connection', 'proxy-connection', 'keep-alive', 'transfer-encoding']);
+const HOP_HEADERS = new Set([
+  'connection',
+  'proxy-authorization',
+  'proxy-connection',
+  'keep-alive',
+  'transfer-encoding',
+]);
 
 const passedOn = (headers: IncomingMessage['headers']): IncomingMessage['headers'] =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !HOP_HEADERS.has(name)));

@@ -30,7 +30,7 @@ export interface EtcdClusterOptions
     | 'onNoticeData'
     | 'signal'
   > {
-  /** Port of 127.0.0.1 at which etcd clients reach member 0. Each further member has the next port. Default: any free ports. */
+  /** Port of 127.0.0.1 at which etcd clients reach member 0. Each further member has the next port. Default: only the gateways reach the members. */
   readonly etcdPort?: number;
 }
 

@@ -21,9 +21,11 @@ export class CountingEngine implements Engine {
   /** Time from submission to outcome, recorded once per command. */
   readonly writeLatency = new LatencyHistogram();
   readonly watchVersions: Engine['watchVersions'];
+  readonly messages: Engine['messages'];
 
   constructor(engine: Engine) {
     this.watchVersions = engine.watchVersions;
+    this.messages = engine.messages;
     this.#engine = engine;
     engine.onOutcome(outcome => this.#settle(outcome));
   }

@@ -94,6 +94,7 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
           node,
           createEngine: () => createEngine(node),
           maxValueBytes,
+          isDurable: spec.dataDirectory !== null,
           config,
           users,
           addresses: this.#addresses,

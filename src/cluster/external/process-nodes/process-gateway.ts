@@ -77,6 +77,7 @@ export interface ProcessGatewayOptions {
   /** Maximum size of a value in this store, even if the config allows more. */
   readonly maxValueBytes: number;
   readonly config: ClusterConfig;
+  readonly isDurable: boolean;
   readonly users: readonly UserAccount[];
   /** Addresses of the gateways. The array is updated in place. */
   readonly addresses: NodeAddress[];
@@ -223,6 +224,7 @@ export class ProcessGateway {
       listen: config.listen,
       nodes: addresses,
       users,
+      isDurable: this.#options.isDurable,
       others: hub.join(node),
       reportCalls: reports => board.receive(node, generation, reports),
       notify: report,

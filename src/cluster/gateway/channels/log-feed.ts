@@ -59,6 +59,11 @@ export class LogFeed {
     this.#subscriptions.cutOff(why, cause === 'snapshot' ? isFedByLog : () => true);
   }
 
+  /** For an engine whose `messages` have a gap. */
+  missed(): void {
+    this.#subscriptions.cutOff('which would miss messages: the store does not deliver them', isFedByLog);
+  }
+
   #publishEvent(key: string, { name, class: letter }: KeyEvent, database: number): void {
     const { keyEvents } = this.#settings;
     if (!keyEvents.has(letter)) return;

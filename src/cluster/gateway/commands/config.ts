@@ -144,7 +144,8 @@ const realNames = (isWritable: boolean): string =>
 const kept = ({ name, initial, accept }: KeptParameter): readonly [string, Parameter] => [
   name,
   {
-    get: settings => toWire(settings.kept.get(name) ?? initial),
+    get: settings =>
+      toWire(settings.kept.get(name) ?? (name === 'appendonly' && !settings.isDurable ? 'no' : initial)),
     ...(accept !== undefined && {
       set: (settings: Settings, value: string) => {
         const accepted = accept(fromWire(value));

@@ -155,15 +155,15 @@ function memory(gateway: GatewayServices): Fields {
   };
 }
 
-/** There is no file to load, because a gateway listens only after its node has started. Every acknowledged write is already on disk. */
-const persistence: Section = ({ engine }) => ({
+/** There is no file to load, because a gateway listens only after its node has started. With a disk, every acknowledged write is already on it. */
+const persistence: Section = ({ engine, settings }) => ({
   loading: 0,
   async_loading: 0,
   rdb_changes_since_last_save: 0,
   rdb_bgsave_in_progress: 0,
   rdb_last_save_time: Math.floor(Date.now() / 1000),
   rdb_last_bgsave_status: diskStatus(engine),
-  aof_enabled: 1,
+  aof_enabled: Number(settings.isDurable),
   aof_last_write_status: diskStatus(engine),
   ...NEVER.persistence,
 });

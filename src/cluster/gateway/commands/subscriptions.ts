@@ -92,9 +92,7 @@ const counts =
 
 const common = { group: 'pubsub', order: 'exclusive' } as const;
 
-const DELIVERY =
-  'Goes through the log like a write, so the subscribers of all nodes see one order. A node that cannot write to the log serves and counts ' +
-  'only its own subscribers.';
+const DELIVERY = 'Goes through the log like a write, so the subscribers of all nodes see one order.';
 
 export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
   {

@@ -109,6 +109,8 @@ export interface GatewayOptions {
   readonly requestTimeoutMs?: number;
   /** Default: no users. The gateway then requires no password and listens only on loopback addresses. */
   readonly users?: readonly UserAccount[];
+  /** Whether acknowledged writes survive the end of the server. Default: true. */
+  readonly isDurable?: boolean;
   /** Default: connections are not encrypted. */
   readonly tls?: SharedCertificates;
   /** Set for the control port, whose `nodes` are empty: the number of nodes in the cluster. */

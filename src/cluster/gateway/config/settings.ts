@@ -25,6 +25,7 @@ export interface Settings {
   port: number;
   readonly nodes: readonly NodeEndpoint[];
   readonly hasTls: boolean;
+  readonly isDurable: boolean;
   redirect: boolean;
   readonly firstDatabase: number;
   /** Whether the gateway answers CLUSTER commands and followers report themselves as replicas. */
@@ -98,6 +99,7 @@ export function settingsOf(options: GatewayOptions): Settings {
     port: options.port,
     nodes: options.nodes,
     hasTls: options.tls !== undefined,
+    isDurable: options.isDurable ?? true,
     redirect: options.redirect ?? false,
     firstDatabase: options.firstDatabase ?? 0,
     cluster: options.cluster ?? true,

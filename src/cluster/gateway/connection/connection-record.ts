@@ -6,7 +6,7 @@
 import type { CallHold, CallOutcome } from '../../../contract/calls/recorded-call.js';
 import type { Outcome } from '../../../store/engine/engine.js';
 import { failureReply } from '../../../store/engine/outcome-replies.js';
-import { isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
+import type { Reply } from '../../../store/kv/replies/reply.js';
 import type { Segment } from '../batching/segment.js';
 import type { GatewayServices } from '../gateway-command.js';
 import { AskedCalls, type ReplyState } from '../record/asked-calls.js';
@@ -50,7 +50,6 @@ export class ConnectionRecord {
     outcome: Outcome | null,
     first: number,
     replyState: ReplyState,
-    afterFailure?: readonly Reply[],
   ): void {
     let local = 0;
     for (let at = 0; at <= commands.length; at++) {
@@ -59,10 +58,7 @@ export class ConnectionRecord {
       }
       if (at === commands.length || outcome === null) break;
       const reply = outcome.kind === 'done' ? (outcome.replies[first + at] ?? null) : failureReply(outcome);
-      // The gateway delivers a message itself if the log has refused it.
-      const own = afterFailure?.[at];
-      if (own !== undefined && !isErrorReply(own)) this.#calls.answer(own, replyState);
-      else this.#calls.settle(outcome, reply, replyState, hasWrite);
+      this.#calls.settle(outcome, reply, replyState, hasWrite);
     }
     this.#journal.flush();
   }

@@ -21,16 +21,10 @@ export class ConnectionWatch {
   }
 
   /** Called when the replies of the segment are known. `outcome` is null if the segment contains no store commands. */
-  settled(
-    outcome: Outcome | null,
-    first: number,
-    isAnswered: boolean,
-    afterFailure?: readonly Reply[],
-  ): void {
+  settled(outcome: Outcome | null, first: number, isAnswered: boolean): void {
     const { faults, record } = this;
     if (faults.isInjecting()) faults.noteEffect(this.#hasEffect(outcome, first));
-    if (!record.isEmpty)
-      record.settled(this.#parts.segment, outcome, first, faults.replyState(isAnswered), afterFailure);
+    if (!record.isEmpty) record.settled(this.#parts.segment, outcome, first, faults.replyState(isAnswered));
   }
 
   /** Called when the reply of an exclusive command is known. A blocking command that timed out has had no effect. */

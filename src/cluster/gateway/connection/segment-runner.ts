@@ -250,17 +250,13 @@ export class SegmentRunner {
   /** Called with the outcome of the oldest segment. */
   #settle(outcome: Outcome, first: number, elapsedMs: number): void {
     const segment = this.#pipeline.oldest;
-    const { settings, slowLog, latency, pubsub } = this.#services;
+    const { settings, slowLog, latency } = this.#services;
     const { latencyThresholdMs } = settings;
     if (latencyThresholdMs > 0 && elapsedMs >= latencyThresholdMs) latency.add('command', elapsedMs);
     const isSlow = settings.slowLogMicros >= 0 && elapsedMs * 1000 >= settings.slowLogMicros;
     if (isSlow && segment.commands.length > 0)
       slowLog.add(segment, this.#state, elapsedMs, settings.slowLogEntries);
-    const afterFailure =
-      outcome.kind === 'done'
-        ? undefined
-        : segment.args.map(args => pubsub.fallback.replyAfter(outcome, args));
-    this.#watch?.settled(outcome, first, this.#willNotify, afterFailure);
+    this.#watch?.settled(outcome, first, this.#willNotify);
     if (this.#client.phase === 'closed') {
       this.#watch?.faults.drop();
       return;
@@ -273,7 +269,11 @@ export class SegmentRunner {
       this.#state.tracking?.wrote(outcome.index, first, commands.length);
     }
     if (outcome.kind === 'done') this.#answer(outcome.replies, first);
-    else this.#answer(afterFailure ?? [], 0);
+    else
+      this.#answer(
+        segment.args.map(() => failureReply(outcome)),
+        0,
+      );
   }
 
   /** Changes the client's database if an executed transaction contained SELECT. */

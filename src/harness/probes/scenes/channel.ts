@@ -1,7 +1,7 @@
 /**
  * Publishers and subscribers of one channel, at random nodes. Each subscriber must receive the messages in one order, with no gap and no repetition.
  *
- * A node of raftkv without a majority delivers a plain PUBLISH only to its own subscribers. The history calls such a command `offer`. It counts
+ * Histories up to 0.14.0 also have `offer`: a plain PUBLISH, which a node without a majority delivered only to its own subscribers. It counts
  * as a message of the log only if its reply or its delivery shows that it has reached another node.
  *
  * @module
@@ -38,10 +38,10 @@ async function subscribe(probe: Probe): Promise<Subscriber> {
 }
 
 function publish(probe: Probe, client: ProbeClient, message: string): Promise<Operation> {
-  const { kind, hasScripts } = probe.site.store;
+  const { hasScripts } = probe.site.store;
   const channel = probe.key('news');
   const words = ['PUBLISH', channel, message];
-  if (probe.chance(0.6)) return client.call(kind === 'other' ? 'publish' : 'offer', words, message);
+  if (probe.chance(0.6)) return client.call('publish', words, message);
   if (hasScripts && probe.chance(0.4))
     return client.call('publish', ['EVAL', SCRIPT, 1, probe.key('count'), channel, message], message);
   return client.transact('publish', [['INCR', probe.key('count')], words], message);

@@ -186,7 +186,7 @@ function openMember(endpoint: string, { tls, username, password }: EtcdOptions):
     grpcOptions: {
       ...CHANNEL,
       // grpc-js uses a proxy even for this machine, unless no_proxy lists it. Other programs do not.
-      ...(isLoopback(host) ? { 'grpc.enable_http_proxy': 0 } : {}),
+      ...(isLoopback(host) || host.startsWith('unix:') ? { 'grpc.enable_http_proxy': 0 } : {}),
       ...(hidesAddress ? { 'grpc.ssl_target_name_override': SERVER_NAME } : {}),
     },
     faultHandling: { host: () => ONCE as unknown as Policy, global: ONCE as unknown as Policy },

@@ -13,7 +13,8 @@ import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome, ReadConsis
 import { KeyLocks } from '../key-locks.js';
 import { type Failure, failureReply, refusal } from '../outcome-replies.js';
 import { EtcdClient } from './etcd-client.js';
-import { EtcdFailure, failureOf } from './etcd-failure.js';
+import { EtcdFailure, failureOf, outcomeOf } from './etcd-failure.js';
+import { EtcdMessages } from './etcd-messages.js';
 import { ExpiredKeys } from './expired-keys.js';
 import { ExpirySweeper } from './expiry-sweeper.js';
 import { KeyRange } from './key-range.js';
@@ -26,6 +27,7 @@ import { Reader } from './reader.js';
 import { KeyFetcher } from './stored-key.js';
 
 export class EtcdEngine implements Engine {
+  readonly messages: EtcdMessages;
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
   readonly #timeoutMs: number;
@@ -52,6 +54,7 @@ export class EtcdEngine implements Engine {
     const expiredKeys = removesExpired ? new ExpiredKeys(client, range, maxOperations) : null;
     const runOptions = { scripts, readLimits };
     const reader = new Reader({ range, fetcher, keyspace, expiredKeys, runOptions, timeoutMs });
+    this.messages = new EtcdMessages(client, members, range.messageKey, timeoutMs);
     this.#timeoutMs = timeoutMs;
     this.#maxOperations = maxOperations;
     this.#client = client;
@@ -104,6 +107,7 @@ export class EtcdEngine implements Engine {
   /** Cancels all running requests. Their outcome is unknown. */
   close(): void {
     this.#sweeper?.close();
+    this.messages.close();
     this.#members.close();
     this.#client.close();
   }
@@ -235,10 +239,6 @@ type EngineOutcome = Failure | Omit<Extract<Outcome, { readonly kind: 'done' }>,
 const NOT_REACHED = refusal('no-quorum', 'not executed: what came before it failed');
 
 const doneWith = (replies: readonly Reply[]): EngineOutcome => ({ kind: 'done', replies, index: 0, term: 0 });
-
-function outcomeOf({ code, message, refusal: refusalCode }: EtcdFailure): Failure {
-  return code === 'unknown' ? { kind: 'unknown', message } : { kind: 'refused', code: refusalCode, message };
-}
 
 /** Returns whether the failure concerns only one record, so that others in the same transaction may still be executed. */
 function concernsOneRecord({ code, refusal: refusalCode }: EtcdFailure): boolean {

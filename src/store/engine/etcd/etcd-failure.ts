@@ -5,6 +5,7 @@
  */
 import { messageOf } from '../../../base/text/errors.js';
 import type { RefusalCode } from '../engine.js';
+import type { Failure } from '../outcome-replies.js';
 import { ETCD_ERRORS, type FailureKind } from './etcd-errors.js';
 
 export class EtcdFailure extends Error {
@@ -30,6 +31,10 @@ export function failureOf(error: unknown): EtcdFailure {
   const text = messageOf(error);
   const known = ETCD_ERRORS.find(row => text.includes(row.text));
   return new EtcdFailure(known?.kind ?? 'unknown', plainText(text), known?.refusal);
+}
+
+export function outcomeOf({ code, message, refusal }: EtcdFailure): Failure {
+  return code === 'unknown' ? { kind: 'unknown', message } : { kind: 'refused', code: refusal, message };
 }
 
 /** Returns the first line, without the text that gRPC adds. */

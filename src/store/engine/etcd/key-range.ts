@@ -10,8 +10,9 @@ export interface ByteRange {
   readonly range_end: Buffer;
 }
 
-/** In etcd, this end means all keys from the first one on. */
-const NO_END = Buffer.from([0]);
+const SMALLEST_KEY = Buffer.from([0]);
+/** Carries the messages of PUBLISH. All keys of the store sort before it, so no range contains it. */
+const MESSAGE_KEY = '\xff'.repeat(64);
 
 export class KeyRange {
   readonly prefix: string;
@@ -26,9 +27,13 @@ export class KeyRange {
     this.leases = new DeadlineLeases(hasUsers ? prefix : null);
   }
 
-  /** Returns false for an empty key, because etcd keys have at least one byte. */
+  get messageKey(): Buffer {
+    return this.toEtcd(MESSAGE_KEY);
+  }
+
+  /** Returns false for an empty key, because etcd keys have at least one byte, and for the reserved keys. */
   canHold(key: string): boolean {
-    return key.length + this.prefix.length > 0;
+    return key.length + this.prefix.length > 0 && key < MESSAGE_KEY;
   }
 
   toEtcd(key: string): Buffer {
@@ -42,21 +47,17 @@ export class KeyRange {
   /** Range of all keys that begin with `start`. With `after`, only keys after that one. */
   beginningWith(start: string, after: string | null = null): ByteRange {
     const first = this.toEtcd(start);
-    const from = after === null ? first : Buffer.concat([this.toEtcd(after), NO_END]);
+    const from = after === null ? first : Buffer.concat([this.toEtcd(after), SMALLEST_KEY]);
     // Without a prefix, the range starts at the smallest key, which is one zero byte.
-    return { key: from.length === 0 ? NO_END : from, range_end: endOf(first) };
+    return {
+      key: from.length === 0 ? SMALLEST_KEY : from,
+      range_end: this.toEtcd(endOf(start) ?? MESSAGE_KEY),
+    };
   }
 }
 
-/** Returns the first key after all keys that begin with `prefix`. */
-function endOf(prefix: Buffer): Buffer {
-  const end = Buffer.from(prefix);
-  for (let at = end.length - 1; at >= 0; at--) {
-    const byte = end[at] ?? 0;
-    if (byte < 0xff) {
-      end[at] = byte + 1;
-      return end.subarray(0, at + 1);
-    }
-  }
-  return NO_END;
+/** Returns the first key after all keys that begin with `prefix`, or null if there is none. */
+function endOf(prefix: string): string | null {
+  const kept = prefix.replace(/(?<!\xff)\xff+$/, '');
+  return kept === '' ? null : kept.slice(0, -1) + String.fromCharCode(kept.charCodeAt(kept.length - 1) + 1);
 }

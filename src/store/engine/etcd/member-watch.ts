@@ -30,6 +30,8 @@ export type MemberState =
       readonly raftIndex: number;
     };
 
+const isLed = (state: MemberState | undefined): boolean => state?.reachable === true && state.leader !== '0';
+
 export class MemberWatch {
   readonly #client: EtcdClient;
   readonly #endpoints: readonly string[];
@@ -54,7 +56,12 @@ export class MemberWatch {
 
   /** Whether any member knows a leader. */
   get hasLeader(): boolean {
-    return this.states.some(state => state.reachable && state.leader !== '0');
+    return this.states.some(isLed);
+  }
+
+  /** Whether the member knows no leader, although another one does. */
+  isLeftOut(member: number): boolean {
+    return this.hasLeader && !isLed(this.states[member]);
   }
 
   /** The highest Raft term that a member reports, or 0 if no member replies. */

@@ -56,9 +56,11 @@ export function refusalOfRecord(record: BatchRecord, { range, maxOperations }: C
   if (record.keys.length > maxOperations) {
     return `${record.keys.length} keys at once: etcd takes up to ${maxOperations} in a transaction`;
   }
-  return record.keys.every(key => range.canHold(key))
-    ? null
-    : 'etcd has no empty key; give the store a prefix';
+  const refused = record.keys.find(key => !range.canHold(key));
+  if (refused === undefined) return null;
+  return refused === ''
+    ? 'etcd has no empty key; give the store a prefix'
+    : 'this key is reserved for PUBLISH';
 }
 
 /** Returns whether a command concerns all keys. With a wrong number of arguments it does not, and gets the usual error reply. */

@@ -143,19 +143,19 @@ test('pipelined subscriptions, other commands and errors are answered in their o
   );
 });
 
-test('a full disk leaves a message to the own subscribers; overload and an unknown outcome add no local copy', async () => {
+test('a refused message reaches nobody, and an unknown outcome adds no local copy', async () => {
   listener.command('SUBSCRIBE', 'c');
   await listener.expect(list('*', 'subscribe', 'c', 1));
   for (const [mode, text, reply] of [
     [{ kind: 'refuse', code: 'overloaded' }, 'never', '-OOM refused by the test'],
+    [{ kind: 'refuse', code: 'read-only' }, 'never', '-READONLY refused by the test'],
     [{ kind: 'lose' }, 'logged', '-TIMEOUT outcome unknown: lost by the test'],
-    [{ kind: 'refuse', code: 'read-only' }, 'local', ':1'],
   ] as const) {
     server.engine.mode = mode;
     writer.command('PUBLISH', 'c', text);
     await writer.expect(`${reply}\r\n`);
   }
-  await listener.expect(list('*', 'message', 'c', 'logged') + list('*', 'message', 'c', 'local'));
+  await listener.expect(list('*', 'message', 'c', 'logged'));
 });
 
 test('a listener that does not read is disconnected; the others go on', async () => {

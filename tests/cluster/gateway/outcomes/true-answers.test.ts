@@ -5,7 +5,6 @@ import { connect } from 'node:net';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasLoopbackRange } from '../../../../src/base/system/this-process.js';
 import { NO_STORE_LIMIT } from '../../../../src/store/kv/limits.js';
 import { encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
 
@@ -75,8 +74,9 @@ test('tcp-keepalive holds for who connects from then on', async () => {
   await gateway.close();
 });
 
-const withLoopbackRange = hasLoopbackRange() ? test : test.skip;
-if (!hasLoopbackRange()) process.stdout.write('skipped: a test that needs the loopback addresses of Linux\n');
+const hasLoopbackRange = process.platform === 'linux';
+const withLoopbackRange = hasLoopbackRange ? test : test.skip;
+if (!hasLoopbackRange) process.stdout.write('skipped: a test that needs the loopback addresses of Linux\n');
 
 withLoopbackRange(
   'a node at every address of its machine is told by the one that the client came to',
