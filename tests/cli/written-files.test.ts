@@ -31,7 +31,7 @@ const SERIES = 'test static --simulated --vary nodes=1,3 --seconds 1 --clients 1
 for (const [line, ...files] of [
   ['deploy config.txt --write-container image', 'image/Dockerfile', 'image/private/config/config.txt'],
   ['deploy config.txt --write-container .', 'compose.yaml'],
-  [`${SERIES} --report series`, 'series/cells.csv'],
+  [`${SERIES} --report series`, 'series/series.csv'],
 ] as const) {
   test(`${line} replaces its own files until they are edited`, () => {
     for (const time of ['first', 'second']) {
