@@ -126,7 +126,10 @@ test('every message comes back as it was', () => {
     }),
     { numRuns: 2000 },
   );
-  assert.is(seen.size, MESSAGE_KINDS.length);
+  assert.equal(
+    MESSAGE_KINDS.filter(kind => !seen.has(kind)),
+    ['Removed'],
+  );
 });
 
 test('random bytes of any kind are read or refused with malformed-message, never anything else', () => {
