@@ -4,20 +4,17 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-
-/** Number of items in every block except the first and the last, which may have fewer. */
-let BLOCK_SIZE = 128;
-
-shrinkable(size => {
-  BLOCK_SIZE = size(BLOCK_SIZE, 2);
-});
-
-interface Block {
-  readonly items: string[];
-  /** Identifies the deque that may change the items in place. Any other deque copies them before a change. */
-  readonly owner: object;
-}
+import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
+import {
+  BLOCK_SIZE,
+  type Block,
+  BlockBuilder,
+  type MovedPart,
+  type Splice,
+  type Spliced,
+  Splicer,
+} from './item-blocks.js';
+import type { ListEnd } from './list-edit.js';
 
 export class ItemDeque {
   #owner: object = {};
@@ -54,7 +51,7 @@ export class ItemDeque {
     const first = this.#blocks[this.#start];
     if (first === undefined || first.items.length === BLOCK_SIZE) {
       if (this.#start === 0) this.#moveBlocksTo(1 + (this.#blocks.length >> 2));
-      this.#blocks[--this.#start] = { items: [item], owner: this.#owner };
+      this.#blocks[--this.#start] = { items: [item], owner: this.#owner, digest: null };
     } else this.#own(this.#start).unshift(item);
   }
 
@@ -62,7 +59,7 @@ export class ItemDeque {
     this.#length++;
     const last = this.#blocks.at(-1);
     if (last === undefined || last.items.length === BLOCK_SIZE) {
-      this.#blocks.push({ items: [item], owner: this.#owner });
+      this.#blocks.push({ items: [item], owner: this.#owner, digest: null });
     } else this.#own(this.#blocks.length - 1).push(item);
   }
 
@@ -92,6 +89,34 @@ export class ItemDeque {
     return item;
   }
 
+  /**
+   * Rebuilds the blocks of `part`, in steps. The sequence changes after the last step.
+   *
+   * @param splices in ascending order of their positions
+   */
+  *splice(splices: readonly Splice[], { end, from, to }: MovedPart): Pausing<Spliced> {
+    const firstSize = this.#blocks[this.#start]?.items.length ?? 0;
+    const blockOf = (position: number): number =>
+      Math.ceil((Math.min(position + 1, this.#length) - firstSize) / BLOCK_SIZE);
+    const startOf = (block: number): number =>
+      block === 0 ? 0 : Math.min(this.#length, firstSize + (block - 1) * BLOCK_SIZE);
+    const [first, afterLast] = [Math.max(0, blockOf(from)), Math.max(0, blockOf(to)) + 1];
+    const old = this.#blocks.slice(this.#start + first, this.#start + afterLast);
+    const growth = splices.reduce((sum, { item }) => sum + (item === null ? -1 : 1), 0);
+    const count = startOf(afterLast) - startOf(first) + growth;
+    // Only the block at the moving end may be incomplete.
+    const rebuilt = new BlockBuilder(this.#owner, end === 'head' ? count % BLOCK_SIZE : 0);
+    const splicer = new Splicer(splices, { end, from, to }, startOf(first), rebuilt);
+    for (const [at, block] of old.entries()) {
+      if (block !== undefined) splicer.pass(block);
+      if (((at + 1) * BLOCK_SIZE) % SEEN_IN_A_STEP < BLOCK_SIZE) yield;
+    }
+    splicer.finish();
+    this.#replaceBlocks(end, old.length, rebuilt.finish());
+    this.#length += growth;
+    return splicer;
+  }
+
   /** Returns the items as they are at the time of the call, even if the sequence changes during the iteration. */
   frozen(): Generator<string, undefined> {
     this.#owner = {};
@@ -105,6 +130,20 @@ export class ItemDeque {
     copy.#blocks = this.#blocks.slice(this.#start);
     copy.#length = this.#length;
     return copy;
+  }
+
+  /** Replaces the `count` blocks at one end. */
+  #replaceBlocks(end: ListEnd, count: number, blocks: readonly Block[]): void {
+    if (end === 'tail') {
+      this.#blocks.length -= count;
+      for (const block of blocks) this.#blocks.push(block);
+    } else {
+      this.#blocks.fill(undefined, this.#start, this.#start + count);
+      this.#start += count;
+      if (this.#start < blocks.length) this.#moveBlocksTo(blocks.length);
+      for (const block of blocks.toReversed()) this.#blocks[--this.#start] = block;
+    }
+    this.#dropFreePlaces();
   }
 
   /** Drops the free places once they outnumber the blocks. */
@@ -123,9 +162,12 @@ export class ItemDeque {
   #own(at: number): string[] {
     const block = this.#blocks[at];
     if (block === undefined) throw new RangeError(`no block ${at}`);
-    if (block.owner === this.#owner) return block.items;
+    if (block.owner === this.#owner) {
+      block.digest = null;
+      return block.items;
+    }
     const items = block.items.slice();
-    this.#blocks[at] = { items, owner: this.#owner };
+    this.#blocks[at] = { items, owner: this.#owner, digest: null };
     return items;
   }
 }

@@ -4,14 +4,15 @@
  * @module
  */
 import { assert, violated } from '../assert.js';
-import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
+import { type Pausing, resultOf, SEEN_IN_A_STEP } from '../pausing.js';
 import { ChangeLog, type Changes } from './change-log.js';
 import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.js';
-import { hashText, mix, RADIX, RADIX_INVERSE } from './content-hash.js';
+import { RADIX, RADIX_INVERSE } from './content-hash.js';
+import { itemHash, type MovedPart, power, type Splice } from './item-blocks.js';
 import { ItemDeque } from './item-deque.js';
 import type { ListEdit, ListEdits, ListEnd } from './list-edit.js';
 
-/** A move takes a step for each item, and one for this many bytes, because it hashes the items again. */
+/** A move takes a step for each item, and one for this many bytes. */
 const MOVED_BYTES_A_STEP = 256;
 
 /** Pushes, pops and access by position take constant time. */
@@ -119,14 +120,9 @@ export class ListValue implements Collection {
    * @param side the side of the neighbour to which the item is attached
    */
   *insertAt(position: number, item: string, meter = { work: 0 }, side: ListEnd = 'tail'): Pausing<void> {
-    const edits = this.#suspendEdits();
-    const { length } = this.#items;
-    const end = position <= length / 2 ? 'head' : 'tail';
-    const moved = yield* this.take(end, end === 'head' ? position : length - position);
-    this.#push(end, item);
-    yield* this.#putBack(end, moved, meter);
-    edits?.added(position, side);
-    this.edits = edits;
+    const end = position <= this.size / 2 ? 'head' : 'tail';
+    yield* this.#splice([{ position, item }], end, meter);
+    this.edits?.added(position, side);
   }
 
   /**
@@ -135,46 +131,53 @@ export class ListValue implements Collection {
    * @param positions at least one position inside the list, in ascending order
    */
   *removeAt(positions: readonly number[], meter = { work: 0 }): Pausing<void> {
-    const { length } = this.#items;
     const [first, last] = [positions[0], positions.at(-1)];
     assert(first !== undefined && last !== undefined, 'at least one item is removed');
-    const edits = this.#suspendEdits();
-    const end = last < length - first ? 'head' : 'tail';
-    const moved = yield* this.take(end, end === 'head' ? last + 1 : length - first, positions);
-    yield* this.#putBack(end, moved, meter);
-    if (edits !== null) for (const position of positions.toReversed()) edits.removed(position);
-    this.edits = edits;
+    const removals = positions.map(position => ({ position, item: null }));
+    yield* this.#splice(removals, last < this.size - first ? 'head' : 'tail', meter);
+    if (this.edits !== null) for (const position of positions.toReversed()) this.edits.removed(position);
+  }
+
+  /** Applies either insertions or removals, moves the items between them and `end`, and counts the time of the move. */
+  *#splice(splices: readonly Splice[], end: ListEnd, meter: { work: number }): Pausing<void> {
+    const part = movedPart(splices, end, this.size);
+    const sign = splices[0]?.item === null ? -1 : 1;
+    const texts = splices.map(({ position, item }) => item ?? this.at(position) ?? '');
+    const { before, after } = yield* this.#items.splice(splices, part);
+    const shift = power(sign > 0 ? RADIX : RADIX_INVERSE, texts.length);
+    this.#hash =
+      end === 'head'
+        ? (after.hash + Math.imul(this.#hash - before.hash, shift)) | 0
+        : joinedListHash(this.#hash, part.from, after.hash - before.hash);
+    for (const text of texts) {
+      if (sign > 0) this.#added(text);
+      else this.#removed(text);
+    }
+    const moved = sign > 0 ? before : after;
+    meter.work += moved.size + Math.floor(moved.bytes / MOVED_BYTES_A_STEP);
+    this.changes?.add(before.bytes - moved.bytes, list => {
+      const reverse = splices.map(({ position, item }, at) => ({
+        position: position + sign * at,
+        item: item === null ? (texts[at] ?? '') : null,
+      }));
+      resultOf(list.#splice(reverse, end, { work: 0 }));
+    });
   }
 
   /** Returns the edits since `edits` was set, and records no further ones. */
   takeEdits(): readonly ListEdit[] {
-    return this.#suspendEdits()?.all ?? [];
-  }
-
-  /** The pops and pushes that move a part of the list are no edits. */
-  #suspendEdits(): ListEdits | null {
-    const { edits } = this;
+    const all = this.edits?.all ?? [];
     this.edits = null;
-    return edits;
+    return all;
   }
 
-  /**
-   * Removes up to `count` items from one end, in steps.
-   *
-   * @param left positions of items that are removed but not returned, in ascending order
-   * @returns the other removed items, the outermost first
-   */
-  *take(end: ListEnd, count: number, left: readonly number[] = []): Pausing<string[]> {
-    const { length } = this.#items;
-    const isHead = end === 'head';
-    const max = Math.min(count, length);
+  /** Removes up to `count` items from one end, in steps. Returns them, the outermost first. */
+  *take(end: ListEnd, count: number): Pausing<string[]> {
+    const max = Math.min(count, this.size);
     const items: string[] = [];
-    let nextLeft = isHead ? 0 : left.length - 1;
-    for (let taken = 0; taken < max; taken++) {
-      const item = (isHead ? this.popHead() : this.popTail()) ?? violated('a taken item exists');
-      if (left[nextLeft] === (isHead ? taken : length - 1 - taken)) nextLeft += isHead ? 1 : -1;
-      else items.push(item);
-      if ((taken + 1) % SEEN_IN_A_STEP === 0) yield;
+    while (items.length < max) {
+      items.push((end === 'head' ? this.popHead() : this.popTail()) ?? violated('a taken item exists'));
+      if (items.length % SEEN_IN_A_STEP === 0) yield;
     }
     return items;
   }
@@ -205,21 +208,6 @@ export class ListValue implements Collection {
     for (const text of texts) this.pushTail(text);
   }
 
-  #push(end: ListEnd, item: string): void {
-    if (end === 'head') this.pushHead(item);
-    else this.pushTail(item);
-  }
-
-  /** Adds items that `take` returned back to the same end, and counts the time of the move. */
-  *#putBack(end: ListEnd, items: readonly string[], meter: { work: number }): Pausing<void> {
-    const bytesBefore = this.#byteSize;
-    for (let at = items.length - 1; at >= 0; at--) {
-      this.#push(end, items[at] ?? '');
-      if (at % SEEN_IN_A_STEP === 0) yield;
-    }
-    meter.work += items.length + Math.floor((this.#byteSize - bytesBefore) / MOVED_BYTES_A_STEP);
-  }
-
   #added(item: string): void {
     this.#power = Math.imul(this.#power, RADIX);
     this.#byteSize += item.length;
@@ -233,24 +221,15 @@ export class ListValue implements Collection {
   }
 }
 
+function movedPart(splices: readonly Splice[], end: ListEnd, size: number): MovedPart {
+  if (end === 'tail') return { end, from: splices[0]?.position ?? size, to: size };
+  const { position = 0, item } = splices.at(-1) ?? {};
+  return { end, from: 0, to: item === null ? position + 1 : position };
+}
+
 /** Returns the hash of a list from those of its first `headSize` items and of the others. */
 export const joinedListHash = (head: number, headSize: number, tail: number): number =>
   (head + Math.imul(tail, power(RADIX, headSize))) | 0;
-
-/** Returns `base` to the power of `exponent` modulo 2^32. */
-function power(base: number, exponent: number): number {
-  let result = 1;
-  let square = base;
-  for (let left = exponent; left > 0; left = Math.floor(left / 2)) {
-    if (left % 2 === 1) result = Math.imul(result, square);
-    square = Math.imul(square, square);
-  }
-  return result;
-}
-
-function itemHash(item: string): number {
-  return mix(hashText(item), item.length);
-}
 
 export const LIST_TYPE: CollectionType<ListValue> = {
   name: 'list',
