@@ -15,7 +15,7 @@ import { type KeyGaps, NEVER } from './key-gaps.js';
 import type { Priorities } from './priorities.js';
 import type { Reservations } from './reservations.js';
 import { isUnclaimed, type Room, type Wait } from './wait.js';
-import { type WaitQueue, WaitQueues } from './wait-queues.js';
+import { laneOf, type WaitQueue, WaitQueues } from './wait-queues.js';
 
 export interface DispatcherParts {
   readonly context: Context;
@@ -102,7 +102,11 @@ export class Dispatcher implements WaitedKeys {
     assert(!wait.room.waits.has(wait.id), 'a wait begins once');
     this.#add(wait);
     this.#context.select(wait.database);
-    if (!this.#reservations.reserve(wait, wait.args)) this.#active.append(wait);
+    const hadReady = this.#ready.size > 0;
+    if (this.#reservations.reserve(wait, wait.args)) return;
+    this.#active.append(wait);
+    // The command has at most created its consumer, which ends no other wait.
+    if (!hadReady) this.#ready.clear();
   }
 
   /** Adds the clients of a snapshot, in the order of their arrival. */
@@ -276,16 +280,23 @@ export class Dispatcher implements WaitedKeys {
   #serveQueue(queue: WaitQueue, endOrdinal = Number.POSITIVE_INFINITY): void {
     const context = this.#context;
     const { database, key } = queue;
+    context.select(database);
+    // Serving only takes from the key, so no further lane becomes ready.
+    const ready = new Set<string>();
+    for (const [lane, [first]] of queue.lanes) if (first && this.#isReady(first, key)) ready.add(lane);
     for (const wait of queue.waits) {
-      if (wait.ordinal >= endOrdinal) return;
+      if (wait.ordinal >= endOrdinal || ready.size === 0) return;
+      const lane = laneOf(wait);
+      if (!ready.has(lane)) continue;
       context.select(database);
       if (!this.#isReady(wait, key)) {
-        if (queue.consumers === 0 && context.store.peek(key) === undefined) return;
+        ready.delete(lane);
         continue;
       }
       // The node of a client whose timeout has ended may be dead, so the element does not wait for it.
       if (wait.untilMs <= context.nowMs) this.remove(wait);
       else this.#reserve(wait, this.readyKeys(wait));
+      if (!queue.lanes.has(lane)) ready.delete(lane);
       this.#onWoken(wait);
       context.keepAlive();
     }

@@ -12,7 +12,12 @@ export interface WaitQueue {
   readonly waits: Set<Wait>;
   /** Number of waits for a stream. */
   consumers: number;
+  /** The same waits by `laneOf`. */
+  readonly lanes: Map<string, Set<Wait>>;
 }
+
+/** A key is ready for all waits of a lane, or for none. */
+export const laneOf = ({ waiting, args }: Wait): string => `${waiting.type} ${waiting.group?.(args) ?? ''}`;
 
 const firstOrdinal = ({ waits }: WaitQueue): number => waits.values().next().value?.ordinal ?? 0;
 
@@ -52,6 +57,8 @@ export class WaitQueues {
       );
       const consumers = waits.filter(({ waiting }) => waiting.type === 'stream');
       assert(queue.consumers === consumers.length, 'a queue counts its consumers');
+      const inLanes = [...queue.lanes.values()].reduce((sum, { size }) => sum + size, 0);
+      assert(inLanes === waits.length, 'each wait of a queue is in its lane');
       places -= waits.length;
     }
     assert(places === 0, 'the queues have only waiting clients');
@@ -62,10 +69,12 @@ export class WaitQueues {
     const { database } = wait;
     const queues = this.#databases[database] ?? new Map<string, WaitQueue>();
     this.#databases[database] = queues;
+    const lane = laneOf(wait);
     for (const key of wait.keys) {
-      const queue = queues.get(key) ?? { database, key, waits: new Set(), consumers: 0 };
+      const queue = queues.get(key) ?? { database, key, waits: new Set(), consumers: 0, lanes: new Map() };
       queues.set(key, queue);
       queue.waits.add(wait);
+      queue.lanes.set(lane, (queue.lanes.get(lane) ?? new Set()).add(wait));
       if (wait.waiting.type === 'stream') queue.consumers++;
     }
   }
@@ -86,9 +95,13 @@ export class WaitQueues {
 
   remove(wait: Wait): void {
     const queues = this.#databases[wait.database];
+    const lane = laneOf(wait);
     for (const key of wait.keys) {
       const queue = queues?.get(key);
       if (queue?.waits.delete(wait) !== true) continue;
+      const others = queue.lanes.get(lane);
+      others?.delete(wait);
+      if (others?.size === 0) queue.lanes.delete(lane);
       if (wait.waiting.type === 'stream') queue.consumers--;
       if (queue.waits.size === 0) queues?.delete(key);
     }
