@@ -116,6 +116,8 @@ export class Sessions {
   #heldBytes = 0;
   #hash = 0;
   #capture: SessionCapture | null = null;
+  /** The sessions that were dropped since `save`. */
+  #dropped: Session[] | null = null;
 
   get size(): number {
     return this.#byId.size;
@@ -248,8 +250,17 @@ export class Sessions {
 
   /** Saves which sessions exist. A transaction can open and close sessions, but not change them. */
   save(): () => void {
-    const [sessions, nextId, useCount] = [[...this.values()], this.#nextId, this.#useCount];
-    return () => this.load(sessions, nextId, useCount);
+    const [nextId, useCount] = [this.#nextId, this.#useCount];
+    const dropped: Session[] = [];
+    this.#dropped = dropped;
+    return () => {
+      const sessions = [...this.values(), ...dropped].filter(({ usedOrdinal }) => usedOrdinal <= useCount);
+      this.load(sessions, nextId, useCount);
+    };
+  }
+
+  endSave(): void {
+    this.#dropped = null;
   }
 
   /** Replaces all sessions with those of a snapshot, which may come in any order. */
@@ -280,6 +291,7 @@ export class Sessions {
   #drop(session: Session): void {
     this.#beforeChange(session);
     this.#byId.delete(session.id);
+    this.#dropped?.push(session);
   }
 
   #beforeChange(session: Session): void {

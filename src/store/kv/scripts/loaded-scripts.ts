@@ -33,16 +33,22 @@ export interface ScriptsCopy {
   readonly libraries: readonly LoadedLibrary[];
 }
 
+/** A script or library, with its place in the order of all additions. */
+type Added = { readonly ordinal: number } & ((LoadedScript & { readonly name: string }) | LoadedLibrary);
+
 export class LoadedScripts {
   /** Scripts by their SHA-1, in the order in which they were added. */
-  readonly #scripts = new Map<string, LoadedScript>();
-  readonly #libraries = new Map<string, LoadedLibrary>();
+  readonly #scripts = new Map<string, Added & LoadedScript>();
+  readonly #libraries = new Map<string, Added & LoadedLibrary>();
   /** Library of each function, by the function's name in lower case, because calls ignore case. */
   readonly #owners = new Map<string, LoadedLibrary>();
   /** The scripts that EVAL has stored, in the same order. An eviction need not pass the others, whose number has no limit. */
-  readonly #passing = new Map<string, LoadedScript>();
+  readonly #passing = new Map<string, Added & LoadedScript>();
   #passingBytes = 0;
   #byteSize = 0;
+  #additions = 0;
+  /** What was removed since `save`. */
+  #removed: Added[] | null = null;
   /** Null after a change. */
   #hash: number | null = null;
 
@@ -83,7 +89,7 @@ export class LoadedScripts {
     const present = this.#scripts.get(name);
     if (present !== undefined && (present.isKept || !isKept)) return;
     if (present !== undefined) this.#remove(name, present);
-    const script = { text, isKept };
+    const script = { text, isKept, name, ordinal: ++this.#additions };
     this.#scripts.set(name, script);
     this.#hash = null;
     this.#byteSize += text.length + name.length;
@@ -106,13 +112,24 @@ export class LoadedScripts {
 
   /** Returns a function that restores the current scripts and libraries. */
   save(): () => void {
-    const [scripts, libraries] = [[...this.#scripts], this.libraries()];
+    const additions = this.#additions;
+    const removed: Added[] = [];
+    this.#removed = removed;
     return () => {
+      const saved = [...this.#scripts.values(), ...this.#libraries.values(), ...removed]
+        .filter(({ ordinal }) => ordinal <= additions)
+        .sort((one, other) => one.ordinal - other.ordinal);
       this.clearScripts();
       this.clearLibraries();
-      for (const [name, { text, isKept }] of scripts) this.add(name, text, isKept);
-      for (const library of libraries) this.setLibrary(library);
+      for (const each of saved) {
+        if ('functions' in each) this.setLibrary(each);
+        else this.add(each.name, each.text, each.isKept);
+      }
     };
+  }
+
+  endSave(): void {
+    this.#removed = null;
   }
 
   clearScripts(): void {
@@ -132,7 +149,8 @@ export class LoadedScripts {
     return this.#owners.get(functionName.toLowerCase());
   }
 
-  setLibrary(library: LoadedLibrary): void {
+  setLibrary(given: LoadedLibrary): void {
+    const library = { ...given, ordinal: ++this.#additions };
     this.deleteLibrary(library.name);
     this.#libraries.set(library.name, library);
     for (const name of library.functions) this.#owners.set(name.toLowerCase(), library);
@@ -144,6 +162,7 @@ export class LoadedScripts {
     const library = this.#libraries.get(name);
     if (library === undefined) return false;
     for (const each of library.functions) this.#owners.delete(each.toLowerCase());
+    this.#removed?.push(library);
     this.#byteSize -= bytesOf(library);
     this.#hash = null;
     return this.#libraries.delete(name);
@@ -163,7 +182,9 @@ export class LoadedScripts {
     this.add(sha1(script.text), script.text, script.isKept);
   }
 
-  #remove(name: string, { text, isKept }: LoadedScript): void {
+  #remove(name: string, script: Added & LoadedScript): void {
+    const { text, isKept } = script;
+    this.#removed?.push(script);
     this.#scripts.delete(name);
     this.#hash = null;
     this.#byteSize -= text.length + name.length;

@@ -10,10 +10,12 @@ import { assert } from '../assert.js';
 import type { ChangeObserver } from './change-observer.js';
 import { HeldEvents } from './held-events.js';
 
-/** A small part of the state that saves itself whole. */
+/** A part of the state that is not a key. A small part saves itself whole, and a large one records its changes. */
 export interface Saveable {
   /** Returns a function that restores the current content. */
   save(): () => void;
+  /** Ends the recording that `save` has begun. This comes before the restore. */
+  endSave?(): void;
 }
 
 /** The changed keys of one database. */
@@ -101,6 +103,7 @@ export class Undo {
 
   #end(): void {
     assert(this.#shared.undo === this, 'an undo ends once');
+    for (const part of this.#saved?.keys() ?? []) part.endSave?.();
     this.#shared.undo = null;
     this.#shared.observer = this.observer;
   }
