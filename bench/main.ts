@@ -40,6 +40,7 @@ import { benchOwnNodes } from './modes/own-nodes.js';
 import { benchAssertions, benchDepartures } from './modes/own-process.js';
 import { benchPeers } from './modes/peers.js';
 import { benchPubSub } from './modes/pubsub.js';
+import { benchRdbExport } from './modes/rdb-export.js';
 import { benchRelay } from './modes/relay.js';
 import { benchRest } from './modes/rest.js';
 import { benchRestarts } from './modes/restarts.js';
@@ -101,6 +102,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   'own-nodes': benchOwnNodes,
   course: benchCourse,
   pubsub: benchPubSub,
+  'rdb-export': benchRdbExport,
   relay: benchRelay,
   scripts: benchScripts,
   settings: benchSettings,

@@ -32,8 +32,8 @@ export const WRITE_COMMANDS = names(`
 /** The node answers them without the store. */
 export const GATEWAY_COMMANDS = names(`
   acl auth bgrewriteaof bgsave chaos client cluster command config debug discard echo exec hello info lastsave latency module
-  monitor multi ping psubscribe publish pubsub punsubscribe quit raft raft.once readonly readwrite reset role save select sentinel
-  slowlog spublish ssubscribe subscribe sunsubscribe time unsubscribe unwatch wait waitaof watch
+  monitor multi ping psubscribe publish pubsub punsubscribe quit raft raft.once readonly readwrite replconf reset role save select
+  sentinel slowlog spublish ssubscribe subscribe sunsubscribe sync time unsubscribe unwatch wait waitaof watch
 `);
 
 /** The first argument names a subcommand and is no key. */

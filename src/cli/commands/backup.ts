@@ -24,6 +24,7 @@ import { addressOf, configOf, wholeNumber } from '../../flags/arguments.js';
 import { isStandardOutput } from '../../ops/backup/backup-file.js';
 import { exportData } from '../../ops/backup/export-data.js';
 import { fetchBackup } from '../../ops/backup/fetch-backup.js';
+import { readersText, type Saved } from '../../ops/backup/save-backup.js';
 import { findServing } from '../remote/connection.js';
 
 interface BackupFlags extends AccessFlags {
@@ -50,7 +51,10 @@ export const backupCommand = (): Command =>
   withAccessOptions(
     new Command('backup')
       .description('Back up a running or stopped cluster to a file.')
-      .argument('<file>', 'new file for the backup; - writes it to standard output')
+      .argument(
+        '<file>',
+        'new file for the backup; a name with .rdb gets the format of Redis; - is standard output',
+      )
       .option('--connect <host:port>', 'node to connect to')
       .option('--port <port>', 'the same as --connect localhost:PORT', wholeNumber(1, 65_535))
       .option('--config <file>', 'config file of the cluster (default: ./config.txt)'),
@@ -92,10 +96,15 @@ function momentOf(text: string): NonNullable<BackupFlags['before']> {
 }
 
 /** Prints the result, but never into the backup. */
-const report = (file: string, { json }: BackupFlags, facts: object, text: string): void => {
+const report = (
+  file: string,
+  { json }: BackupFlags,
+  facts: Saved & Record<string, unknown>,
+  text: string,
+): void => {
   const name = isStandardOutput(file) ? 'standard output' : file;
   (isStandardOutput(file) ? printError : print)(
-    json ? JSON.stringify({ file, ...facts }) : `${name}: ${text}`,
+    json ? JSON.stringify({ file, ...facts }) : `${name}: ${text}${readersText(facts)}`,
   );
 };
 
@@ -138,7 +147,7 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
     report(
       file,
       flags,
-      { clusterId, index, term, stateBytes: bytes, doubt, otherClusters },
+      { clusterId, index, term, stateBytes: bytes, doubt, otherClusters, rdbVersion: offer.rdbVersion },
       `everything up to entry ${index} (term ${term}), ${bytes} bytes of state`,
     );
     if (doubt !== undefined) printError(`warning: ${DOUBTS[doubt]}`);
@@ -215,6 +224,7 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
       skipped,
       checkedIndex,
       differentNodes,
+      rdbVersion: exported.rdbVersion,
     },
     `${plainCount(keys, 'key')} of node ${node}, everything up to entry ${backup.index} (term ${backup.term}${time}), ${check}`,
   );

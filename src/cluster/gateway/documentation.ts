@@ -18,7 +18,7 @@ A **write** goes through the log, and gets its reply when a majority has it on d
 
 A pipeline that contains a write goes through the log as a whole.
 
-**Not supported:** \`ASKING\`, \`FAILOVER\`, \`MIGRATE\`, \`PSYNC\`, \`REPLCONF\`, \`REPLICAOF\`, \`RESTORE-ASKING\`, \`SHUTDOWN\`, \`SLAVEOF\`, \`SYNC\`. Redis modules (search, JSON, time series) are not supported either.
+**Not supported:** \`ASKING\`, \`FAILOVER\`, \`MIGRATE\`, \`PSYNC\`, \`REPLICAOF\`, \`RESTORE-ASKING\`, \`SHUTDOWN\`, \`SLAVEOF\`. Redis modules (search, JSON, time series) are not supported either.
 
 **From versions after 7.0:** \`WAITAOF\`, \`CLIENT SETINFO\`, \`CLIENT NO-TOUCH\`, \`SET … IFEQ\` and similar options, \`DELEX\`, \`DIGEST\`, \`INCREX\`, \`MSETEX\`, \`XDELEX\`, \`XACKDEL\`, \`DELREF\` and \`ACKED\` of \`XADD\` and
 \`XTRIM\`, \`ZRANK … WITHSCORE\`, \`HSCAN … NOVALUES\`, \`+\` in \`XREAD\`, and TTLs for the fields of a hash. INFO and HELLO report version 7.4.

@@ -41,6 +41,8 @@ export interface Client extends TapWatcher, Subscriber, CachingClient {
   push: Subscriber['push'];
   /** Sends the outstanding replies, then closes the connection. */
   endAfterReply(): void;
+  /** Sends encoded text as fast as the client reads, then closes the connection. */
+  endWith(pieces: AsyncIterable<string>): Promise<void>;
   /** Continues with commands that were held back. */
   resume(): void;
   /** Calls the listener when the client closes its side of the connection. Returns a function that removes the listener. */

@@ -72,39 +72,27 @@ function openNew(file: string, path: string): number {
 }
 
 /**
- * Writes a backup to a temporary file next to `path`. Each writer has a file of its own, so a stalled backup cannot write into its retry.
+ * Writes a backup or an RDB file to a temporary file next to `path`. Each writer has a file of its own, so a stalled backup cannot write into its retry.
  * `finish` syncs this file to disk and gives it the name `path`. The path `-` means standard output, where an aborted backup lacks its
  * checksum.
  */
-export class BackupFileWriter {
+export class NewFile {
   readonly #path: string;
   /** Null for standard output. */
   readonly #temporary: string | null;
   readonly #descriptor: number;
-  #checksum = 0;
   #isOpen = true;
 
   /** @throws BackupFileError `backup-exists`, `cannot-write` */
-  constructor(path: string, { level, ...description }: BackupDescription) {
+  constructor(path: string) {
     if (!isStandardOutput(path)) demandNew(path);
     this.#path = path;
     this.#temporary = isStandardOutput(path) ? null : `${path}.${randomBytes(4).toString('hex')}.unfinished`;
     this.#descriptor = this.#temporary === null ? STDOUT : openNew(this.#temporary, path);
     keepPrivate(this.#descriptor);
-    const text = Buffer.from(JSON.stringify({ format: level, ...description }));
-    const head = Buffer.alloc(HEAD_BYTES);
-    MAGIC.copy(head);
-    head.writeUInt32LE(text.length, MAGIC.length);
-    try {
-      this.write(Buffer.concat([head, text]));
-    } catch (error) {
-      this.abort();
-      throw error;
-    }
   }
 
   write(bytes: Uint8Array): void {
-    this.#checksum = checksum(bytes, this.#checksum);
     try {
       writeFully(this.#descriptor, bytes);
     } catch (error) {
@@ -115,9 +103,6 @@ export class BackupFileWriter {
   }
 
   finish(): void {
-    const end = Buffer.alloc(CHECKSUM_BYTES);
-    end.writeUInt32LE(this.#checksum);
-    this.write(end);
     if (fstatSync(this.#descriptor).isFile()) fsyncSync(this.#descriptor);
     if (this.#temporary === null) return;
     this.#close();
@@ -135,6 +120,38 @@ export class BackupFileWriter {
   #close(): void {
     if (this.#isOpen) closeSync(this.#descriptor);
     this.#isOpen = false;
+  }
+}
+
+/** Puts the description before the state that it receives, and the checksum after it. */
+export class BackupFileWriter extends NewFile {
+  #checksum = 0;
+
+  /** @throws BackupFileError `backup-exists`, `cannot-write` */
+  constructor(path: string, { level, ...description }: BackupDescription) {
+    super(path);
+    const text = Buffer.from(JSON.stringify({ format: level, ...description }));
+    const head = Buffer.alloc(HEAD_BYTES);
+    MAGIC.copy(head);
+    head.writeUInt32LE(text.length, MAGIC.length);
+    try {
+      this.write(Buffer.concat([head, text]));
+    } catch (error) {
+      this.abort();
+      throw error;
+    }
+  }
+
+  override write(bytes: Uint8Array): void {
+    this.#checksum = checksum(bytes, this.#checksum);
+    super.write(bytes);
+  }
+
+  override finish(): void {
+    const end = Buffer.alloc(CHECKSUM_BYTES);
+    end.writeUInt32LE(this.#checksum);
+    this.write(end);
+    super.finish();
   }
 }
 
@@ -236,7 +253,8 @@ function beginsAsBackup(file: string): boolean {
   try {
     const start = Buffer.alloc(MAGIC.length);
     const length = readSync(descriptor, start);
-    return start.subarray(0, length).equals(MAGIC.subarray(0, length));
+    const text = start.toString('latin1', 0, length);
+    return MAGIC.toString('latin1').startsWith(text) || text.startsWith('REDIS');
   } finally {
     closeSync(descriptor);
   }

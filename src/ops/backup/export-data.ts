@@ -9,9 +9,10 @@ import { DirectoryLock, DirectoryUnusable } from '../../cluster/data/directory-l
 import { isUndo, type ReplayOptions, type StoredState } from '../../cluster/data/replay.js';
 import { replayedState } from '../../cluster/data/replayed-state.js';
 import { type StoredEntry, storedEntry } from '../../cluster/data/stored-entry.js';
-import { type BackupDescription, BackupFileWriter } from './backup-file.js';
+import type { BackupDescription } from './backup-file.js';
+import { type Saved, saveBackup } from './save-backup.js';
 
-export interface ExportedData extends Omit<StoredState, 'machine'> {
+export interface ExportedData extends Omit<StoredState, 'machine'>, Saved {
   readonly backup: BackupDescription;
   readonly keys: number;
   /** Number of those keys whose TTL has ended by now. */
@@ -44,16 +45,9 @@ export async function exportData(
       stateBytes: state.parts.reduce((sum, part) => sum + part.length, 0),
       takenAtMs: Date.now(),
     };
-    const writer = new BackupFileWriter(file, backup);
-    try {
-      for (const part of state.parts) writer.write(part);
-      writer.finish();
-    } catch (error) {
-      writer.abort();
-      throw error;
-    }
+    const saved = await saveBackup(file, backup, () => state.parts);
     const { keys, expiredKeys, timeMs } = state;
-    return { ...facts, backup, keys, expiredKeys, timeMs, skipped };
+    return { ...facts, ...saved, backup, keys, expiredKeys, timeMs, skipped };
   } finally {
     lock?.release();
   }

@@ -11,44 +11,54 @@ import type { BackupOffer } from '../../cluster/node-worker/backups.js';
 import { KvError } from '../../store/kv/kv-error.js';
 import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
 import { checksum } from '../../store/storage/checksum.js';
-import { BackupFileWriter } from './backup-file.js';
+import { isRdbName, type Saved, saveBackup } from './save-backup.js';
 
 /** @throws OperationFailed if the transfer is incomplete or damaged, ClientError */
-export const fetchBackup = async (connection: ClientConnection, file: string): Promise<BackupOffer> => {
+export const fetchBackup = async (
+  connection: ClientConnection,
+  file: string,
+): Promise<BackupOffer & Saved> => {
   const offer = objectOfReply(await textOf(connection, 'BEGIN')) as BackupOffer;
   try {
-    await store(connection, offer, file);
-    return offer;
+    return { ...offer, ...(await store(connection, offer, file)) };
   } finally {
     // A node keeps only a few backups open at the same time.
     await connection.execute(['RAFT', 'BACKUP', 'END', offer.id]);
   }
 };
 
-const store = async (connection: ClientConnection, offer: BackupOffer, file: string): Promise<void> => {
-  const { id, level, clusterId, index, term, nodes, bytes } = offer;
+const store = async (connection: ClientConnection, offer: BackupOffer, file: string): Promise<Saved> => {
+  const { level, clusterId, index, term, nodes, bytes } = offer;
   const description = { level, clusterId, index, term, nodes, stateBytes: bytes, takenAtMs: Date.now() };
-  const writer = new BackupFileWriter(file, description);
   try {
-    let sum = 0;
-    const check = new SnapshotCheck();
-    for (let offset = 0; offset < bytes; ) {
-      const chunk = Buffer.from(await textOf(connection, 'READ', id, String(offset)), 'latin1');
-      if (chunk.length === 0) throw new OperationFailed(`the backup ended after ${offset} of ${bytes} bytes`);
-      sum = checksum(chunk, sum);
-      check.push(chunk);
-      writer.write(chunk);
-      offset += chunk.length;
-    }
-    if (sum !== offer.checksum)
-      throw new OperationFailed('the backup was damaged during the transfer: the checksums differ');
-    check.finish();
-    writer.finish();
+    // The export of an RDB file checks the snapshot itself.
+    return await saveBackup(file, description, () =>
+      chunksOf(connection, offer, isRdbName(file) ? null : new SnapshotCheck()),
+    );
   } catch (error) {
-    writer.abort();
     throw error instanceof KvError ? new OperationFailed(`no backup was written: ${error.message}`) : error;
   }
 };
+
+async function* chunksOf(
+  connection: ClientConnection,
+  offer: BackupOffer,
+  check: SnapshotCheck | null,
+): AsyncGenerator<Buffer> {
+  const { id, bytes } = offer;
+  let sum = 0;
+  for (let offset = 0; offset < bytes; ) {
+    const chunk = Buffer.from(await textOf(connection, 'READ', id, String(offset)), 'latin1');
+    if (chunk.length === 0) throw new OperationFailed(`the backup ended after ${offset} of ${bytes} bytes`);
+    sum = checksum(chunk, sum);
+    check?.push(chunk);
+    yield chunk;
+    offset += chunk.length;
+  }
+  if (sum !== offer.checksum)
+    throw new OperationFailed('the backup was damaged during the transfer: the checksums differ');
+  check?.finish();
+}
 
 const textOf = async (connection: ClientConnection, ...words: readonly string[]): Promise<string> =>
   String(plain(await connection.command(['RAFT', 'BACKUP', ...words])));

@@ -8,15 +8,15 @@
  * @module
  */
 import { constants } from 'node:buffer';
+import { DataMissing } from '../../base/console/missing-data.js';
 import { plainCount } from '../../base/text/count.js';
 import { AppliedState } from '../../store/kv/applied-state.js';
 import { addLibrary } from '../../store/kv/commands/scripting/function-libraries.js';
 import { Crc64 } from '../../store/kv/rdb/crc64.js';
-import { RdbReader } from '../../store/kv/rdb/rdb-reader.js';
+import { AnyFormReader } from '../../store/kv/rdb/rdb-reader.js';
 import { DATABASE_COUNT } from '../../store/kv/store/databases.js';
 import { markUnix } from '../../store/kv/store/unix-deadline.js';
 import type { Value } from '../../store/kv/values/value-types.js';
-import { DataMissing } from '../missing-data.js';
 import { BackupFileError, damaged } from './backup-error.js';
 import type { BackupDescription } from './backup-file.js';
 import { shownKey } from './data-size.js';
@@ -74,6 +74,8 @@ export function readRdb(input: InputFile): {
     ? 1000 * Number(fields.get('ctime'))
     : Date.now();
   const valkey = fields.get('valkey-ver');
+  const program =
+    valkey === undefined ? `Redis ${fields.get('redis-ver') ?? 'before 3.2'}` : `Valkey ${valkey}`;
   return {
     state,
     backup: {
@@ -86,7 +88,7 @@ export function readRdb(input: InputFile): {
       takenAtMs,
     },
     rdb: {
-      writer: valkey === undefined ? `Redis ${fields.get('redis-ver') ?? 'before 3.2'}` : `Valkey ${valkey}`,
+      writer: fields.get('writer') === 'raftkv' ? 'raftkv' : program,
       expired: loader.expired,
       rounded: loader.rounded,
       hasChecksum,
@@ -117,7 +119,7 @@ class RecordStream {
 
   next(): RdbRecord {
     for (;;) {
-      const reader = new RdbReader(this.#window.slice(this.#at));
+      const reader = new AnyFormReader(this.#window.slice(this.#at));
       try {
         const record = readRecord(reader, this.#isValkey);
         this.#at += reader.position;

@@ -8,7 +8,7 @@ import { readLittleEndian } from '../../store/kv/bytes/listpack.js';
 import { resultOf } from '../../store/kv/pausing.js';
 import type { RdbReader } from '../../store/kv/rdb/rdb-reader.js';
 import { isRefused, readValue } from '../../store/kv/rdb/restore.js';
-import { isKnownKind, KIND, LIBRARY } from '../../store/kv/rdb/value-kinds.js';
+import { isKnownKind, KIND, LIBRARY, OPCODE } from '../../store/kv/rdb/value-kinds.js';
 import { markUnix } from '../../store/kv/store/unix-deadline.js';
 import type { Value } from '../../store/kv/values/value-types.js';
 
@@ -28,18 +28,6 @@ export type RdbRecord =
   | { readonly kind: 'unknown'; readonly type: number; readonly key: string | null }
   | { readonly kind: 'end' };
 
-const OPCODE = {
-  slotInfo: 244,
-  moduleData: 247,
-  idle: 248,
-  frequency: 249,
-  field: 250,
-  sizes: 251,
-  deadlineMs: 252,
-  deadlineSeconds: 253,
-  database: 254,
-  end: 255,
-} as const;
 /** Opcodes count down from 255, and types of values count up from 0. */
 const LOWEST_OPCODE = 200;
 const MODULE_VALUE = 7;

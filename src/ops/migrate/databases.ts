@@ -4,7 +4,7 @@
  * @module
  */
 import { OperationFailed } from '../../base/console/cli-error.js';
-import { DataMissing } from '../missing-data.js';
+import { DataMissing } from '../../base/console/missing-data.js';
 import type { Stores } from './comparison.js';
 import type { StoreEnd } from './store-end.js';
 

@@ -9,9 +9,9 @@ import { type ClientConnection, ClientError, connect, plain } from '../../base/c
 import { lackOf, ServerSurvey } from '../../base/client/server-survey.js';
 import { clientAccess } from '../../base/config/client-access.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
+import { DataMissing } from '../../base/console/missing-data.js';
 import { credentialsFor, credentialsIn } from '../../base/console/store-credentials.js';
 import { withoutPassword } from '../../base/console/without-password.js';
-import { DataMissing } from '../missing-data.js';
 import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
 import {
   type Census,

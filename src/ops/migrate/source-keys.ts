@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { DataMissing } from '../missing-data.js';
+import { DataMissing } from '../../base/console/missing-data.js';
 import { newInSource, type Stores } from './comparison.js';
 import { databasesOf, inDatabase, mustHoldDatabases } from './databases.js';
 import { listKeys } from './pages.js';

@@ -6,10 +6,13 @@
  * large stream   dump of its groups, last id, entries added, highest deleted id, then for each entry: id, number of texts, texts
  * ```
  *
+ * A stream whose dump would crash some versions of Redis counts as large.
+ *
  * @module
  */
 import { dump } from '../../store/kv/rdb/dump.js';
-import { isDump, isRefused, restore } from '../../store/kv/rdb/restore.js';
+import { portableStream } from '../../store/kv/rdb/portable.js';
+import { isDump, isRefused, RELEASED_ENTRIES, restore } from '../../store/kv/rdb/restore.js';
 import { FIRST_ID, formatId, type StreamId } from '../../store/kv/values/stream/stream-id.js';
 import { StreamValue } from '../../store/kv/values/stream/stream-value.js';
 import { MigrationStopped } from './migration-stopped.js';
@@ -24,6 +27,10 @@ const HEAD_TEXTS = 4;
 function streamIn(key: string, text: string): StreamValue {
   const value = isDump(text) ? restore(text, null) : null;
   if (value !== null && !isRefused(value) && value instanceof StreamValue) return value;
+  if (value === RELEASED_ENTRIES)
+    throw new MigrationStopped(
+      `stream ${shown(key)}: ${RELEASED_ENTRIES.text}. Then run the same command again`,
+    );
   throw new MigrationStopped(
     `DUMP returned the stream ${shown(key)} in an unknown format: a newer version of raftkv may know it. Or delete the key in the source, and run the same command again`,
   );
@@ -38,7 +45,9 @@ export function streamTexts(key: string, dumped: string): readonly string[] {
     texts.push(formatId(id), String(fields.length));
     for (const field of fields) texts.push(field);
   }
-  if (texts.reduce((bytes, { length }) => bytes + length, 0) <= WHOLE_BYTES_MAX) return [dump(stream)];
+  const isSmall = texts.reduce((bytes, { length }) => bytes + length, 0) <= WHOLE_BYTES_MAX;
+  const whole = isSmall ? portableStream(stream) : null;
+  if (whole !== null) return [dump(whole)];
   texts[0] = dump(withOnlyGroups(stream));
   return texts;
 }

@@ -111,7 +111,13 @@ export class Reader {
     const asked: Promise<Reply>[] = [];
     for (let at = 0; at < fields.length; at += step) {
       const names = fields.slice(at, at + step).map(([name]) => name);
-      asked.push(this.call('HPEXPIRETIME', key, 'FIELDS', String(names.length), ...names));
+      asked.push(
+        this.call('HPEXPIRETIME', key, 'FIELDS', String(names.length), ...names).catch((error: unknown) => {
+          if (!/unknown command/.test(String(error))) throw error;
+          // Redis 7.0 has no TTLs of fields.
+          return names.map(() => '-1');
+        }),
+      );
     }
     const deadlines = (await Promise.all(asked)).flatMap(textsIn);
     return fields.flatMap((field, at) =>

@@ -9,8 +9,9 @@ import type { CommandArguments } from '../../../store/engine/engine.js';
 import { assert } from '../../../store/kv/assert.js';
 import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
 import { type Command, readingWords } from '../../../store/kv/execution/command.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
+import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.js';
 import type { CachedRead } from '../tracking/tracked-client.js';
+import { isDumping, replyForClient } from './portable-dumps.js';
 
 /** Encodes a log record that is not a plain command: a transaction, or a command of a session. */
 export type RecordEncoder = (builder: BatchBuilder) => void;
@@ -46,6 +47,8 @@ export class Segment {
   /** The commands inside the transactions of this segment. */
   readonly grouped: StoreCommand[] = [];
   #special: Map<number, RecordEncoder> | null = null;
+  /** The commands of each transaction that has a DUMP, by the arguments of its EXEC. */
+  #dumping: Map<CommandArguments | undefined, readonly StoreCommand[]> | null = null;
   /** The database of all commands in this segment. */
   database = 0;
   /** The client's database after the last command, if that command is a transaction with SELECT; null if the database does not change. */
@@ -109,6 +112,8 @@ export class Segment {
       this.grouped.push(each);
       if (isQuery(each.command)) this.queries++;
     }
+    if (commands.some(each => isDumping(each.command)))
+      this.#dumping = (this.#dumping ?? new Map()).set(args, commands);
     this.#special ??= new Map();
     this.#special.set(this.commands.length, encode);
     this.commands.push(null);
@@ -130,6 +135,13 @@ export class Segment {
   addLocal(reply: Reply): void {
     this.locals.push({ after: this.commands.length, reply });
     this.#asked.push(reply);
+  }
+
+  /** Returns what the client gets for the reply of the store to the command at `position`. */
+  forClient(position: number, reply: Reply): Reply {
+    const grouped = this.#dumping?.get(this.args[position]);
+    if (grouped === undefined || !isArrayReply(reply)) return replyForClient(this.commands[position], reply);
+    return reply.map((item, at) => replyForClient(grouped[at]?.command, item));
   }
 
   /** Call this for each reply, with the arguments of its command or with the gateway's own reply. */
@@ -200,6 +212,7 @@ export class Segment {
     empty(this.reads);
     empty(this.grouped);
     this.#special = null;
+    this.#dumping = null;
     this.selects = null;
     this.hasWrite = false;
     this.bytes = 0;

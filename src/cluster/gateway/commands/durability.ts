@@ -61,7 +61,7 @@ const inBackground =
 
 const ALWAYS_SAVED =
   'Takes a snapshot on this node and shortens its log. Acknowledged writes are on disk without it. ' +
-  'There is no `dump.rdb`: use `raftkv backup`.';
+  'For an RDB file, use `raftkv backup dump.rdb`.';
 
 export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
   {

@@ -18,6 +18,7 @@ import { INFO_COMMANDS } from './info.js';
 import { LATENCY_COMMANDS } from './latency.js';
 import { MEMORY_OF_NODE } from './memory.js';
 import { RAFT_COMMANDS } from './raft.js';
+import { RDB_TRANSFER_COMMANDS } from './rdb-transfer.js';
 import { REPLICATION_COMMANDS } from './replication.js';
 import { SENTINEL_COMMANDS } from './sentinel.js';
 import { SERVER_COMMANDS } from './server.js';
@@ -37,6 +38,7 @@ const GATEWAY_COMMANDS: readonly GatewayCommand[] = [
   ...LATENCY_COMMANDS,
   ...DURABILITY_COMMANDS,
   ...REPLICATION_COMMANDS,
+  ...RDB_TRANSFER_COMMANDS,
   ...CONFIG_COMMANDS,
   ...COMMAND_COMMANDS,
   ...CLUSTER_COMMANDS,

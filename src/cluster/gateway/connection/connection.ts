@@ -50,6 +50,8 @@ export class Connection implements ConnectedClient {
   #flushScheduled = false;
   /** Whether commands may wait for output that was just released. */
   #isResumeDue = false;
+  /** Continues `endWith` when the client has read enough, or is gone. */
+  #onWritable: (() => void) | null = null;
   #endedBy: 'client' | 'node' | 'fault' = 'client';
 
   constructor({ socket, state, services, batches, onClose }: ConnectionParts) {
@@ -63,7 +65,10 @@ export class Connection implements ConnectedClient {
       limits.inputBytes,
     );
     this.#output = new Output(socket, limits, {
-      onDrained: () => this.#advance(),
+      onDrained: () => {
+        this.#onWritable?.();
+        this.#advance();
+      },
       onChecked: () => {
         this.#backPressure.checkPipeline();
         this.#advance();
@@ -82,6 +87,7 @@ export class Connection implements ConnectedClient {
       this.#backPressure.close();
       state.transaction = null;
       this.#output.close();
+      this.#onWritable?.();
       this.#notifyEnd();
       state.place?.leave();
       state.unwatch();
@@ -188,6 +194,25 @@ export class Connection implements ConnectedClient {
 
   endAfterReply(): void {
     if (this.#phase === 'open') this.#phase = 'ending';
+  }
+
+  async endWith(pieces: AsyncIterable<string>): Promise<void> {
+    this.endAfterReply();
+    try {
+      for await (const piece of pieces) {
+        if (this.#output.blocked) {
+          await new Promise<void>(resolve => {
+            this.#onWritable = resolve;
+          });
+        }
+        if (this.#socket.destroyed) return;
+        this.#output.writeText(piece);
+      }
+    } catch (error) {
+      // The client would take an error reply for a part of the text.
+      this.destroy();
+      throw error;
+    }
   }
 
   /** Closes the connection after the replies in flight. Later commands are not executed. */

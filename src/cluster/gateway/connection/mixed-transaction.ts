@@ -16,6 +16,7 @@ import {
   NULL_ARRAY,
   type Reply,
 } from '../../../store/kv/replies/reply.js';
+import { replyForClient } from '../batching/portable-dumps.js';
 import type { RecordEncoder } from '../batching/segment.js';
 import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.js';
 import { permissionRefusal } from '../permission.js';
@@ -39,11 +40,12 @@ export async function executeMixed(
   if (!isArrayReply(stored)) return stored;
   client.state.database = transaction.selects ?? client.state.database;
   const replies: Reply[] = [];
+  const commands = transaction.storeCommands.values();
   let next = 0;
   for (let place = 0; place < transaction.length; place++) {
     const other = transaction.others.get(place);
     if (other === undefined) {
-      replies.push(stored[next++] ?? null);
+      replies.push(replyForClient(commands.next().value?.command, stored[next++] ?? null));
       continue;
     }
     const message = logged?.get(place);

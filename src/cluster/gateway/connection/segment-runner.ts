@@ -297,7 +297,7 @@ export class SegmentRunner {
       if (at === args.length) break;
       const reply = replies[first + at];
       segment.countReply(args[at]);
-      output?.write(reply === undefined ? NO_OUTCOME : reply);
+      output?.write(reply === undefined ? NO_OUTCOME : segment.forClient(at, reply));
     }
     this.#unanswered -= args.length + local;
   }

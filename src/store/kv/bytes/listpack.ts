@@ -4,6 +4,9 @@
  *
  * The format follows `listpack.c` of Redis 7.0. Bytes are characters of a latin1 text.
  *
+ * Three lengths have two forms. Redis 7.0 stores 2^14 − 1, 2^21 − 1 and 2^28 − 1 with a leading zero byte, and Redis 8.8 and Valkey 9.1 without
+ * it (redis/redis#15151). Each generation crashes at the form of the other.
+ *
  * @module
  */
 
@@ -53,6 +56,30 @@ export function readListpack(data: string): string[] | undefined {
   }
   const isWhole = at === data.length - 1 && (count === UNCOUNTED || count === elements.length);
   return isWhole ? elements : undefined;
+}
+
+const SIZES_OF_TWO_FORMS: readonly number[] = [2 ** 14 - 1, 2 ** 21 - 1, 2 ** 28 - 1];
+/** No shorter listpack has an element with two forms. */
+export const LISTPACK_OF_TWO_FORMS_BYTES = 2 ** 14;
+
+export const hasTwoForms = (text: string): boolean => SIZES_OF_TWO_FORMS.includes(contentBytes(text));
+
+/** Converts a listpack of either generation to the form that `readListpack` reads. An invalid listpack stays invalid. */
+export function inOldForm(data: string): string {
+  if (data.length < LISTPACK_OF_TWO_FORMS_BYTES || readLittleEndian(data, 0, 4) !== data.length) return data;
+  let converted = '';
+  let taken = 4;
+  for (let at = HEAD_BYTES; at < data.length && data.charCodeAt(at) !== END; ) {
+    const end = readElement(data, at)?.end;
+    if (end === undefined) return data;
+    const content = end - at;
+    const isNew = SIZES_OF_TWO_FORMS.includes(content) && data[end] === '\x7f';
+    if (isNew) [converted, taken] = [`${converted}${data.slice(taken, end)}\0\xff`, end + 1];
+    at = end + backLengthBytes(content) - (isNew ? 1 : 0);
+  }
+  if (converted === '') return data;
+  const rest = converted + data.slice(taken);
+  return littleEndian(4 + rest.length, 4) + rest;
 }
 
 export function littleEndian(value: number, bytes: number): string {

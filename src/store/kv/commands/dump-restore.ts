@@ -124,10 +124,13 @@ function* keepRestored(
   return OK;
 }
 
+export const OPCODE_DUMP = 420;
+export const OPCODE_RESTORE = 421;
+
 export const DUMP_COMMANDS: readonly Command[] = [
   {
     name: 'dump',
-    opcode: 420,
+    opcode: OPCODE_DUMP,
     arity: 2,
     cost: DUMPING,
     access: 'read',
@@ -135,7 +138,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
     keys: ONE_KEY,
     summary: 'Returns a value in the format of Redis 7.0, or of Redis 7.4 for a hash with TTLs',
     difference:
-      'Uses the format of Redis 7.0, and for a hash with TTLs that of Redis 7.4. Elements of large sets and hashes have the order in which they were added. Values over 256 MiB are rejected.',
+      'Uses the format of Redis 7.0, and for a hash with TTLs that of Redis 7.4. Elements of large sets and hashes have the order in which they were added. Values over 256 MiB are rejected. Redis 8.8 and Valkey 9.1 crash at a text of exactly 16,378 or 2,097,146 bytes in the dump of a stream, or of a list that a script has dumped, as with dumps of Redis 7.0. `raftkv migrate` copies such keys.',
     ...inSteps((context, [key = '']) => {
       const value = context.store.get(key)?.value;
       if (value === undefined || livingAt(value, context.nowMs) === undefined) return NIL;
@@ -148,7 +151,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   },
   {
     name: 'restore',
-    opcode: 421,
+    opcode: OPCODE_RESTORE,
     arity: -4,
     cost: RESTORING,
     keyFlags: 'OW update',
@@ -157,7 +160,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
     keys: ONE_KEY,
     summary: 'Creates a key from a DUMP of this store, of Redis or of Valkey',
     difference:
-      'Accepts a dump of any version if Redis 8.8 or Valkey 9 has its encoding. IDLETIME and FREQ are ignored. The value limit also applies to compressed text.',
+      'Accepts a dump of any version if Redis 8.8 or Valkey 9 has its encoding. IDLETIME and FREQ are ignored. The value limit also applies to compressed text. In a script, a dump of Redis 8.8 or Valkey 9.1 with a text of exactly 16,378 or 2,097,146 bytes is rejected.',
     ...keeping(makeRestored),
   },
 ];

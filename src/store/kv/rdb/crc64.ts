@@ -17,6 +17,7 @@ for (let byte = 0; byte < 256; byte++) {
 }
 
 export class Crc64 {
+  static readonly BYTES = 8;
   #high = 0;
   #low = 0;
 
@@ -35,7 +36,7 @@ export class Crc64 {
 
   /** Returns the checksum as eight bytes, lowest byte first. */
   sum(): Buffer {
-    const sum = Buffer.alloc(8);
+    const sum = Buffer.alloc(Crc64.BYTES);
     sum.writeInt32LE(this.#low, 0);
     sum.writeInt32LE(this.#high, 4);
     return sum;

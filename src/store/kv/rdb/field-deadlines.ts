@@ -33,7 +33,7 @@ export function expiringFields(reader: RdbReader, kind: number): readonly Expiri
     });
   }
   const earliestMs = Number(reader.int64());
-  if (kind === KIND.hashListpackExpiring) return packedFields(reader.text());
+  if (kind === KIND.hashListpackExpiring) return packedFields(reader.listpack());
   return Array.from({ length: reader.count() }, () => {
     const behind = Number(reader.length());
     return {

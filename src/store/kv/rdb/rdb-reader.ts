@@ -5,7 +5,7 @@
  */
 
 import { ownText } from '../bytes/latin1.js';
-import { readInt64, readLittleEndian } from '../bytes/listpack.js';
+import { inOldForm, readInt64, readLittleEndian } from '../bytes/listpack.js';
 import type { Integer } from '../numbers/integer.js';
 import { expandLzf } from './lzf.js';
 import { ENCODED, INT8, INT16, INT32, LENGTH_32, LENGTH_64, LZF } from './rdb-text.js';
@@ -92,6 +92,26 @@ export class RdbReader {
     }
   }
 
+  /** Reads a text that holds a listpack. */
+  listpack(): string {
+    return this.text();
+  }
+
+  /** Like `text`, but skips a text of fewer bytes without expanding it, and returns null then. */
+  textFrom(minBytes: number): string | null {
+    const start = this.#at;
+    const first = this.byte();
+    const isCompressed = first === (ENCODED | LZF);
+    if (first < ENCODED) this.#at = start;
+    const stored = first < ENCODED || isCompressed ? Number(this.length()) : 1 << (first & 0x3f);
+    if ((isCompressed ? this.length() : stored) < minBytes) {
+      this.raw(stored);
+      return null;
+    }
+    this.#at = start;
+    return this.text();
+  }
+
   /** Reads the name of a consumer group or of a consumer. */
   name(): string {
     const name = this.text();
@@ -126,6 +146,13 @@ export class RdbReader {
     const expanded = expandLzf(Buffer.from(this.raw(compressedLength), 'latin1'), length);
     if (expanded === undefined) throw new RangeError('a compressed text is damaged');
     return expanded.toString('latin1');
+  }
+}
+
+/** Also reads the listpacks of Redis 8.8 and Valkey 9.1. The state machine must not use this class (`portable.ts`). */
+export class AnyFormReader extends RdbReader {
+  override listpack(): string {
+    return inOldForm(this.text());
   }
 }
 

@@ -23,12 +23,11 @@ import type { Value } from '../values/value-types.js';
 import { Crc64 } from './crc64.js';
 import { type ExpiringField, expiringFields } from './field-deadlines.js';
 import { readIntset, readZiplist, readZipmap } from './old-forms.js';
-import { RdbReader, TooLargeDump } from './rdb-reader.js';
-import { readStream } from './stream-dump.js';
+import { AnyFormReader, RdbReader, TooLargeDump } from './rdb-reader.js';
+import { ReleasedEntries, readStream } from './stream-dump.js';
 import { isKnownKind, isKnownVersion, isValkeyVersion, KIND, NODE } from './value-kinds.js';
 
 const FOOT_BYTES = 10;
-const CHECKSUM_BYTES = 8;
 /** Number of bytes added to the checksum in one step. */
 let STEP_BYTES = 256 * 1024;
 
@@ -39,7 +38,7 @@ shrinkable(size => {
 /** `known`: only the versions that levels up to 7 accept. */
 export type DumpVersions = 'known' | 'any';
 
-const versionOf = (data: string): number => readLittleEndian(data, data.length - FOOT_BYTES, 2);
+export const versionOf = (data: string): number => readLittleEndian(data, data.length - FOOT_BYTES, 2);
 
 /** Whether the dump is complete and has one of these versions. */
 export const isDump = (data: string, versions: DumpVersions = 'any'): boolean =>
@@ -53,7 +52,7 @@ function* isDumpInSteps(data: string, versions: DumpVersions): Pausing<boolean> 
   if (data.length < FOOT_BYTES) return false;
   if (versions === 'known' && !isKnownVersion(versionOf(data))) return false;
   const crc = new Crc64();
-  const end = data.length - CHECKSUM_BYTES;
+  const end = data.length - Crc64.BYTES;
   for (let at = 0; at < end; at += STEP_BYTES) {
     if (at > 0) yield;
     crc.add(Buffer.from(data.slice(at, Math.min(end, at + STEP_BYTES)), 'latin1'));
@@ -68,7 +67,7 @@ export const withoutFoot = (data: string): string => data.slice(0, -FOOT_BYTES);
 export type DeadlineAt = (unixMs: number) => number;
 
 /**
- * Returns an error if the dump contains no valid value, a value of an unsupported type, or a value that is too large.
+ * Reads a dump outside of the log. Returns an error if the dump contains no valid value, a value of an unsupported type, or a value that is too large.
  *
  * @param data dump that `isDump` accepted
  * @param deadlineAt null if hash fields cannot expire at this level; consumers of streams then do not store when they last received an entry either
@@ -79,10 +78,10 @@ export function restore(
   deadlineAt: DeadlineAt | null,
   longestText?: number,
 ): Value | ErrorReply {
-  return resultOf(readDump(data, deadlineAt, longestText));
+  return resultOf(readDump(data, new AnyFormReader(withoutFoot(data), longestText), deadlineAt));
 }
 
-/** Like `restore`, in steps, for any text. Returns null if the text is not a dump. */
+/** Like `restore`, for the state machine: in steps, and for any text. Returns null if the text is not a dump. */
 export function* restoreInSteps(
   data: string,
   deadlineAt: DeadlineAt | null,
@@ -91,26 +90,26 @@ export function* restoreInSteps(
   versions: DumpVersions = 'any',
 ): Pausing<Value | ErrorReply | null> {
   return (yield* isDumpInSteps(data, versions))
-    ? yield* readDump(data, deadlineAt, longestText, longestName)
+    ? yield* readDump(data, new RdbReader(withoutFoot(data), longestText, longestName), deadlineAt)
     : null;
 }
 
 function* readDump(
   data: string,
+  reader: RdbReader,
   deadlineAt: DeadlineAt | null,
-  longestText?: number,
-  longestName?: number,
 ): Pausing<Value | ErrorReply> {
   const isNewer = !isKnownVersion(versionOf(data));
   if (isNewer && !hasKnownKind(data)) return BAD_FORMAT;
   try {
-    const reader = new RdbReader(withoutFoot(data), longestText, longestName);
     const value = yield* readValue(reader, deadlineAt);
     // Bytes after the value would be a part of it that this store does not know.
     const hasUnknownRest = isNewer && !reader.isAtEnd && !ENDS_WITH_PRODUCERS.includes(data.charCodeAt(0));
     return hasUnknownRest && !isRefused(value) ? BAD_FORMAT : value;
   } catch (cause) {
     if (cause instanceof TooLargeDump) return limitError(STRING_TOO_LONG.text);
+    // A script can store the reply of RESTORE, so the reply in the log keeps its text.
+    if (cause instanceof ReleasedEntries && reader instanceof AnyFormReader) return RELEASED_ENTRIES;
     if (cause instanceof RangeError) return BAD_FORMAT;
     throw cause;
   }
@@ -120,6 +119,7 @@ function* readDump(
 const ENDS_WITH_PRODUCERS: readonly number[] = [KIND.stream86, KIND.stream88];
 
 const BAD_FORMAT = error('ERR Bad data format');
+export const RELEASED_ENTRIES = error(new ReleasedEntries().message);
 const FIELDS_EXPIRE = error('ERR fields of this hash expire, which they cannot do here');
 
 export const isRefused = (restored: Value | ErrorReply): restored is ErrorReply =>
@@ -144,7 +144,7 @@ export function* readValue(
     case KIND.set:
       return yield* setOf(yield* readTexts(reader, reader.count()));
     case KIND.setListpack:
-      return yield* setOf(readListpack(reader.text()));
+      return yield* setOf(readListpack(reader.listpack()));
     case KIND.setIntset:
       return yield* setOf(readIntset(reader.text()));
     case KIND.hash:
@@ -154,14 +154,14 @@ export function* readValue(
     case KIND.hashZiplist:
       return yield* hashOf(readZiplist(reader.text()));
     case KIND.hashListpack:
-      return yield* hashOf(readListpack(reader.text()));
+      return yield* hashOf(readListpack(reader.listpack()));
     case KIND.zset:
     case KIND.zsetTexts:
       return yield* readScored(reader, kind === KIND.zset);
     case KIND.zsetZiplist:
       return sortedSetOf(readZiplist(reader.text()));
     case KIND.zsetListpack:
-      return sortedSetOf(readListpack(reader.text()));
+      return sortedSetOf(readListpack(reader.listpack()));
     case KIND.hashValkey9:
     case KIND.hashExpiring:
     case KIND.hashListpackExpiring:
@@ -188,7 +188,7 @@ function* readNodes(reader: RdbReader, haveKinds: boolean): Pausing<string[]> {
   let pauseAt = STEP_ELEMENTS;
   for (let left = reader.count(); left > 0; left--) {
     const nodeKind = haveKinds ? reader.length() : null;
-    const text = reader.text();
+    const text = nodeKind === NODE.listpack ? reader.listpack() : reader.text();
     if (nodeKind === NODE.item) items.push(text);
     else {
       if (nodeKind !== null && nodeKind !== NODE.listpack) throw new RangeError('no node of a list');

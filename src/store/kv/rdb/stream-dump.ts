@@ -25,6 +25,15 @@ const ID_BYTES = 16;
 /** The value −1 as an unsigned integer: the number of entries that the group has read is unknown. */
 const UNKNOWN_COUNT = 2n ** 64n - 1n;
 
+/** Thrown for entries that are pending without a consumer, which Redis 8.8 allows and this store does not. */
+export class ReleasedEntries extends RangeError {
+  constructor() {
+    super(
+      'a consumer has given entries back with XNACK. In Redis, claim them with XAUTOCLAIM or acknowledge them with XACK',
+    );
+  }
+}
+
 export function* rdbStream(stream: StreamValue): Generator<string, void> {
   yield rdbLength(stream.nodes.size);
   for (const [id, node] of stream.nodes.from(FIRST_ID)) {
@@ -67,7 +76,7 @@ export function readStream(reader: RdbReader, kind: number, hasGivenTimes: boole
   const stream = new StreamValue();
   for (let left = reader.count(); left > 0; left--) {
     const id = reader.text();
-    const node = id.length === ID_BYTES ? nodeFromListpack(asStreamId(id), reader.text()) : undefined;
+    const node = id.length === ID_BYTES ? nodeFromListpack(asStreamId(id), reader.listpack()) : undefined;
     if (node === undefined || !node.isSorted || stream.nodes.get(node.firstId) !== undefined)
       throw new RangeError('no node of a stream');
     stream.addNode(node);
@@ -118,8 +127,9 @@ function readGroup(reader: RdbReader, stream: StreamValue, kind: number, hasGive
       group.deliver(asStreamId(id), { consumer: consumer.name, ...delivery });
     }
   }
-  // Since Redis 8.8, consumers can return entries to the group.
+  if (pending.size > 0)
+    throw kind === KIND.stream88 ? new ReleasedEntries() : new RangeError('an entry is pending for nobody');
+  // The number of released entries.
   if (kind === KIND.stream88) reader.length();
-  if (pending.size > 0) throw new RangeError('an entry is pending for nobody');
   stream.setGroup(name, group);
 }

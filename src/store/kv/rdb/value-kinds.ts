@@ -53,3 +53,17 @@ export const LIBRARY = { text: 245, named: 246 } as const;
 
 /** A node of a list: a single item, or a listpack with several items. */
 export const NODE = { item: 1, listpack: 2 } as const;
+
+/** The records of an RDB file that are not keys. */
+export const OPCODE = {
+  slotInfo: 244,
+  moduleData: 247,
+  idle: 248,
+  frequency: 249,
+  field: 250,
+  sizes: 251,
+  deadlineMs: 252,
+  deadlineSeconds: 253,
+  database: 254,
+  end: 255,
+} as const;

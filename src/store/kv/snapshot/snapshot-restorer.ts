@@ -14,7 +14,7 @@ import type { Session } from '../sessions.js';
 import { DATABASE_COUNT } from '../store/databases.js';
 import { beginLoad, loadEntry, loadText, type StoredEntry } from '../store/loading.js';
 import { hashBytes, hashText } from '../values/content-hash.js';
-import { type CollectionValue, collectionTypeNumbered } from '../values/value-types.js';
+import { type CollectionValue, collectionTypeNumbered, type STORED_TYPES } from '../values/value-types.js';
 import { CollectionDigest, KeyDigest } from './key-digest.js';
 import {
   PREAMBLE_BYTES,
@@ -30,8 +30,25 @@ import {
 interface OpenCollection {
   readonly head: EntryHead;
   readonly value: CollectionValue | CollectionDigest;
+  readonly listener: CollectionListener | undefined;
   /** Number of texts that are still missing. */
   missing: number;
+}
+
+interface CollectionListener {
+  addTexts(texts: readonly string[]): void;
+  close(): void;
+}
+
+/** Receives the keys of a snapshot. Other keys may come between the parts of a collection. */
+export interface KeyListener {
+  string(database: number, head: EntryHead, value: string): void;
+  collection(
+    database: number,
+    head: EntryHead,
+    type: (typeof STORED_TYPES)[number],
+    size: number,
+  ): CollectionListener;
 }
 
 /** Checks that a snapshot can be restored, in little memory. Both methods throw as those of `Restorer` do. */
@@ -66,10 +83,17 @@ export class Restorer {
   #keys = 0;
   #complete = false;
   readonly #digest: KeyDigest | null;
+  readonly #listener: KeyListener | null;
 
-  /** @param digest receives the keys instead of the state */
-  constructor(digest: KeyDigest | null = null) {
+  /** @param digest receives the keys instead of the state @param listener receives them too, if there is a digest */
+  constructor(digest: KeyDigest | null = null, listener: KeyListener | null = null) {
     this.#digest = digest;
+    this.#listener = listener;
+  }
+
+  /** Log time minus Unix time. The snapshot has it before the first key. */
+  get aheadMs(): number {
+    return this.#state.databases.shared.aheadMs;
   }
 
   /** Adds the next chunk, which the caller may reuse afterwards. Throws `KvError` `snapshot-format` or `snapshot-corrupt`. */
@@ -253,7 +277,8 @@ export class Restorer {
       const [keyHash, content] = [hashBytes(data, keyStart, keyEnd), hashBytes(data, valueStart, end)];
       this.#digest.add(this.#store.database, place, keyHash, content, valueBytes);
       this.#keys++;
-      input.moveTo(end);
+      input.moveTo(this.#listener === null ? end : start);
+      this.#listener?.string(this.#store.database, readEntryHead(input), input.text());
       return;
     }
     if (valueBytes > INLINE_BYTES_MAX) {
@@ -270,7 +295,9 @@ export class Restorer {
     const type = collectionTypeNumbered(input.u8());
     if (type === undefined) throw newerSnapshot('holds a collection of a type');
     const value = this.#digest === null ? type.create() : new CollectionDigest(type.create);
-    const open = { head, value, missing: input.u32() * type.textsPerElement };
+    const size = input.u32();
+    const listener = this.#listener?.collection(this.#store.database, head, type, size);
+    const open = { head, value, listener, missing: size * type.textsPerElement };
     this.#open.set(this.#placeOf(head.slot), open);
     this.#closeIfComplete(open);
   }
@@ -280,6 +307,7 @@ export class Restorer {
     if (open === undefined) throw corrupt('elements misplaced');
     const texts = input.texts();
     open.value.addTexts(texts);
+    open.listener?.addTexts(texts);
     open.missing -= texts.length;
     this.#closeIfComplete(open);
   }
@@ -287,7 +315,8 @@ export class Restorer {
   #closeIfComplete(open: OpenCollection): void {
     if (open.missing < 0) throw corrupt('too many elements');
     if (open.missing > 0) return;
-    const { head, value } = open;
+    const { head, value, listener } = open;
+    listener?.close();
     this.#open.delete(this.#placeOf(head.slot));
     if (value instanceof CollectionDigest) {
       this.#digest?.add(this.#store.database, head, hashText(head.key), value.contentHash, -value.size);
@@ -305,7 +334,7 @@ export class Restorer {
   }
 }
 
-interface EntryHead {
+export interface EntryHead {
   readonly slot: number;
   readonly deadlineMs: number;
   readonly version: number;

@@ -69,6 +69,14 @@ test('a reader reads and cannot write, in no way', async () => {
   assert.is(server.engine.machine.keyCount, 0);
 });
 
+test('only an admin may download an RDB file', async () => {
+  const writer = await as('writer');
+  writer.command('REPLCONF', 'rdb-only', '1');
+  await writer.expect(refusal('writer', 'replconf'));
+  writer.command('SYNC');
+  await writer.expect(refusal('writer', 'sync'));
+});
+
 test('a writer lists only its own connections, and turns on key events', async () => {
   await Promise.all([as('default'), as('writer')]);
   const reader = await as('reader');

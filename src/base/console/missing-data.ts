@@ -4,8 +4,10 @@
  *
  * @module
  */
-import { OperationFailed } from '../base/console/cli-error.js';
-import { plainCount } from '../base/text/count.js';
+
+import { printBytes } from '../stored-text.js';
+import { plainCount } from '../text/count.js';
+import { OperationFailed } from './cli-error.js';
 
 export type MissingData =
   /** The target has no databases with these numbers, or its address names one database. */
@@ -16,8 +18,11 @@ export type MissingData =
   | { readonly kind: 'functions'; readonly target: string; readonly libraries: readonly string[] }
   /** A replica whose link to its master is down, or not known to be up. */
   | { readonly kind: 'replica'; readonly link: 'down' | 'hidden' }
-  | { readonly kind: 'append-only-base' };
+  | { readonly kind: 'append-only-base' }
+  /** Streams that an RDB file cannot hold. Each character of a key is one byte. */
+  | { readonly kind: 'streams'; readonly keys: readonly string[] };
 
+const SHOWN_KEYS = 10;
 const KEYS_ONLY = 'To copy only the keys, run the same command with --skip-functions';
 
 export class DataMissing extends OperationFailed {
@@ -51,6 +56,13 @@ function textOf(missing: MissingData): string {
       return missing.link === 'down'
         ? 'is a replica without a connection to its master, so it may lack writes. Name the master instead. If the master is gone for good, run REPLICAOF NO ONE on the replica'
         : 'is a replica, and does not tell whether it is connected to its master. Give the user the right +info, or name the master instead';
+    case 'streams': {
+      const names = missing.keys.slice(0, SHOWN_KEYS).map(key => `"${printBytes(key)}"`);
+      return (
+        `has ${plainCount(missing.keys.length, 'stream')} with a text of exactly 16,378 or 2,097,146 bytes: ${names.join(', ')}${missing.keys.length > SHOWN_KEYS ? ', ...' : ''}. ` +
+        'An RDB file with such a text crashes either Redis 7.0, or Redis 8.8 and Valkey 9.1. Copy the data with raftkv migrate'
+      );
+    }
     case 'append-only-base':
       return 'is the base of an append-only file, and lacks the later writes in the .incr.aof files: let Redis load the whole folder and run SAVE, then name the dump.rdb';
   }

@@ -1,0 +1,102 @@
+/**
+ * Measures CPU time and memory of the export of an RDB file while the data grows. The time must be linear, and the export may need no memory
+ * beyond that of an ordinary backup.
+ *
+ * @module
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, statSync } from 'node:fs';
+import { connect } from 'node:net';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isLockFile } from '../../src/cluster/data/directory-lock.js';
+import { leaderPort } from '../cluster-leader.js';
+import type { BenchFlags } from '../flags.js';
+import { usageOf } from '../process-usage.js';
+import { keepResult, say } from '../results.js';
+import { runFill } from '../run-load.js';
+import { scratchFolder } from '../scratch.js';
+import { serve } from '../serve.js';
+import { thousands } from '../statistics/spread.js';
+
+const PROGRAM = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+const SIZES = [100_000, 300_000, 1_000_000];
+const SAMPLE_MS = 10;
+const MIB = 2 ** 20;
+
+interface Cost {
+  readonly cpuSeconds: number;
+  /** Highest resident memory. For the node: above its memory before the export. */
+  readonly peakBytes: number;
+}
+
+interface Row extends Cost {
+  readonly keys: number;
+  readonly way: string;
+  readonly fileBytes: number;
+}
+
+export async function benchRdbExport(flags: BenchFlags): Promise<void> {
+  const rows: Row[] = [];
+  for (const keys of SIZES.filter(size => size <= flags.maxKeys)) rows.push(...(await measure(keys, flags)));
+  const lines = [
+    '| export | keys | file MiB | CPU s | CPU µs a key | peak MiB |',
+    '|---|---|---|---|---|---|',
+    ...rows.toSorted((a, b) => a.way.localeCompare(b.way)).map(line),
+  ];
+  process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${lines.join('\n')}\n`);
+  say(`kept in ${keepResult('rdb-export', rows, [])}`);
+}
+
+const line = ({ way, keys, fileBytes, cpuSeconds, peakBytes }: Row): string =>
+  `| ${way} | ${thousands(keys)} | ${(fileBytes / MIB).toFixed(0)} | ${cpuSeconds.toFixed(2)} | ${((1e6 * cpuSeconds) / keys).toFixed(1)} | ${(peakBytes / MIB).toFixed(0)} |`;
+
+async function measure(keys: number, flags: BenchFlags): Promise<Row[]> {
+  const scratch = scratchFolder('rdb-export');
+  const served = await serve({ nodes: 1, durable: true, portStart: flags.port });
+  const backup = async (name: string, flag: string, value: string): Promise<Row> => {
+    const file = join(scratch.path, flag + name);
+    const child = spawn(process.execPath, [PROGRAM, 'backup', file, flag, value], {
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
+    const cost = await costOf(child.pid ?? 0, once(child, 'exit'));
+    return { keys, way: `backup ${flag}: ${name}`, fileBytes: statSync(file).size, ...cost };
+  };
+  try {
+    const port = await leaderPort(served.ports);
+    await runFill(port, keys);
+    const rows = [
+      await backup('x.backup', '--port', String(port)),
+      await backup('x.rdb', '--port', String(port)),
+    ];
+    const before = usageOf([served.pid]);
+    const socket = connect(port, '127.0.0.1').resume();
+    socket.write('REPLCONF rdb-only 1\r\nSYNC\r\n');
+    const { cpuSeconds, peakBytes } = await costOf(served.pid, once(socket, 'close'));
+    rows.push({
+      keys,
+      way: 'redis-cli --rdb: added to the node',
+      fileBytes: socket.bytesRead,
+      cpuSeconds: cpuSeconds - before.cpuSeconds,
+      peakBytes: peakBytes - before.residentBytes,
+    });
+    const copy = join(scratch.path, 'data');
+    cpSync(served.dataDirectory, copy, { recursive: true, filter: path => !isLockFile(basename(path)) });
+    return [...rows, await backup('x.backup', '--data', copy), await backup('x.rdb', '--data', copy)];
+  } finally {
+    await served.stop();
+    scratch.remove();
+  }
+}
+
+/** Samples a process until `end`. A child that has ended stays in `/proc` until its `exit` event. */
+async function costOf(pid: number, end: Promise<unknown>): Promise<Cost> {
+  let cost: Cost = { cpuSeconds: 0, peakBytes: 0 };
+  const timer = setInterval(() => {
+    const { cpuSeconds, residentBytes } = usageOf([pid]);
+    cost = { cpuSeconds, peakBytes: Math.max(cost.peakBytes, residentBytes) };
+  }, SAMPLE_MS);
+  await end.finally(() => clearInterval(timer));
+  return cost;
+}

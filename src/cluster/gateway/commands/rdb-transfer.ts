@@ -1,0 +1,95 @@
+/**
+ * The commands with which `redis-cli --rdb` downloads an RDB file: `REPLCONF rdb-only 1`, then `SYNC`. A replica sends no `rdb-only`. It is
+ * refused, because it would get no write after the file.
+ *
+ * @module
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
+import { exportRdb } from '../../common/rdb-export.js';
+import type { BackupSource } from '../../node-worker/backups.js';
+import {
+  type Client,
+  type CommandResultReply,
+  type GatewayCommand,
+  type GatewayServices,
+  NO_REPLY,
+} from '../gateway-command.js';
+
+const NO_REPLICAS = error(
+  'ERR this store has no Redis replicas; redis-cli --rdb of Redis 6.2 or later downloads its data',
+);
+const NO_SNAPSHOTS = error('ERR there is no snapshot behind this gateway; use raftkv migrate');
+const NODES_DIFFER = error(
+  'ERR the nodes have different data, and none is outvoted; save each of them with raftkv backup',
+);
+
+/** The clients that have asked for only the file. */
+const downloading = new WeakSet<Client>();
+
+function replconf(client: Client, [option = '', value = '', ...more]: readonly string[]): Reply {
+  const name = more.length === 0 ? option.toLowerCase() : '';
+  if (name === 'rdb-only' && value === '1') downloading.add(client);
+  else if (name !== 'capa') return NO_REPLICAS;
+  return OK;
+}
+
+async function sync(
+  client: Client,
+  _args: readonly string[],
+  { backups, clients }: GatewayServices,
+): Promise<CommandResultReply> {
+  if (!downloading.has(client)) return NO_REPLICAS;
+  if (backups === null) return NO_SNAPSHOTS;
+  const [reached = null] = await client.read([['exists', '']], 'linearizable');
+  if (isErrorReply(reached)) return reached;
+  const { id, bytes, doubt } = await backups.begin(() => clients.has(client.state.id));
+  try {
+    if (doubt === 'tie') return NODES_DIFFER;
+    const file = await exportRdb(() => chunksOf(backups, id, bytes), Date.now(), nextTurn);
+    await client.endWith(withLength(file.bytes, file.pieces()));
+    return NO_REPLY;
+  } finally {
+    backups.end(id);
+  }
+}
+
+function* chunksOf(backups: BackupSource, id: string, bytes: number): Generator<Uint8Array> {
+  for (let offset = 0; offset < bytes; ) {
+    const chunk = backups.read(id, offset);
+    if (chunk.length === 0) return;
+    offset += chunk.length;
+    yield chunk;
+  }
+}
+
+/** The file is sent like a bulk string, but without the line end after it. */
+async function* withLength(bytes: number, pieces: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  yield `$${bytes}\r\n`;
+  for await (const piece of pieces) yield piece.toString('latin1');
+}
+
+export const RDB_TRANSFER_COMMANDS: readonly GatewayCommand[] = [
+  {
+    name: 'replconf',
+    arity: -1,
+    group: 'server',
+    role: 'admin',
+    summary: 'Prepares SYNC',
+    difference: 'Only for `redis-cli --rdb`.',
+    order: 'inline',
+    inTransaction: 'never',
+    run: replconf,
+  },
+  {
+    name: 'sync',
+    arity: 1,
+    group: 'server',
+    role: 'admin',
+    summary: 'Sends all data as an RDB file, and closes the connection',
+    difference: 'Only for `redis-cli --rdb`. A replica of Redis is refused.',
+    order: 'exclusive',
+    inTransaction: 'never',
+    run: sync,
+  },
+];
