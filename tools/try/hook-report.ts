@@ -51,7 +51,7 @@ export interface HookReport {
   readonly endings?: readonly string[];
   /** Whether a process still runs, but has nothing left that could end its wait for a call. */
   readonly isStuck?: boolean;
-  /** One note for each second of a process, and one for its exit. */
+  /** One note when a process loads its client, one for each later second, and one at its exit. */
   readonly timers?: readonly TimersNote[];
   readonly floating?: readonly FloatingPromise[];
   /** The calls of the program whose errors a line of a test has received, whatever the test then did with them. */

@@ -71,6 +71,7 @@ function watchStuckCalls() {
     if (stuck.looks >= LOOKS !== wasStuck) calls.state.write({ isStuck: !wasStuck });
   }, LOOK_EVERY_MS).unref();
   const zeroMs = now() - Object(look)._idleStart;
+  noteTimers();
   createHook({
     init: (_id, type, _trigger, timer) =>
       void (

@@ -119,7 +119,10 @@ export function lapsesIn(failed: FailedRun, duties: readonly Duty[]): readonly L
     const turns = (all.get(duty.id) ?? []).filter(({ request }) => request.call.atMs < stopMs);
     const isCutOff = ({ request }: Turn): boolean =>
       !isServed(request) || breaks.has(request.call.connection);
-    if (turns.some(turn => !isCutOff(turn) && stopMs - turn.untilMs <= duty.pauseMs)) return [];
+    const cutAtMs = turns.findLast(isCutOff)?.request.call.atMs ?? 0;
+    const isCurrent = (turn: Turn): boolean =>
+      !isCutOff(turn) && turn.untilMs > cutAtMs && stopMs - turn.untilMs <= duty.pauseMs;
+    if (turns.some(isCurrent)) return [];
     const servedAtMs = turns.findLast(({ request }) => isServed(request))?.request.call.atMs ?? 0;
     const failedCall = failed.lost.find(each => each.call.atMs >= servedAtMs && isStruck(each));
     const troubleMs =

@@ -11,7 +11,7 @@ import { EVENT_MS } from '../../../src/contract/calls/client-fault.js';
 import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
 import type { NotedTimer } from '../hook-notes.js';
 import { NODE_LINES } from '../search/plan-faults.js';
-import { BASELINE_RUNS, type CheckRuns } from './check-runs.js';
+import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
 import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.js';
 import { hasReportedError } from './early-end.js';
 import { FailedRun } from './failed-calls.js';
@@ -34,6 +34,8 @@ const MAY_BE_DROPPED =
   'If the call never returned, upgrade the client: ioredis before 5.3.1 drops it if a proxy closes its next connection too';
 const MAY_RESTART =
   'the program has reported an error and exited with status 0, and a supervisor may restart it';
+
+const neverRecovered = (finding: Finding): Ruling => ({ rule: 'never-recovered', finding });
 
 /** One way in which the program has not recovered by the end of a run. */
 interface Symptom {
@@ -63,12 +65,13 @@ function faultsEndMsOf({ run, broken, lost, served }: FailedRun): number {
   return Math.max(0, ...ends, (run.otherFaults ?? 0) > 0 ? backMs : 0);
 }
 
-function findingOf({ record }: FailedRun, { example, last, failedCall, sinceMs }: Lapse): Finding {
+function findingOf({ record, run }: FailedRun, { example, last, failedCall, sinceMs }: Lapse): Finding {
   const cause =
     failedCall === undefined
       ? `A connection broke ${record.momentOf({ atMs: sinceMs })}`
       : `${commandText(failedCall)} failed ${record.momentOf(failedCall.call)}${record.faultOf(failedCall.call)}`;
-  const hint = failedCall?.call.reply === null ? `. ${MAY_BE_DROPPED}` : '';
+  const isNode = lastTimersOf(run, { request: failedCall }) !== undefined;
+  const hint = isNode && failedCall?.call.reply === null ? `. ${MAY_BE_DROPPED}` : '';
   const [kind, what, remedy] = isNamed(example, SUBSCRIBE)
     ? (['never-resubscribed', 'the program never subscribed again', SUBSCRIBE_AGAIN] as const)
     : (['worker-stopped', 'the worker never asked for work again', KEEP_WORKING + hint] as const);
@@ -95,10 +98,14 @@ function symptomsIn(failed: FailedRun, duties: readonly Duty[]): readonly Sympto
   }));
 }
 
+/** Returns the last note of the process that should recover. Only the hook of Node.js writes such notes. */
+const lastTimersOf = ({ hookReport }: ObservedRun, { request }: Pick<Symptom, 'request'>) =>
+  hookReport?.timers?.findLast(({ process }) => process === request?.call.origin?.process);
+
 /** Returns the timers that were set when the process of the symptom ended. Null if no hook has seen them after the failure. */
-function timersAfter({ hookReport }: ObservedRun, { request, lapse, sinceMs }: Symptom) {
-  const noted = hookReport?.timers?.findLast(({ process }) => process === request?.call.origin?.process);
-  return noted !== undefined && noted.atMs > (lapse?.sinceMs ?? sinceMs) ? noted.timers : null;
+function timersAfter(run: ObservedRun, symptom: Symptom): readonly NotedTimer[] | null {
+  const noted = lastTimersOf(run, symptom);
+  return noted !== undefined && noted.atMs > (symptom.lapse ?? symptom).sinceMs ? noted.timers : null;
 }
 
 /** Returns the timers that are due after the end of the run, and whose duration no run without faults has. Each may be a back-off. */
@@ -115,7 +122,7 @@ function backOffsIn(run: ObservedRun, baselines: readonly ObservedRun[]): readon
 function ruleOnExit(failed: FailedRun, symptom: Symptom): Ruling | null {
   const { run, baselines, served } = failed;
   const { finding, lapse, sinceMs, request } = symptom;
-  const proof = { rule: 'never-recovered', finding } as const;
+  const proof = neverRecovered(finding);
   const undecided = inconclusive(finding, 'time-limit', EXITS_TOO_SOON);
   const mayBackOff = backOffsIn(run, baselines).length > 0;
   if (lapse === undefined) return mayBackOff ? undecided : proof;
@@ -138,11 +145,31 @@ function ruleOnExit(failed: FailedRun, symptom: Symptom): Ruling | null {
   return mayBackOff || (timersAfter(run, symptom)?.some(mayRestart) ?? true) ? undecided : proof;
 }
 
+/** Judges a program that has run on. Returns null if it still tries. @param usual the runs without faults, also the long one */
+function ruleOnWait(failed: FailedRun, symptom: Symptom, usual: readonly ObservedRun[]): Ruling | null {
+  const { run } = failed;
+  if (run.end.how !== 'ended') return ruleOnExit(failed, symptom);
+  const waitedMs = stopMsOf(run) - symptom.sinceMs;
+  if (waitedMs <= (symptom.lapse?.pauseMs ?? 0)) return null;
+  const finding = {
+    ...symptom.finding,
+    text: `${symptom.finding.text}. try has waited for ${Math.floor(waitedMs / 1000)} s`,
+  };
+  // A shorter timer has had its chance.
+  const backOff = backOffsIn(run, usual).find(({ ms }) => ms > waitedMs / 2);
+  if (backOff === undefined) return neverRecovered(finding);
+  const doubt = `the program has set a timer of ${Math.ceil(backOff.ms / 1000)} s, and may recover after it: raise the time limit`;
+  return inconclusive(finding, 'time-limit', doubt);
+}
+
+/** A ruling, and the run that shows it. */
+type Checked = Ruling & Pick<FaultRun, 'run'>;
+
 export class RunningService {
   readonly #runs: CheckRuns;
   /** The time that the program has needed to recover, for each symptom and its cause. A shorter silence is no reason to wait again. */
   readonly #recoveryMs = new Map<string, number>();
-  /** The longest run without faults that was asked to run on. */
+  /** The longest run without faults that has run on. A duty that it lacks at its end is work that the program finishes. */
   #control: ObservedRun | undefined;
 
   constructor(runs: CheckRuns) {
@@ -155,19 +182,19 @@ export class RunningService {
     const { run } = faultRun;
     const mayRunOn = run.end.how === 'ended' || runs.hasServer;
     const rulingsNow = (): readonly Ruling[] =>
-      mayRunOn
-        ? this.#suspectsIn(run).map(({ finding }) => ({ rule: 'never-recovered', finding }))
-        : this.#ruleOnExit(run);
+      mayRunOn ? this.#suspectsIn(run).map(({ finding }) => neverRecovered(finding)) : this.#ruleOnExit(run);
     if (rulingsNow().length === 0) return false;
     yield* runs.baselines(faultRun, BASELINE_RUNS);
-    const [seen] = rulingsNow();
-    if (seen === undefined || runs.isFlaky(faultRun)) return false;
-    if (!runs.isNew(faultRun, seen) || !isProof(seen)) {
-      runs.add(faultRun, seen);
-      return isProof(seen);
+    // A server may listen only while its script runs.
+    if (runs.hasServer) yield* this.#runControl(faultRun, run.end.elapsedMs + 2 * RECONNECT_MS);
+    const rulings = runs.isFlaky(faultRun) ? [] : rulingsNow();
+    const seen = rulings.find(ruling => isProof(ruling) && runs.isNew(faultRun, ruling));
+    if (seen === undefined) {
+      for (const ruling of rulings) runs.add(faultRun, ruling);
+      return rulings.some(isProof);
     }
     const release = runs.list.hold({ ...faultRun, ...inconclusive(seen.finding, 'unchecked'), again: null });
-    const checked = mayRunOn ? yield* this.#wait(faultRun) : yield* this.#repeat(faultRun, seen);
+    const checked = mayRunOn ? yield* this.#ruleAfterWait(faultRun) : yield* this.#repeat(faultRun, seen);
     release();
     if (checked === null) return false;
     runs.add({ ...faultRun, run: checked.run }, checked, isProof(checked) ? { failed: 1, runs: 1 } : null);
@@ -182,8 +209,13 @@ export class RunningService {
   #symptomsIn(run: ObservedRun): readonly Symptom[] {
     const baselines = this.#runs.known({});
     // A server takes elements for its requests.
-    const duties = dutiesOf(baselines).filter(({ example }) => !(this.#runs.hasServer && isPoll(example)));
-    return symptomsIn(new FailedRun(run, baselines), duties);
+    const duties = dutiesOf(this.#usual).filter(({ example }) => !(this.#runs.hasServer && isPoll(example)));
+    const hasEnd = this.#control !== undefined && this.#control.end.how !== 'ended';
+    return symptomsIn(new FailedRun(run, baselines), hasEnd ? [] : duties);
+  }
+
+  get #usual(): readonly ObservedRun[] {
+    return [...this.#runs.known({}), ...(this.#control === undefined ? [] : [this.#control])];
   }
 
   #suspectsIn(run: ObservedRun): readonly Symptom[] {
@@ -194,68 +226,65 @@ export class RunningService {
   }
 
   #ruleOnExit(run: ObservedRun): readonly Ruling[] {
-    const failed = (): FailedRun => new FailedRun(run, this.#runs.known({}));
-    return hasFailed(run)
-      ? []
-      : this.#symptomsIn(run).flatMap(symptom => ruleOnExit(failed(), symptom) ?? []);
+    const symptoms = hasFailed(run) ? [] : this.#symptomsIn(run);
+    return symptoms.flatMap(symptom => ruleOnExit(new FailedRun(run, this.#runs.known({})), symptom) ?? []);
   }
 
-  *#repeat(faultRun: FaultRun, seen: Ruling): Runs<Ruling & Pick<FaultRun, 'run'>> {
+  *#repeat(faultRun: FaultRun, seen: Ruling): Runs<Checked> {
     const run = yield* this.#runs.run(faultRun, faultRun.schedule);
     const isRepeated = this.#ruleOnExit(run).some(({ finding }) => finding.kind === seen.finding.kind);
     return { ...(isRepeated ? seen : inconclusive(seen.finding, 'failed-once')), run: faultRun.run };
   }
 
-  /** Repeats the run, and lets the program run on. Returns null if it recovers, or has finished its work. */
-  *#wait(faultRun: FaultRun): Runs<(Ruling & Pick<FaultRun, 'run'>) | null> {
-    const runs = this.#runs;
-    const suspects = this.#suspectsIn(faultRun.run);
-    const leftIn = (run: ObservedRun) =>
+  /** Returns null if the program recovers, has finished its work, or passes its error on by ending. */
+  *#ruleAfterWait(faultRun: FaultRun): Runs<Checked | null> {
+    const isNew = ({ finding }: Symptom): boolean => this.#runs.isNew(faultRun, neverRecovered(finding));
+    const suspects = this.#suspectsIn(faultRun.run).filter(isNew);
+    const leftIn = (run: ObservedRun): readonly Symptom[] =>
       this.#symptomsIn(run).filter(({ id }) => suspects.some(each => each.id === id));
+    const { run, hasRecovered } = yield* this.#wait(faultRun, leftIn);
+    const lastedMs = stopMsOf(run) - run.beganAtMs;
+    const isDown = !hasRecovered && !hasFailed(run) && (run.end.how === 'ended' || !this.#runs.hasServer);
+    if (isDown && leftIn(run).some(({ lapse }) => lapse !== undefined))
+      yield* this.#runControl(faultRun, lastedMs);
+    const [symptom] = isDown ? leftIn(run) : [];
+    const ruling =
+      symptom === undefined
+        ? null
+        : ruleOnWait(new FailedRun(run, this.#runs.known({})), symptom, this.#usual);
+    if (ruling === null || !isProof(ruling))
+      for (const each of suspects)
+        this.#recoveryMs.set(causeIdOf(faultRun.run, each), faultRun.run.beganAtMs + lastedMs - each.sinceMs);
+    return ruling && { ...ruling, run };
+  }
+
+  /** Repeats the run, and lets the program run on until no symptom is left. */
+  *#wait(faultRun: FaultRun, leftIn: (run: ObservedRun) => readonly Symptom[]) {
     let hasRecovered = false;
     const until: RunOn['until'] = soFar => {
       hasRecovered ||= leftIn({ ...faultRun.run, ...soFar }).length === 0;
       return hasRecovered;
     };
-    const hasNoTimer = (run: ObservedRun): boolean =>
-      leftIn(run).every(each => timersAfter(run, each)?.length === 0);
     // Nothing can wake a process that has no timer, so a short wait is enough for it.
-    const hasTimer = suspects.some(each => (timersAfter(faultRun.run, each)?.length ?? 0) > 0);
-    let run = yield* runs.runOn(faultRun, faultRun.schedule, {
-      until,
-      forMs: hasTimer ? null : RECONNECT_MS,
-    });
-    if (!hasTimer && !hasRecovered && run.end.how === 'ended' && !hasNoTimer(run))
-      run = yield* runs.runOn(faultRun, faultRun.schedule, { until, forMs: null });
-    // A server that has exited has passed its error on.
-    const [exit] = run.end.how === 'ended' || runs.hasServer ? [] : this.#ruleOnExit(run);
-    if (exit !== undefined) return { ...exit, run };
-    const isSilent = ({ lapse, sinceMs }: Symptom): boolean =>
-      stopMsOf(run) - sinceMs > (lapse?.pauseMs ?? 0);
-    const left = run.end.how === 'ended' && !hasRecovered ? leftIn(run).filter(isSilent) : [];
-    const kept = left.some(({ lapse }) => lapse !== undefined) ? yield* this.#dutiesAfter(faultRun, run) : [];
-    const symptom = left.find(({ id, lapse }) => lapse === undefined || kept.includes(id));
-    const silentMs = ({ sinceMs }: Symptom): number => run.end.elapsedMs - (sinceMs - faultRun.run.beganAtMs);
-    const usual = [...runs.known(faultRun), ...(this.#control === undefined ? [] : [this.#control])];
-    const waitedMs = stopMsOf(run) - (symptom?.sinceMs ?? 0);
-    const backOff = backOffsIn(run, usual).find(({ ms }) => ms > waitedMs / 2);
-    if (symptom === undefined || backOff !== undefined)
-      for (const each of suspects) this.#recoveryMs.set(causeIdOf(faultRun.run, each), silentMs(each));
-    if (symptom === undefined) return null;
-    const text = `${symptom.finding.text}. try has waited for ${Math.floor(waitedMs / 1000)} s`;
-    const finding = { ...symptom.finding, text };
-    if (backOff === undefined) return { rule: 'never-recovered', finding, run };
-    const doubt = `the program has set a timer of ${Math.ceil(backOff.ms / 1000)} s, and may recover after it: raise the time limit`;
-    return { ...inconclusive(finding, 'time-limit', doubt), run };
+    const mayLackTimers = (symptom: Symptom): boolean =>
+      lastTimersOf(faultRun.run, symptom) !== undefined &&
+      (timersAfter(faultRun.run, symptom)?.length ?? 0) === 0;
+    if (leftIn(faultRun.run).every(mayLackTimers)) {
+      const run = yield* this.#runs.runOn(faultRun, faultRun.schedule, { until, forMs: RECONNECT_MS });
+      const lacksTimers = leftIn(run).every(symptom => timersAfter(run, symptom)?.length === 0);
+      if (hasRecovered || lacksTimers || run.end.how !== 'ended') return { run, hasRecovered };
+    }
+    const run = yield* this.#runs.runOn(faultRun, faultRun.schedule, { until, forMs: null });
+    return { run, hasRecovered };
   }
 
-  /** Returns the ids of the duties that the program still performs without faults, after as long a time as this run has had. */
-  *#dutiesAfter(faultRun: FaultRun, run: ObservedRun): Runs<readonly string[]> {
-    const lastedMs = stopMsOf(run) - run.beganAtMs;
-    const until: RunOn['until'] = ({ end }) => end.elapsedMs >= lastedMs;
-    if (this.#control === undefined || this.#control.end.elapsedMs + RECONNECT_MS < lastedMs)
-      this.#control = yield* this.#runs.runOn(faultRun, [], { until, forMs: lastedMs });
-    return this.#control.end.how === 'ended' ? dutiesOf([this.#control]).map(({ id }) => id) : [];
+  /** Lets the program run for this time without faults, unless it has done so already. */
+  *#runControl(origin: Origin, forMs: number): Runs<void> {
+    if (this.#control !== undefined && this.#control.end.elapsedMs + RECONNECT_MS >= forMs) return;
+    this.#control = yield* this.#runs.runOn(origin, [], {
+      until: ({ end }) => end.elapsedMs >= forMs,
+      forMs,
+    });
   }
 }
 

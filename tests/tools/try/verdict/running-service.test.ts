@@ -18,6 +18,8 @@ interface Setting {
   readonly faults?: readonly string[];
   /** `exited`: the program exits by itself after its usual time. */
   readonly how?: 'ended' | 'exited';
+  /** The program exits with status 0 after this time, if it still runs. */
+  readonly exitsAfterMs?: (hasFault: boolean) => number;
   /** What the hook sees at the end of a run. Default: there is no hook. */
   readonly timers?: (hasFault: boolean) => readonly Omit<NotedTimer, 'dueAtMs'>[];
 }
@@ -29,7 +31,7 @@ const LOADING = 'cause loading at next brpop';
 const ORIGIN = { process: '1', id: '1', after: [], joinsBatch: false };
 
 /** Returns the verdict with its findings, and the seconds of all runs after the first. */
-function judged(service: Service, { faults = [LOADING], how = 'ended', timers }: Setting = {}) {
+function judged(service: Service, { faults = [LOADING], how = 'ended', timers, exitsAfterMs }: Setting = {}) {
   const runFor = (lines: readonly string[], elapsedMs: number): ObservedRun => {
     const run = observe(() => [service(lines.length > 0, elapsedMs), { how, elapsedMs }], lines);
     if (timers === undefined) return run;
@@ -42,7 +44,9 @@ function judged(service: Service, { faults = [LOADING], how = 'ended', timers }:
   const execute = (lines: readonly string[], runOn?: RunOn): ObservedRun => {
     const limitMs = USUAL_MS + (runOn === undefined ? 0 : (runOn.forMs ?? LIMIT_MS));
     for (let ms = USUAL_MS; ; ms += 1000) {
-      const run = runFor(lines, Math.min(ms, limitMs));
+      const exitMs = exitsAfterMs?.(lines.length > 0) ?? NEVER;
+      const run = runFor(lines, Math.min(ms, limitMs, exitMs));
+      if (ms >= exitMs) return { ...run, end: { ...run.end, how: 'exited' } };
       if (ms >= limitMs || runOn?.until(run) === true) return run;
     }
   };
@@ -79,7 +83,7 @@ const worker =
   };
 
 test('a worker that stays silent for a whole time limit fails', () => {
-  assert.equal(judged(worker(NEVER)), { verdict: 'fail worker-stopped', seconds: [10, 10, 13, 130, 130] });
+  assert.equal(judged(worker(NEVER)), { verdict: 'fail worker-stopped', seconds: [10, 10, 130, 130] });
 });
 
 test('a worker without any timer needs no long wait', () => {
@@ -96,7 +100,7 @@ test('a worker that recovers within the run costs no further run', () => {
 test('a worker that backs off for longer than the run passes, and the judge waits for it only once', () => {
   assert.equal(judged(worker(60_000), { faults: [LOADING, LOADING] }), {
     verdict: 'pass',
-    seconds: [10, 10, 13, 63, 10],
+    seconds: [10, 10, 63, 10],
   });
 });
 
@@ -110,6 +114,13 @@ test('a back-off beyond the time limit is undecided if the hook sees its timer',
 test('a worker that has finished its work passes, also if it finishes only after the usual run', () => {
   assert.equal(judged(worker(NEVER, 5000)), { verdict: 'pass', seconds: [10] });
   assert.is(judged(worker(30_000, 20_000)).verdict, 'pass');
+});
+
+test('a service must not exit with status 0 after a fault, unless it exits without faults too', () => {
+  const afterFault = (hasFault: boolean): number => (hasFault ? 3000 : NEVER);
+  assert.is(judged(worker(NEVER), { exitsAfterMs: afterFault }).verdict, 'fail worker-stopped');
+  const atDeadline = (hasFault: boolean): number => (hasFault ? 32_000 : 20_000);
+  assert.is(judged(worker(30_000, 20_000), { exitsAfterMs: atDeadline }).verdict, 'pass');
 });
 
 test('a call that still waits at the end has not failed, also after a dropped command', () => {
