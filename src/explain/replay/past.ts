@@ -353,7 +353,7 @@ export class Past {
 
 function applyReport(node: PastNode, at: number, report: RaftReport): void {
   if (report.kind === 'granted' && !report.isPreVote) node.vote = report;
-  if (report.kind === 'became' && report.role === 'candidate')
+  if (report.kind === 'became' && (report.role === 'candidate' || report.role === 'leader'))
     node.vote = { term: report.term, candidate: at };
   if (report.kind === 'snapshot-accepted') Object.assign(node, { last: report.index, commit: report.index });
 }

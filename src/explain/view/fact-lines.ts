@@ -5,6 +5,7 @@
  */
 import type { Fact } from '../../cluster/common/reasons/fact.js';
 import { factText } from '../../cluster/common/reasons/step-text.js';
+import type { LoggedEvent } from '../../contract/status/event-detail.js';
 import type { ClusterEventKind } from '../../contract/status/status.js';
 
 const KINDS: Partial<Record<Fact['kind'], ClusterEventKind>> = {
@@ -19,6 +20,19 @@ const KINDS: Partial<Record<Fact['kind'], ClusterEventKind>> = {
   'learner-added': 'membership',
   promoted: 'membership',
 };
+
+const TOLD_AS_FACTS: ReadonlySet<string | undefined> = new Set([
+  'campaign',
+  'vote',
+  'leader',
+  'step-down',
+  'voters',
+  'snapshot-sent',
+  'snapshot-installed',
+]);
+
+/** Whether a fact says the same as this line of the event log. */
+export const isToldAsFact = ({ detail }: LoggedEvent): boolean => TOLD_AS_FACTS.has(detail?.code);
 
 /** @param voters number of voters in the cluster */
 export const factLine = (

@@ -8,6 +8,8 @@ import * as assert from 'uvu/assert';
 import { runOnCluster, type ScriptOutcome } from '../../../src/cluster/chaos/script/run-on-cluster.js';
 import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 import type { Cluster } from '../../../src/cluster/library/cluster.js';
+import { electionStages } from '../../../src/explain/view/election-stages.js';
+import { beginRecording, readRecording } from '../../../src/explain/view/record-election.js';
 import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
 import { hasProgram } from '../../helpers/serve.js';
@@ -66,6 +68,36 @@ run('a failover script passes on a Raft that neither logs its state nor forwards
       assert.is((await play(cluster, line)).verdict, 'UNDECIDED', line);
   }),
 );
+
+for (const [name, changes] of [
+  ['silent', [LOGS, PLAIN_LINES]],
+  ['logging', []],
+] as const) {
+  run(`the replay of a ${name} Raft has what its messages prove, and no count`, () =>
+    withNodes(writeRaft(folder, `replayed-${name}`, 'plain', changes), async cluster => {
+      const execute = (line: string) => cluster.execute(line);
+      await passes(cluster, `wait until leader ${WITHIN}`, 'put a 1');
+      const id = await beginRecording(execute, 'lesson');
+      const { status } = await passes(cluster, 'kill leader', `wait until leader ${WITHIN}`, 'put a 2');
+      const record = await readRecording(execute, id ?? 0);
+      const stages = record === null ? [] : electionStages(record);
+      const { leader, term } = status;
+      const story = [
+        `n${leader} starts term ${term}`,
+        `n\\d votes for n${leader} in term ${term}`,
+        `n${leader} leads in term ${term}`,
+        `n\\d follows n${leader}`,
+      ];
+      assert.match(stages.map(({ text }) => text).join('\n'), new RegExp(story.join('[^]*')));
+      assert.ok(stages.every(({ text }) => text.endsWith('(inferred)')));
+      assert.ok(
+        stages.every(({ parts }) =>
+          [...parts.values()].every(part => !('votes' in part) || part.votes === 0),
+        ),
+      );
+    }),
+  );
+}
 
 run('a first line that names a role, a node or a client waits for the election', async () => {
   const silent = writeRaft(folder, 'silent', 'plain');

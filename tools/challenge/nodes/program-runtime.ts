@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
 import { clientLimits } from '../../../src/cluster/common/threads/client-limits.js';
+import { MACHINE_TIME } from '../../../src/cluster/common/time/cluster-time.js';
 import { TraceFile } from '../../../src/cluster/common/trace-file.js';
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import type { NodeReport } from '../../../src/cluster/control/status/node-report.js';
@@ -30,6 +31,7 @@ import { MessageTypes } from './message-types.js';
 import { NodeLinKv } from './node-lin-kv.js';
 import { NodeNetwork } from './node-network.js';
 import type { OwnNodesSpec } from './own-nodes-spec.js';
+import { ProgramElections } from './program-elections.js';
 import { LogFile, ProgramNode } from './program-node.js';
 import { ProgramProcess } from './program-process.js';
 import { ScriptCalls } from './script-calls.js';
@@ -54,6 +56,7 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
   readonly language: MessageTypes;
   readonly network: NodeNetwork;
   readonly calls: ScriptCalls;
+  readonly elections: ProgramElections;
   readonly #spec: OwnNodesSpec;
   readonly #nodes: readonly ProgramNode[];
   readonly #directory: string;
@@ -91,6 +94,11 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
     this.#adapterRules = adapterRules;
     this.#directory = directory;
     this.#leaders = new LeaderReader(spec.nodes);
+    this.elections = new ProgramElections(this.#leaders, {
+      tap: this.router.tap,
+      status: () => this.status(),
+      timeouts: spec.config,
+    });
     this.#trace = spec.traceFile === null ? null : new NodeTrace(new TraceFile(spec.traceFile));
     this.#nodes = Array.from({ length: spec.nodes }, (_, node) => this.#createNode(node));
     this.network = new NodeNetwork({
@@ -144,6 +152,7 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
 
   protected override async closeNetwork(): Promise<void> {
     this.calls.close();
+    this.elections.end();
     await Promise.all(this.#nodes.map(node => node.close()));
     this.network.close();
     this.#trace?.close();
@@ -169,10 +178,15 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
     return this.#nodes.some(node => node.hasLoggedState);
   }
 
-  #readRoles(node: number, { dest: to, body }: Message): void {
+  #readRoles(node: number, { dest: to, body }: Message, atMs: number): void {
     const from = idOf(node);
-    if (to !== from && this.network.nodeIds.includes(to) && !this.#logsState())
-      this.#leaders.read({ from, to, kind: kindOf(body), body });
+    const receiver = this.network.nodeIds.indexOf(to);
+    // A replay needs the messages of a program that logs its state, too.
+    const isNeeded = !this.#logsState() || this.elections.isRecording || !this.#leaders.knowsRoles;
+    if (to === from || receiver < 0 || !isNeeded) return;
+    const message = { from, to, kind: kindOf(body), body };
+    this.#leaders.read(message);
+    this.elections.sent(node, receiver, message, atMs);
   }
 
   protected override linesOf(node: number): readonly string[] {
@@ -203,10 +217,11 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
       watchdog: this.watchdog,
       onOutput: line => {
         own.protocolErrors.lines++;
+        const atMs = MACHINE_TIME.sharedMs();
         const message = this.network.send(node, line);
         if (message === null) return;
         own.protocolErrors.see(message);
-        this.#readRoles(node, message);
+        this.#readRoles(node, message, atMs);
       },
       onLog: line => {
         const broken = this.#adapterRules?.observe(idOf(node), line) ?? null;
@@ -232,7 +247,9 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
   }
 
   protected override changed(node: number, { kind }: LifecycleEvent): void {
-    if (kind !== 'up' && kind !== 'paused' && kind !== 'resumed') this.#trace?.ended(node);
+    if (kind === 'up' || kind === 'paused' || kind === 'resumed') return;
+    this.#trace?.ended(node);
+    this.elections.nodeEnded(node);
   }
 }
 

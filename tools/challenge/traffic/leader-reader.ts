@@ -6,8 +6,10 @@
  *
  * @module
  */
+
+import type { Meaning } from '../../../src/cluster/runtime/follow/election-recorder.js';
 import type { InferredState } from '../../../src/contract/status/status.js';
-import { flatFieldsOf, termOf } from './fields.js';
+import { agrees, answerFieldOf, flatFieldsOf, termOf } from './fields.js';
 import { type Election, FirstElection, MAX_KINDS, NAMES_VOTE, type SentMessage } from './first-election.js';
 import { carries, isReplyKind, type PeerMessage, receiversOf } from './traffic.js';
 
@@ -26,6 +28,8 @@ export class LeaderReader {
   /** The nodes whose last request was a pre-vote. */
   readonly #preCandidates = new Set<string>();
   #lateRequests = 0;
+  /** The kind of the reply to a vote request. Null if it is unknown, or if a pre-vote gets the same kind. */
+  #answerKind: string | null = null;
 
   constructor(nodes: number) {
     this.#majority = Math.floor(nodes / 2) + 1;
@@ -72,6 +76,18 @@ export class LeaderReader {
     return sent.some(({ from }) => from === leader) ? leader : replicatorOf(sent, value);
   }
 
+  /** Returns what a message does in an election; null if it does nothing, or if that is unknown. */
+  meaningOf(message: SentMessage): Meaning | null {
+    const { kind, body } = message;
+    const term = this.#protocol === null ? null : this.#terms.of(message);
+    if (term === null) return null;
+    if (kind === this.#protocol?.voteKind) return { purpose: 'vote-request', term };
+    if (this.#leaderKinds.has(kind)) return { purpose: 'announcement', term };
+    const fields = flatFieldsOf(body);
+    const answer = kind === this.#answerKind ? answerFieldOf(fields) : null;
+    return answer === null ? null : { purpose: agrees(fields, answer) ? 'yes' : 'no', term };
+  }
+
   /** Call this when a new process of the node starts. */
   started(node: string): void {
     this.#states.delete(node);
@@ -84,6 +100,7 @@ export class LeaderReader {
       const election = this.#firstElection.read(message);
       if (election === null) return;
       this.#protocol = election;
+      this.#answerKind = election.messages[1]?.kind ?? null;
       this.#terms = new TermField(election.termFields, message.from);
       this.#leaderKinds.add(message.kind);
       for (const earlier of election.messages) this.read(earlier);
@@ -126,6 +143,7 @@ export class LeaderReader {
     const voteKind = this.#protocol?.preVoteKind ?? null;
     this.#lateRequests = 0;
     this.#leaderKinds.add(kind);
+    this.#answerKind = null;
     this.#protocol = voteKind === null ? null : { voteKind, preVoteKind: null };
     if (voteKind !== null) return;
     this.#firstElection.reject(kind);
@@ -138,7 +156,10 @@ export class LeaderReader {
     const { from, to, kind } = message;
     const [own, other] = [this.#states.get(from), this.#states.get(to)];
     // The reply to a pre-vote may repeat a term that has not begun.
-    if (this.#preCandidates.has(to)) return;
+    if (this.#preCandidates.has(to)) {
+      if (kind === this.#answerKind) this.#answerKind = null;
+      return;
+    }
     const term = this.#terms.of(message);
     if (other?.role === 'leader' && (term ?? other.term) === other.term)
       this.#take(from, 'follower', other.term);

@@ -6,12 +6,14 @@
 
 import { undoLines } from '../../../src/cluster/common/actions/undo.js';
 import { commandText } from '../../../src/cluster/common/events/event-text.js';
+import { voteCount } from '../../../src/cluster/common/history/history.js';
 import type { LoggedEvent } from '../../../src/contract/status/event-detail.js';
 import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/status.js';
 import { faultOf } from '../../../src/explain/page/recorder/recorder.js';
 import type { RoleChange } from '../../../src/explain/page/recording/recording.js';
 import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.js';
 import { replyOnScreen } from '../../../src/explain/texts/reply-on-screen.js';
+import { factLine, isAboutPreVote, isToldAsFact } from '../../../src/explain/view/fact-lines.js';
 import type { Violation } from '../../../src/harness/check.js';
 import type { EntryId } from '../../../src/sim/checks/violation.js';
 import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.js';
@@ -34,7 +36,7 @@ import type { Exclusion } from './verdict/live-checker.js';
 export interface LiveNode extends NodeView {
   /** Remaining share (0–1) of the time until the node starts an election. Null if the node is the leader or is down. */
   readonly timeoutLeft: number | null;
-  readonly votes: readonly number[];
+  readonly voteCount: number;
   /** The members that count for a majority, as far as this node knows. */
   readonly voters: readonly number[];
   /** Index of the last entry that the node's snapshot covers, or 0. */
@@ -124,15 +126,7 @@ export interface LabView {
 
 type Known = Pick<
   RaftStatus,
-  | 'term'
-  | 'vote'
-  | 'firstIndex'
-  | 'lastIndex'
-  | 'commit'
-  | 'tailTerms'
-  | 'votesGranted'
-  | 'voters'
-  | 'snapshotIndex'
+  'term' | 'vote' | 'firstIndex' | 'lastIndex' | 'commit' | 'tailTerms' | 'voters' | 'snapshotIndex'
 >;
 
 const NOTHING: Known = {
@@ -142,7 +136,6 @@ const NOTHING: Known = {
   lastIndex: 0,
   commit: 0,
   tailTerms: [],
-  votesGranted: [],
   voters: [],
   snapshotIndex: 0,
 };
@@ -164,6 +157,7 @@ export class Projector {
   readonly #isScene: boolean;
   #lastFlight = 0;
   #lastLine = 0;
+  #factsListed = 0;
   #exclusionsListed = 0;
   #remarksListed = 0;
   #changesShown = 0;
@@ -279,10 +273,7 @@ export class Projector {
       timer: timeoutLeft === null ? null : Math.ceil(timeoutLeft * TIMER_STEPS),
       shape,
       timeoutLeft,
-      votes:
-        raft?.role === 'candidate' || raft?.role === 'pre-candidate'
-          ? [...new Set([index, ...raft.votesGranted])]
-          : [],
+      voteCount: voteCount(index, raft?.votesGranted ?? []),
       voters: known.voters,
       snapshot: known.snapshotIndex,
       trouble: this.#troubleOf(index),
@@ -348,15 +339,24 @@ export class Projector {
       this.#isScene && detail?.code === 'command' && detail.source === 'script';
     const events = withFaultsFirst(newest)
       // The picture shows each lost message.
-      .filter(event => !isStaging(event) && event.detail?.code !== 'message-lost')
+      .filter(event => !isStaging(event) && event.detail?.code !== 'message-lost' && !isToldAsFact(event))
       .flatMap(event => lineOf(event, event.atMs - startedAtMs) ?? []);
+    const facts = this.#session.factLog
+      .since(this.#factsListed)
+      .filter(({ fact }) => !this.#isScene || !isAboutPreVote(fact))
+      .map(({ atMs, fact, voters }) => ({ atMs, node: null, ...factLine(fact, voters) }));
+    this.#factsListed = this.#session.factLog.count;
     const exclusions = this.#session.exclusions.slice(this.#exclusionsListed);
     this.#exclusionsListed += exclusions.length;
     const remarks = this.#session.remarks.slice(this.#remarksListed);
     this.#remarksListed += remarks.length;
-    return [...events, ...exclusions.map(exclusionLine), ...remarks.map(remarkLine), ...this.#replies()].sort(
-      (one, other) => one.atMs - other.atMs,
-    );
+    return [
+      ...events,
+      ...facts,
+      ...exclusions.map(exclusionLine),
+      ...remarks.map(remarkLine),
+      ...this.#replies(),
+    ].sort((one, other) => one.atMs - other.atMs);
   }
 
   #replies(): readonly Line[] {

@@ -28,6 +28,7 @@ import { watchLogDamage } from './damage/log-damage.js';
 import { labControl } from './lab-control.js';
 import { CallLog } from './logs/call-log.js';
 import { EntryLog, type ResentWrite } from './logs/entry-log.js';
+import { FactLog } from './logs/fact-log.js';
 import { FlightLog } from './logs/flight-log.js';
 import { LaneLog } from './logs/lane-log.js';
 import { LoadLog } from './logs/load-log.js';
@@ -70,6 +71,7 @@ export class LabSession {
   readonly calls: CallLog;
   readonly load: LoadLog;
   readonly lanes = new LaneLog();
+  readonly factLog = new FactLog();
   readonly entries: EntryLog;
   readonly remarks: Remark[] = [];
   /** The state of each node when it last went down. */
@@ -127,6 +129,7 @@ export class LabSession {
         this.#observe(index, event);
         options.onTrace?.(index, event);
       },
+      reported: ({ index }, report) => this.factLog.add(this.nowMs, index, report),
       ending: ({ index, life, running }) => {
         if (running !== null) this.lastStates.set(index, running.status().raft);
         if (life !== 'removed') this.#kills += 1;

@@ -75,7 +75,7 @@ export interface RecordedElection {
   readonly hasLeader: boolean;
   /** Whether nothing more will be recorded. */
   readonly isOver: boolean;
-  /** Set if the nodes run a program that logs no state, so that all roles come from its messages. */
+  /** Set if the nodes run another program. All roles then come from its messages. */
   readonly isInferred?: true;
 }
 

@@ -135,7 +135,15 @@ export class History {
   #became(node: number, { role, term, leader }: ReportOf<'became'>): readonly Fact[] {
     const before = this.#known(node);
     const isSame = role === before.role && term === before.term;
-    this.#set(node, { role, term, leader, votes: [], reason: null, told: isSame ? before.told : [] });
+    this.#set(node, {
+      isUp: true,
+      role,
+      term,
+      leader,
+      votes: [],
+      reason: null,
+      told: isSame ? before.told : [],
+    });
     const nodes = [node];
     switch (role) {
       case 'pre-candidate':

@@ -84,6 +84,10 @@ export class ElectionRecorder {
     this.#parts = parts;
   }
 
+  get isRecording(): boolean {
+    return this.#stopListening !== null;
+  }
+
   /** Call this for each report of a node, also while nothing is recorded. */
   report(node: number, report: RaftReport, atMs: number): void {
     this.#hasCandidate ||= report.kind === 'became' && report.role === 'candidate';
@@ -121,8 +125,7 @@ export class ElectionRecorder {
   /** Returns what the newest recording has so far. */
   read(): RecordedElection {
     this.#addUntil(Number.POSITIVE_INFINITY);
-    const status = this.#parts.status();
-    const { voters, quorum, leader } = majorityOf(status);
+    const { voters, quorum, leader } = majorityOf(this.#parts.status());
     const episodes = this.#episodes.list(campaign => this.#kind === 'lesson' && isFiltered(campaign));
     return {
       id: this.#id,
@@ -131,7 +134,6 @@ export class ElectionRecorder {
       episodes: (this.#kind === 'lesson' ? episodes : ofElection(episodes)).slice(-MAX_EPISODES),
       hasLeader: leader !== null,
       isOver: this.#stopListening === null,
-      ...(status.leaderSource !== undefined && { isInferred: true }),
     };
   }
 

@@ -54,6 +54,10 @@ export interface View {
 
 export const isUp = ({ role }: NodeView): boolean => !['removed', 'down', 'faulty'].includes(role);
 
+/** Returns the label of a candidate's votes; empty if they are unknown. */
+export const votesText = (role: PageRole, count: number, quorum: number): string =>
+  count === 0 ? '' : `${count} of ${quorum} ${role === 'candidate' ? 'votes' : 'pre-votes'}`;
+
 export function viewOf(recording: Recording, table: ReadonlyMap<number, number>, atMs: number): View {
   const read = (node: number, field: Field): number => table.get(cellOf(node, field)) ?? 0;
   const nodes = Array.from({ length: recording.nodes }, (_, node): NodeView => {

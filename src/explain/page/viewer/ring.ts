@@ -6,7 +6,7 @@
 
 import type { Arrow } from '../recording/arrows.js';
 import { namesOf, partsOf } from '../recording/split.js';
-import type { LinkView, View } from '../recording/view.js';
+import { type LinkView, type View, votesText } from '../recording/view.js';
 import { ClusterPicture } from './cluster.js';
 import { svg } from './elements.js';
 import { type Box, between, type Way, wayOf } from './geometry.js';
@@ -120,12 +120,8 @@ function labelElements(view: View, arrows: readonly PlacedArrow[], layout: Layou
     view.nodes.map(({ node }) => node),
   );
   for (const { node, role, voteCount = 0 } of view.nodes) {
-    if (role === 'learner') labels.addToNode(node, 'learner');
-    if (voteCount > 0)
-      labels.addToNode(
-        node,
-        `${voteCount} of ${view.quorum} ${role === 'candidate' ? 'votes' : 'pre-votes'}`,
-      );
+    const text = role === 'learner' ? role : votesText(role, voteCount, view.quorum);
+    if (text !== '') labels.addToNode(node, text);
   }
   for (const { from, way, isLost, end, label } of arrows.length > MAX_LABELS ? [] : arrows)
     labels.addToMessage(from, isLost ? [way[0], between(way, end)] : way, label);

@@ -33,6 +33,7 @@ export function textOfMessage(flight: LoggedFlight, view: LiveView): MessageText
     case 'RequestVote':
       return text('vote', 'vote?');
     case 'PreVoteReply':
+      return text('other', fields.reject === true ? 'I would not' : 'I would');
     case 'RequestVoteReply':
       return fields.reject === true ? text('no', 'no') : text('yes', 'yes');
     case 'AppendEntries':

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { partsOf } from '../../../../src/explain/page/recording/split.js';
+import { votesText } from '../../../../src/explain/page/recording/view.js';
 import { type ClusterEvents, ClusterPicture } from '../../../../src/explain/page/viewer/cluster.js';
 import { islandShades } from '../../../../src/explain/page/viewer/islands.js';
 import { type Layout, ringLayout } from '../../../../src/explain/page/viewer/layout.js';
@@ -28,13 +30,13 @@ function layoutOf(places: number): Layout {
 }
 
 /** Returns the lines beside a node: its votes, its value, its faults. */
-function belowOf({ role, votes, voters, value, trouble }: LiveNode, { key }: LiveView): readonly string[] {
-  const asks = role === 'candidate' || role === 'pre-candidate';
+function belowOf(
+  { role, voteCount, voters, value, trouble }: LiveNode,
+  { key }: LiveView,
+): readonly string[] {
   const data = key === null || value === null ? '' : `${key.slice(0, 12)} = ${value}`;
-  const missing = Math.max(1, Math.floor(voters.length / 2) + 1 - votes.length);
-  return [asks ? `needs ${missing} ${missing === 1 ? 'vote' : 'votes'}` : data, trouble].filter(
-    line => line !== '',
-  );
+  const votes = votesText(role, voteCount, Math.floor(voters.length / 2) + 1);
+  return [votes || data, trouble].filter(line => line !== '');
 }
 
 function descriptionOf(view: LiveView): string {
