@@ -205,7 +205,7 @@ test('a refused vote is shown with its reason, and the other failed rounds are c
       await cluster.execute(line);
     screen.press('K');
     const { frames, record } = await watched(screen);
-    const refusal = `n${ahead} refuses to vote for n${behind}, because its own log is more up to date`;
+    const refusal = `n${ahead} would not vote for n${behind}, because its own log is more up to date`;
     assert.match(storyOf(frames), new RegExp(`${refusal}[\\s\\S]*\\d+ other rounds have failed`));
     assert.not.ok(record.episodes.some(isWon));
   }));

@@ -24,7 +24,7 @@ const EVIDENCE: readonly (readonly [RegExp, string])[] = [
     String.raw`(?=[\s\S]*◐ $1 candidate)(?=[\s\S]*3 votes, needs 3)[\s\S]*voted for $1`,
   ],
   [/are split/g, String.raw`(?=[\s\S]*◐[\s\S]*◐)[\s\S]*vote, needs 3[\s\S]*refuses? to vote`],
-  [/refuse to vote for (n\d)/g, 'refused $1'],
+  [/(?:refuse to|would not) vote for (n\d)/g, 'refused $1'],
   [/(\d+ entries)/g, '$1'],
   [/(?<!ends? at )entr(?:y|ies from) (\d+)/g, 'entry $1 of n'],
   [/not committed/g, String.raw`committed (?:up to )?\d`],

@@ -131,7 +131,7 @@ export class Lesson {
 
   async #record(): Promise<void> {
     const isRecorded = this.isGuided && !this.#isOver;
-    this.#recording = isRecorded ? await beginRecording(this.#execute) : null;
+    this.#recording = isRecorded ? await beginRecording(this.#execute, 'lesson') : null;
   }
 
   async #replay(): Promise<void> {

@@ -122,7 +122,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
   }
   const steps: ScriptStep[] = [];
   const lateReplies: ScriptReply[] = [];
-  const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.text);
+  const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.script);
   const startedMs = monotonicMs();
   const observer =
     keeps === 'report'

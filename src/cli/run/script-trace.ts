@@ -7,6 +7,7 @@
 import { plainCount } from '../../base/text/count.js';
 import { commentsOf } from '../../cluster/chaos/script/comments.js';
 import type { ScriptContext, ScriptReport } from '../../cluster/chaos/script/run-script.js';
+import { isLesson, type Script } from '../../cluster/chaos/script/script.js';
 import { TraceFile } from '../../cluster/common/trace-file.js';
 
 /** Node number of lines that do not belong to a single node. */
@@ -14,6 +15,7 @@ const CLUSTER = -1;
 
 export class ScriptTrace {
   readonly #file: TraceFile;
+  readonly #isLesson: boolean;
   #conclusion = '';
   readonly listeners: Pick<ScriptContext, 'onCaption' | 'onConclusion'> = {
     onCaption: text => this.#caption(text),
@@ -22,9 +24,10 @@ export class ScriptTrace {
     },
   };
 
-  constructor(path: string, script: string) {
+  constructor(path: string, script: Script) {
+    this.#isLesson = isLesson(script.statements);
     this.#file = new TraceFile(path);
-    const { head } = commentsOf(script);
+    const { head } = commentsOf(script.source);
     if (head !== '') this.#file.add(CLUSTER, { ev: 'caption', text: head, isIntroduction: true });
   }
 
@@ -38,7 +41,7 @@ export class ScriptTrace {
 
   #caption(text: string): void {
     if (text === '') return;
-    this.#file.add(CLUSTER, { ev: 'caption', text });
+    this.#file.add(CLUSTER, { ev: 'caption', text, ...(this.#isLesson && { isLesson: true }) });
     this.#file.flush();
   }
 }

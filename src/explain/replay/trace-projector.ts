@@ -11,7 +11,7 @@ import type { Fact } from '../../cluster/common/reasons/fact.js';
 import { longestDelayMs } from '../../contract/link-faults.js';
 import { PlaybackRecorder } from '../page/recorder/recorder.js';
 import type { FlightMessage, Note, Verdict } from '../page/recording/recording.js';
-import { factLine, isAboutPreVote } from '../view/fact-lines.js';
+import { factLine, isAboutPreVote, isToldAsFact } from '../view/fact-lines.js';
 import { messagePoints, numberOf } from '../view/messages.js';
 import { describeEvent } from './describe-event.js';
 import { Past } from './past.js';
@@ -20,8 +20,6 @@ import type { TracedEvent, TracedMessage, TraceKind } from './trace-events.js';
 /** Changes of the logs, and equal facts, within this time are shown in one moment. */
 const TOGETHER_MS = 30;
 const LOG_KINDS: ReadonlySet<TraceKind> = new Set(['append', 'commit', 'apply']);
-/** Events that the facts of the history tell. */
-const TOLD_AS_FACTS: ReadonlySet<string> = new Set(['election', 'vote', 'leader', 'step-down']);
 const MAX_NODES = 255;
 
 /** Other silent changes are shown together with the next event, such as a new term with the vote in it. */
@@ -143,19 +141,19 @@ export class TraceProjector {
     const { kind } = event;
     this.#hasLog ||= kind === 'told';
     const reported = describeEvent(event);
-    if (reported === null || TOLD_AS_FACTS.has(reported.kind)) return null;
+    if (reported === null || isToldAsFact(reported)) return null;
     // The nodes' own events have the exact time of a start or a snapshot.
     if (kind === 'told' && ['restart', 'snapshot'].includes(reported.kind)) return null;
     const { node, text, detail } = reported;
     // Every node stops at the end of the program, so these lines are left out.
     if (detail?.code === 'stopped') return null;
-    if (this.#past.reports(event.node) && (kind === 'install' || detail?.code === 'voters')) return null;
+    if (this.#past.reports(event.node) && kind === 'install') return null;
     // The event log contains the reason for the crash.
     if (kind === 'crash' && this.#hasLog) return null;
     if (detail?.code !== 'command') return [reported.kind, node ?? -1, text];
     // A scene of the tour tells neither how it is prepared, nor what it waits for.
     if (this.#isInTour && ['wait-until', 'expect', 'filter'].includes(detail.action)) return null;
-    const isIdle = ['wait-until', 'wait', 'let'].includes(detail.action) && detail.failure === null;
+    const isIdle = ['wait-until', 'let', 'seed'].includes(detail.action) && detail.failure === null;
     return [isIdle ? 'wait' : reported.kind, -1, commandText(detail)];
   }
 

@@ -19,6 +19,7 @@ const KINDS: Partial<Record<Fact['kind'], ClusterEventKind>> = {
   'snapshot-accepted': 'snapshot',
   'learner-added': 'membership',
   promoted: 'membership',
+  demoted: 'membership',
 };
 
 const TOLD_AS_FACTS: ReadonlySet<string | undefined> = new Set([

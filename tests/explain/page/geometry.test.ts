@@ -59,8 +59,8 @@ const WALK = `(() => {
     }
     const isWide = innerWidth > 860;
     const player = box(all(isWide ? '.time' : '.controls')[0]);
-    for (const part of all(isWide ? '#ring svg, #links, #calls, #logs table, #story' : '#ring svg, #links'))
-      if (box(part).bottom > player.top) problems.add('the player covers ' + (part.id || part.tagName));
+    for (const part of all(isWide ? '#ring svg, #links, #calls, #logs table, #story' : '#ring svg, #links, .words'))
+      if (overlap(box(part), player)) problems.add('the player covers ' + (part.id || part.tagName));
     if (player.bottom > innerHeight + 1) problems.add('the player is off the screen');
     if (document.documentElement.scrollWidth > innerWidth) problems.add('the page is too wide');
     const nodesIn = island => discs.filter(disc => overlap(box(disc), box(island))).map(disc => disc.parentNode.dataset.node);

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ScriptTrace } from '../../../src/cli/run/script-trace.js';
 import { runScript } from '../../../src/cluster/chaos/script/run-script.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
+import { parseScript, parseScript } from '../../../src/cluster/chaos/script/script.js';
 import { PERFECT_LINK } from '../../../src/contract/link-faults.js';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
 import { arrowsOf } from '../../../src/explain/page/recording/arrows.js';
@@ -207,7 +207,7 @@ test('the introduction stands apart, a conclusion ends the film, and what only p
   const path = join(folder, 'said.jsonl');
   rmSync(path, { force: true });
   writeFileSync(path, FIGURE_8.split('\n').slice(0, 20).join('\n').concat('\n'));
-  const trace = new ScriptTrace(path, script);
+  const trace = new ScriptTrace(path, parseScript(script));
   await runScript(parseScript(script), {
     execute: async () => ({ kind: 'done', text: '' }),
     sleep: async () => {},

@@ -324,7 +324,7 @@ test('messages that links go on losing are counted in one line, with the time an
   ]);
   assert.equal(
     events.lines.map(({ text }) => text),
-    ['loses messages to n0; 7 lost in the cluster', 'killed', 'a filter drops its PreVote to n3'],
+    ['loses messages to n0; 7 lost in the cluster', 'killed', 'loses its PreVote to n3 in a filter'],
   );
   assert.is(events.lines[0]?.atMs, NOW_MS - 5 * 730);
 });

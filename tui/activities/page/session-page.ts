@@ -50,6 +50,7 @@ export function pageOfSession(seen: readonly ClusterView[], state: State): strin
     if (tour === null && (lesson?.caption ?? '') !== caption)
       texts.push(['caption', -1, lesson?.caption ?? '']);
     caption = lesson?.caption ?? '';
+    if (lesson?.isGuided === true) recorder.stepByCaption();
     const notes = [
       ...texts.filter(isCaption),
       ...causesFirst(timed),

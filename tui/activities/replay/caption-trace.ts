@@ -27,7 +27,7 @@ export class CaptionTrace {
     const text = lesson === null ? '' : lesson.caption || lesson.introduction;
     if (text === this.#lessonText) return;
     this.#lessonText = text;
-    this.#add(lesson?.caption === '' ? { text, isIntroduction: true } : { text });
+    this.#add(lesson?.caption === '' ? { text, isIntroduction: true } : { text, isLesson: lesson?.isGuided });
   }
 
   /** The file is opened with the first caption, because the cluster must create it first, with the right permissions. */

@@ -7,7 +7,7 @@ import type { CommandResult } from '../../control/handle.js';
 import { type PlainAction, withoutTry } from '../language/command-table.js';
 import { print } from '../language/print.js';
 import { commentsOf } from './comments.js';
-import { type CommandStatement, commandsIn, type Script, type Statement } from './script.js';
+import { type CommandStatement, commandsIn, isLesson, type Script, type Statement } from './script.js';
 import { untilAbort } from './until-abort.js';
 
 export interface ScriptContext {
@@ -98,8 +98,8 @@ class ScriptRun {
 
   constructor({ source, statements }: Script, context: ScriptContext) {
     this.#context = context;
-    const hasSay = commandsIn(statements).some(({ action }) => withoutTry(action).kind === 'say');
-    this.#captions = hasSay || context.onCaption === undefined ? null : commentsOf(source).byLine;
+    this.#captions =
+      isLesson(statements) || context.onCaption === undefined ? null : commentsOf(source).byLine;
     this.#startedAt = context.now();
   }
 

@@ -10,7 +10,7 @@ import { addSecretOfLogin } from '../../../base/text/secrets.js';
 import { isRedisCommand } from '../../control/clients/redis-commands.js';
 import { ArgumentReader, type ParseContext, printDuration } from '../language/argument-reader.js';
 import type { Action } from '../language/command-table.js';
-import { effectiveAction, isCommandName } from '../language/command-table.js';
+import { effectiveAction, isCommandName, withoutTry } from '../language/command-table.js';
 import { parseTokens, wordsOf } from '../language/parse.js';
 import { remarkOn, remarkOnNames } from '../language/remark.js';
 import type { NodePick } from '../language/selector.js';
@@ -96,6 +96,10 @@ export const hasCommands = ({ statements }: Script): boolean =>
 /** Returns the commands in the order of the file, also those in a `repeat`. */
 export const commandsIn = (statements: readonly Statement[]): readonly CommandStatement[] =>
   statements.flatMap(statement => (statement.kind === 'repeat' ? commandsIn(statement.body) : [statement]));
+
+/** A lesson is a script with `say`. */
+export const isLesson = (statements: readonly Statement[]): boolean =>
+  commandsIn(statements).some(({ action }) => withoutTry(action).kind === 'say');
 
 /** The statements parsed so far of the script itself, or of the body of a `repeat`. */
 interface Block {

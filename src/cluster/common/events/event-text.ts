@@ -33,7 +33,7 @@ export const commandText = ({ isTry, line, failure }: CommandDetail): string =>
   shortened(`${isTry ? 'try ' : ''}${line}${failure === null ? '' : ` — ${failure}`}`);
 
 const listed = (label: string, nodes: readonly number[]): string =>
-  nodes.length === 0 ? '' : `${label} ${nodes.map(node => `n${node}`).join(' ')}`;
+  nodes.length === 0 ? '' : `, ${label} ${nodes.join(' ')}`;
 
 const message = (detail: { readonly message: string }): string => detail.message;
 
@@ -71,7 +71,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   voters: [
     'membership',
     ({ voters, outgoing, learners }) =>
-      `${listed('has the voters', voters)}${listed(', instead of', outgoing)}${listed(', and the learners', learners)}`,
+      `voters ${voters.join(' ')}${listed('before', outgoing)}${listed('learners', learners)}`,
   ],
   'data-damaged': [
     'alarm',
@@ -194,7 +194,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
 
   'log-loaded': ['restart', ({ term, index }) => `started in term ${term}, log up to ${index}`],
   'log-truncated': ['fault', ({ index }) => `deletes entries from ${index} on: they are not the leader’s`],
-  'log-compacted': ['snapshot', ({ index }) => `snapshot at ${index}`],
+  'log-compacted': ['snapshot', ({ index }) => `saves its data up to entry ${index} in a snapshot`],
   'log-replaced': ['snapshot', ({ index }) => `takes over a snapshot at ${index}`],
   'tour-caption': ['command', message],
   verdict: ['alarm', message],

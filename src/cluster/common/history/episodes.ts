@@ -50,6 +50,7 @@ const MOMENTS: ReadonlySet<Fact['kind']> = new Set([
   'snapshot-accepted',
   'learner-added',
   'promoted',
+  'demoted',
 ]);
 
 const newBallot = (): Ballot => ({ requests: [], answers: [], refusals: [], votes: [], voters: [] });

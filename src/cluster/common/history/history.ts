@@ -158,10 +158,12 @@ export class History {
       case 'leader':
         return [{ kind: 'leads', nodes, votes: before.votes, term }, ...this.#adopt(before.members)];
       case 'follower': {
-        const ends = before.reason === null ? [] : [before.reason];
+        // A pre-candidate that learns of an election has nothing to give up.
+        const isOvertaken = before.role === 'pre-candidate' && before.reason?.kind === 'withdrew';
+        const ends = before.reason === null || isOvertaken ? [] : [before.reason];
         if (leader !== null && (leader !== before.leader || !isSame))
           return [...ends, { kind: 'follows', nodes, leader, term }];
-        return ends.length > 0 || before.role === role ? ends : [{ kind: 'gave-up', node, term }];
+        return before.reason !== null || before.role === role ? ends : [{ kind: 'gave-up', node, term }];
       }
     }
   }
@@ -184,13 +186,16 @@ export class History {
     if (members === null || members.voters.length === 0) return [];
     const before = this.#members ?? members;
     this.#members = members;
-    const added = members.learners.filter(node => !before.learners.includes(node));
+    // A voter that leaves the cluster becomes a learner first.
+    const demoted = before.voters.filter(node => !members.voters.includes(node));
+    const added = members.learners.filter(node => !before.learners.includes(node) && !demoted.includes(node));
     const promoted = before.learners.filter(
       node => members.voters.includes(node) && !members.learners.includes(node),
     );
     const facts = [
       { kind: 'learner-added', nodes: added },
       { kind: 'promoted', nodes: promoted },
+      { kind: 'demoted', nodes: demoted },
     ] as const;
     return facts.filter(({ nodes }) => nodes.length > 0);
   }

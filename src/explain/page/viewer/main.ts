@@ -96,6 +96,7 @@ const texts = recording.stepsByCaption
   : [];
 const speed = byId('speed') as HTMLSelectElement;
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
+const oneColumn = matchMedia('(max-width: 860px)');
 let shownAt = -1;
 
 function show(at: number, isPlaying: boolean): void {
@@ -226,6 +227,9 @@ if (logLines.length > 0) byId('lines').append(lines.element);
 speed.addEventListener('change', () => {
   player.speed = Number(speed.value);
 });
+// On a phone, the header may leave no room for the picture and its caption.
+for (const id of ['back', 'play', 'on'])
+  click(id, () => oneColumn.matches && byId('player').scrollIntoView());
 click('begin', () => player.goTo(0));
 click('back', goBack);
 click('play', () => player.toggle());
