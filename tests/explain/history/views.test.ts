@@ -54,6 +54,7 @@ async function run(file: ScriptFile, seed: number): Promise<Run> {
   const truth = new Truth();
   const records: Recorded[] = [];
   await withSimulatedCluster({ plan: scriptPlan(file, seed), traceFile }, async ({ handle, machine }) => {
+    machine.listen({ created: (_, driver) => truth.look(driver.inspect().raft.inspect()) });
     const recorder = machine.runtime.narrator?.elections;
     let fromMs = nowMs();
     recorder?.begin('lesson');
@@ -178,7 +179,7 @@ function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
       }
     }
     const campaigns = record.episodes.flatMap(episode => (episode.kind === 'round' ? episode.campaigns : []));
-    for (const { candidate, term, preVote, vote } of campaigns) {
+    for (const { candidate, term, preVote, vote, hasWon } of campaigns) {
       for (const ballot of [preVote, vote].filter(({ requests }) => requests.length > 0)) {
         const own = rounds.filter(
           round =>
@@ -186,7 +187,7 @@ function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
         );
         // The last round may go on after the record.
         const isOpen = own.at(-1) === rounds.findLast(round => round.candidate === candidate);
-        if (isOpen && own.length === 1 && own[0]?.hasWon === false) continue;
+        if (isOpen && own.length === 1 && !hasWon) continue;
         const lost = ballot.requests.filter(({ fate }) => fate === 'lost').map(({ to }) => to);
         const isIt = ({ votes, reached }: (typeof own)[number]): boolean =>
           votes === voteCount(candidate, ballot.votes) &&

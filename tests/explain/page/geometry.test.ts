@@ -193,6 +193,53 @@ if (!hasBrowser()) {
     await page.close();
   });
 
+  test('a lesson goes from caption to caption, draws compaction, and its address finds each step', async () => {
+    const script =
+      'nodes 3\nconfig snapshot_entries 10\nkill follower\nsay "One."\nrepeat 20\nincr a\nend\nwait 200ms\nsay "Two."\nsay "Three."\n';
+    const file = pageOfScript(script);
+    const page = await open(file, PHONE);
+    const packed = page.locator('#logs .packed');
+    assert.equal([await page.textContent('#caption'), await packed.count()], ['One.', 0]);
+    await page.click('#on');
+    assert.is(await page.textContent('#caption'), 'Two.');
+    assert.ok((await packed.count()) > 0);
+    await page.reload();
+    assert.is(await page.textContent('#caption'), 'Two.');
+    await page.close();
+  });
+
+  test('a repeated run follows the first one, and the keys of the list go on from the current step', async () => {
+    const [script, trace, html] = [
+      join(folder, 'twice.chaos'),
+      join(folder, 'twice.jsonl'),
+      join(folder, 'twice.html'),
+    ];
+    writeFileSync(script, 'nodes 3\nfilter 0 1 PreVote\ntransfer follower\nexpect leader\n');
+    for (const seed of ['1', '2'])
+      execFileSync(process.execPath, [
+        RAFTKV,
+        'run',
+        script,
+        '--simulated',
+        '--seed',
+        seed,
+        '--trace',
+        trace,
+      ]);
+    writeFileSync(html, (await pageOfTrace(trace, 'Twice', 'a test')).html);
+    const page = await open(html);
+    const run = 'leads in term 1.*filter 0 1 PreVote.*transfer follower.*leads in term 2';
+    assert.match((await page.textContent('#story')) ?? '', new RegExp(`${run}.*Another run begins.*${run}`));
+    await page.locator('#story button', { hasText: 'expect leader' }).first().click();
+    assert.is(await page.textContent('#now'), 'expect leader');
+    const current = `[...document.querySelectorAll('#story button')].findIndex(one => one.ariaCurrent)`;
+    for (let presses = 0; presses < 5; presses++) await page.keyboard.press('ArrowRight');
+    const before = await page.evaluate<number>(current);
+    await page.keyboard.press('ArrowDown');
+    assert.ok((await page.evaluate<number>(current)) > before);
+    await page.close();
+  });
+
   test('captions and long replies leave room for the logs of ten nodes', async () => {
     const script = `# Ten nodes.\nnodes 10\nsay "Read."\nput doc ${'x'.repeat(300)}\nget doc\nget doc\nput a 1\n`;
     const page = await open(pageOfScript(script));

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ScriptTrace } from '../../../src/cli/run/script-trace.js';
 import { runScript } from '../../../src/cluster/chaos/script/run-script.js';
-import { parseScript, parseScript } from '../../../src/cluster/chaos/script/script.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 import { PERFECT_LINK } from '../../../src/contract/link-faults.js';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
 import { arrowsOf } from '../../../src/explain/page/recording/arrows.js';

@@ -212,7 +212,11 @@ const click = (id: string, act: (event: MouseEvent) => void): void => byId(id).a
 
 document.body.classList.toggle('many', recording.nodes > 6);
 document.body.classList.toggle('captioned', marksMs.length > 0);
-document.body.classList.toggle('tour', texts.length > 0);
+// A tour needs room for the results below its captions.
+document.body.classList.toggle(
+  'tour',
+  texts.some(at => resultAt(moments, at) !== ''),
+);
 const callLines = recording.moments.reduce((most, [, , , calls = []]) => Math.max(most, calls.length), 0);
 byId('calls').hidden = callLines === 0;
 byId('calls').style.setProperty('--lines', String(callLines));

@@ -261,7 +261,7 @@ const ENTRY_CHECKS: readonly Check[] = [
 const ELECTION_CHECKS: readonly Check[] = [
   [
     'log behind',
-    `${WHO} refuses? to vote for ${NODE}, because \\w+ own logs? \\w+ more up to date: \\w+ ends? at ${ENTRY}, the log of n\\d+ ends at ${OTHER_ENTRY}`,
+    `${WHO} (?:refuses? to|would not) vote for ${NODE}, because \\w+ own logs? \\w+ more up to date: \\w+ ends? at ${ENTRY}, the log of n\\d+ ends at ${OTHER_ENTRY}`,
     ({ who, node, index, term, otherIndex, otherTerm }, step) =>
       (term > otherTerm || (term === otherTerm && index > otherIndex)) &&
       atEitherEnd(step, node, state => endsAt(state, otherIndex, otherTerm)) &&
@@ -271,7 +271,7 @@ const ELECTION_CHECKS: readonly Check[] = [
   ],
   [
     'has voted',
-    `${WHO} refuses? to vote for ${NODE} in term ${TERM}, because \\w+ ha\\w+ voted for (?:itself|n${COUNT}) in that term`,
+    `${WHO} (?:refuses? to|would not) vote for ${NODE} in term ${TERM}, because \\w+ ha\\w+ voted for (?:itself|n${COUNT}) in that term`,
     ({ who, node, term, count }, step) =>
       each(who, step, one =>
         atEitherEnd(
@@ -284,7 +284,7 @@ const ELECTION_CHECKS: readonly Check[] = [
   ],
   [
     'has a leader',
-    `${WHO} (?:refuses? to vote for|ignores?) n\\d+(?: in term \\d+)?, because (?:it leads itself|${NODE} leads already|\\w+ ha\\w+ heard from the leader n${COUNT})`,
+    `${WHO} (?:(?:refuses? to|would not) vote for|ignores?) n\\d+(?: in term \\d+)?, because (?:it leads itself|${NODE} leads already|\\w+ ha\\w+ heard from the leader n${COUNT})`,
     ({ who, node, count }, step) =>
       each(who, step, one =>
         atEitherEnd(step, one, ({ leader }) => leader === [node, count, one].find(Number.isFinite)),
@@ -292,7 +292,7 @@ const ELECTION_CHECKS: readonly Check[] = [
   ],
   [
     'voter in a newer term',
-    `${WHO} (?:refuses? to vote for n\\d+, because \\w+ )?(?:is|are) in the newer term ${TERM}(?:, and so rejects?)?`,
+    `${WHO} (?:(?:refuses? to|would not) vote for n\\d+, because \\w+ )?(?:is|are) in the newer term ${TERM}(?:, and so rejects?)?`,
     ({ who, term }, step) => each(who, step, one => atEitherEnd(step, one, state => state.term === term)),
   ],
   [
