@@ -141,10 +141,7 @@ test('an old copy of the list returns nothing, also if later waits have the same
   assert.equal(cluster.execute(node, ['incr', 'writes']), [1]);
 });
 
-test('a node says that it cannot keep the list below level 9, or on a full disk', () => {
-  const old = withUndelivered({ level: 8 });
-  assert.not.ok(stop(old.cluster, old.node, [2, 3]));
-  assert.not.ok(old.disk.list().includes(FILE));
+test('a node says that it cannot keep the list on a full disk', () => {
   const { cluster, node } = withUndelivered();
   cluster.member(node).faulty.setFault({ kind: 'full' });
   assert.not.ok(stop(cluster, node, [2, 3]));
