@@ -1,0 +1,23 @@
+/**
+ * Tells V8 when to optimize the code of the nodes. With V8's defaults, each node's thread compiles the path of a write too late with Maglev,
+ * and soon afterwards again with TurboFan, whose threads then take a third of the processors.
+ *
+ * The flags hold for the whole process, so only `serve` sets them. The library must leave its caller's process alone, and the checker and the
+ * simulator gain from early optimization.
+ *
+ * @module
+ */
+import { setFlagsFromString } from 'node:v8';
+
+/** V8 prints an error for a flag that it does not know. The defaults of these versions are 400 and 3,000. */
+const MEASURED_VERSIONS: readonly string[] = ['24', '26'];
+const FLAGS = '--invocation-count-for-maglev=120 --invocation-count-for-turbofan=30000';
+
+export const tierFlagsOf = (nodeVersion: string): string | null =>
+  MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '') ? FLAGS : null;
+
+/** Call this before any thread starts. */
+export function setCompilerTiers(): void {
+  const flags = tierFlagsOf(process.versions.node);
+  if (flags !== null) setFlagsFromString(flags);
+}
