@@ -26,12 +26,15 @@ function raftkv(line: string, umask = '022'): { readonly code: number | null; re
 const modeOf = (name: string): string => (statSync(at(name)).mode & 0o777).toString(8);
 
 const SERIES = 'test static --simulated --vary nodes=1,3 --seconds 1 --clients 1 --repeat 1';
+const GRADE = 'grade class --challenge 1';
+mkdirSync(at('class/ada'), { recursive: true });
 
 /** Commands that choose the names of their files. */
 for (const [line, ...files] of [
   ['deploy config.txt --write-container image', 'image/Dockerfile', 'image/private/config/config.txt'],
   ['deploy config.txt --write-container .', 'compose.yaml'],
   [`${SERIES} --report series`, 'series/series.csv'],
+  [GRADE, 'grades/grades.csv', 'grades/index.html'],
 ] as const) {
   test(`${line} replaces its own files until they are edited`, () => {
     for (const time of ['first', 'second']) {
@@ -89,6 +92,7 @@ test('only files with values of a real store are private', async () => {
     for (const [line, file, mode] of [
       ['backup - --config config.txt >piped', 'piped', '600'],
       ['run fine.chaos --trace - >piped.jsonl', 'piped.jsonl', '600'],
+      [GRADE, 'grades/grades.csv', '600'],
       ['replay piped.jsonl --html new.html', 'new.html', '644'],
       ['replay real.jsonl --html real.html', 'real.html', '600'],
       ['test static --seconds 1 --nodes 1 --report tested', 'tested/report.html', '644'],
