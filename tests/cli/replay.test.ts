@@ -9,7 +9,7 @@ import type { Recording } from '../../src/explain/page/recording/recording.js';
 import { FIGURE_8 } from '../explain/page/figure-8.js';
 import { raftkv } from '../helpers/serve.js';
 
-const OLD_PAGE = '<!doctype html><p>old</p>';
+const OLD_PAGE = '<!doctype html><link rel="icon" href="data:,"><style>:root{--paper: #fff}</style>old';
 const test = suite('replay');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-replay-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));

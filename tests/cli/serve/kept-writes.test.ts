@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
-import { hasProgram, PATIENT_REQUESTS, startServer, workspace } from '../../helpers/serve.js';
+import { hasProgram, PATIENT_REQUESTS, raftkv, startServer, workspace } from '../../helpers/serve.js';
 
 const test = suite('kept writes');
 const PORT = await freePorts(3);
@@ -37,6 +37,11 @@ for (const flags of [[], ['--memory'], ETCD, [...ETCD, '--memory']]) {
       assert.is(setting, `appendonly,${isKept ? 'yes' : 'no'}`);
       assert.match(info, `aof_enabled:${Number(isKept)}`);
       assert.equal(await session('get k'), [isKept ? 'v' : 'null']);
+      if (flags === ETCD)
+        assert.match(
+          raftkv('serve', config, '--data', `${folder}/raftkv-data`).stderr,
+          'has the data of etcd',
+        );
     } finally {
       remove();
     }

@@ -14,12 +14,19 @@ const start = (options: object) => startCluster({ nodes: 1, threads: 'one', ...o
 const failureOf = (options: object): Promise<string> =>
   start(options).then(cluster => cluster.stop().then(() => 'started'), String);
 
+test('a cluster does not start without the data directory or the password that its caller has meant', async () => {
+  for (const options of [{ dataDir: 'x' }, { user: [] }, { config: { password: 'x' } }])
+    assert.match(
+      await start(options).then(cluster => cluster.stop().then(String), String),
+      /has no option .*; did you mean/,
+    );
+});
+
 test('each unknown option gets a warning with the nearest name', async () => {
   const warnings: string[] = [];
   const listen = ({ message }: Error) => warnings.push(message.replace(/.* option /, ''));
   process.on('warning', listen);
   const cluster = await start({
-    dataDir: 'x',
     config: { heartbeat_ms: 5, clusterEnabled: false },
     restartPolicy: { dealyMs: 1 },
     seed: 1,
@@ -35,7 +42,6 @@ test('each unknown option gets a warning with the nearest name', async () => {
     process.off('warning', listen);
   }
   assert.equal(warnings, [
-    'dataDir; did you mean dataDirectory?',
     'heartbeat_ms; did you mean heartbeatMs?',
     'dealyMs; did you mean delayMs?',
     'config.clusterEnabled: expected yes or no, found false',

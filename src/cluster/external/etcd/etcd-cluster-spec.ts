@@ -13,3 +13,6 @@ export interface EtcdClusterSpec extends RuntimeSpec {
 export interface EtcdClusterData extends RuntimeWorkerData {
   readonly spec: EtcdClusterSpec;
 }
+
+/** The file that marks a data directory of etcd's members. */
+export const ETCD_STAMP = 'etcd-cluster.json';

@@ -24,7 +24,7 @@ import type { CommandResult } from '../../control/handle.js';
 import type { LifecycleEvent } from '../../supervisor/supervisor.js';
 import { ProcessCluster } from '../process-nodes/process-cluster.js';
 import { EtcdClusterError } from './etcd-cluster-error.js';
-import type { EtcdClusterSpec } from './etcd-cluster-spec.js';
+import { ETCD_STAMP, type EtcdClusterSpec } from './etcd-cluster-spec.js';
 import { canSkipSync, etcdEnvironment, etcdVersion } from './etcd-program.js';
 import { checkTimings, type MemberPlan, memberArguments, planMembers } from './member-plan.js';
 import { MemberProcess } from './member-process.js';
@@ -193,7 +193,6 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
 /** Space for the key and other data in an etcd request, which must also contain the value. */
 const REQUEST_MARGIN_BYTES = 4 * 1024;
 
-const STAMP = 'etcd-cluster.json';
 /** The lock file exists before the directory is checked. */
 const NOT_DATA = /^lock/;
 
@@ -204,7 +203,7 @@ const NOT_DATA = /^lock/;
  */
 function claimDirectory(directory: string, members: number): void {
   makeDirectory(directory, OWNER_ENTERS);
-  const stamp = join(directory, STAMP);
+  const stamp = join(directory, ETCD_STAMP);
   if (!existsSync(stamp)) {
     const others = readdirSync(directory).filter(name => !NOT_DATA.test(name));
     if (others.length > 0) {
