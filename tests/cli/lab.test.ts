@@ -37,8 +37,8 @@ test('with a seed it begins with that run of the simulator', async () => {
 
 test('a place that cannot be written is named', () => {
   const { status, stderr } = lab('--out', join(folder, 'missing', 'lab.html'));
-  assert.is(status, 1);
-  assert.match(stderr, /cannot be written.*missing/s);
+  assert.is(status, 2);
+  assert.match(stderr, /there is no folder .*missing/);
 });
 
 (process.platform === 'linux' ? test : test.skip)('--open says when there is no display', () => {

@@ -58,7 +58,7 @@ type OpenOptions = Pick<
  *   `directory-unusable` or `file-unreadable`, or with that of a node's disk error. All nodes are stopped by then. Unlike a config file,
  *   most numbers in the options have no check of their range
  */
-export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   warnOfUnknownOptions('startCluster', options);
   return startClusterIn(inNewThread, options);
 }

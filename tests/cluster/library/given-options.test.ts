@@ -16,10 +16,7 @@ const failureOf = (options: object): Promise<string> =>
 
 test('a cluster does not start without the data directory or the password that its caller has meant', async () => {
   for (const options of [{ dataDir: 'x' }, { user: [] }, { config: { password: 'x' } }])
-    assert.match(
-      await start(options).then(cluster => cluster.stop().then(String), String),
-      /has no option .*; did you mean/,
-    );
+    assert.match(await failureOf(options), /has no option .*; did you mean/);
 });
 
 test('each unknown option gets a warning with the nearest name', async () => {
