@@ -4,6 +4,7 @@
  * @module
  */
 import { withElectionEnded, withElectionStep } from '../state/election-replay.js';
+import { isLesson } from '../state/guided.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only, withEffect } from '../state/step.js';
 
@@ -22,7 +23,7 @@ export const electionOn: ActionHandler = (state, _key, { nowMs }) =>
 
 /** In a lesson, the previous caption comes before the first stage. */
 export const electionBack: ActionHandler = (state, _key, { nowMs }) =>
-  state.lesson?.isGuided === true && state.election?.at === 0 && state.election.state === 'paused'
+  isLesson(state) && state.election?.at === 0 && state.election.state === 'paused'
     ? withEffect(state, { kind: 'replay', move: 'step-back' })
     : only(paused(withElectionStep(state, -1, nowMs)));
 

@@ -8,7 +8,7 @@ import { clockTime, compact, duration, milliseconds } from '../../src/base/displ
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { justElected } from '../../src/explain/texts/voting.js';
 import { type WriteBlock, writeBlockOf } from '../../src/explain/texts/write-block.js';
-import { reportsRaft, standsStill } from '../../src/explain/view/status-facts.js';
+import { leadersTerm, reportsRaft, standsStill } from '../../src/explain/view/status-facts.js';
 import { hasCheckLine } from '../layout/screen-layout.js';
 import { inverse, type Row, type Span, span, type View } from '../pictures/rows.js';
 import { isOverview } from '../state/overview.js';
@@ -65,12 +65,9 @@ function verdict({ state, theme }: View): Row {
   return [span(`${theme.glyphs.ok} ${compact(check.checked)} ops linearizable${undecided}`, 'good')];
 }
 
-/** A node that is cut off can have a higher term than the leader. */
-const termOf = ({ nodes, leader, term }: ClusterStatus): number => nodes[leader ?? -1]?.raft?.term ?? term;
-
 function inferredPart(view: View, status: ClusterStatus): Row {
   const leader = leaderPart(view, status, duration(runningMsSince(view.state, view.state.leaderSinceMs)));
-  return [span(`term ${termOf(status)} `), ...leader, span(' (inferred)', 'dim')];
+  return [span(`term ${leadersTerm(status)} `), ...leader, span(' (inferred)', 'dim')];
 }
 
 /** Returns the parts for nodes that report no Raft state. */
@@ -97,7 +94,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const since = duration(runningMsSince(state, state.leaderSinceMs));
   const leader = leaderPart(view, status, since);
   const block = blockOf(state);
-  const term = [span(`term ${termOf(status)}`)];
+  const term = [span(`term ${leadersTerm(status)}`)];
   const live = (text: string, style?: Span['style']): Row =>
     state.replay === null && state.tour === null ? [span(text, style)] : [];
   const perSecond = compact(status.writesPerSecond + status.readsPerSecond);

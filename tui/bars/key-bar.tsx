@@ -5,7 +5,7 @@ import { KeyHint } from '../components/key-hint.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.js';
 import { hasJobLine, hasLinkFault } from '../layout/screen-layout.js';
-import { isGuided } from '../state/guided.js';
+import { isGuided, isLesson } from '../state/guided.js';
 import { shownJobs } from '../state/jobs.js';
 import { isOverview } from '../state/overview.js';
 import type { Mode, State } from '../state/state.js';
@@ -77,7 +77,7 @@ function urgentHints(state: State): readonly Hint[] {
   const hasWaitingCall = shownJobs(state).some(({ isKeyCommand }) => isKeyCommand) && !hasJobLine(state);
   const isStopped = state.status !== null && standsStill(state.status);
   return [
-    ...(state.lesson?.isGuided !== true && hasTroubledWrite(state.events, state.nowMs) ? [FATE_HINT] : []),
+    ...(!isLesson(state) && hasTroubledWrite(state.events, state.nowMs) ? [FATE_HINT] : []),
     ...(isUsersTurn && !state.facts.isReadOnly && hasLinkFault(state) ? [HEAL_HINT] : []),
     ...(isUsersTurn && hasWaitingCall && !isStopped ? [CANCEL_HINT] : []),
   ];

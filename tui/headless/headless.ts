@@ -15,7 +15,7 @@ import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
 import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { isServing, standsStill } from '../../src/explain/view/status-facts.js';
+import { isServing, leadersTerm, standsStill } from '../../src/explain/view/status-facts.js';
 import { loadApp } from '../app/load-app.js';
 import type { ScriptWithTests } from '../prompt/command-lines.js';
 import { parseLocal } from '../prompt/local-commands.js';
@@ -150,13 +150,18 @@ function statusLine(status: ClusterStatus): string {
   const leader = status.leader === null ? 'no leader' : `leader n${status.leader}`;
   const load = `${Math.round(status.writesPerSecond + status.readsPerSecond)} op/s`;
   const p99 = `p99 ${latency(status.latencyMsP99)}`;
-  const parts = [`term ${status.term}`, leader, `${up}/${status.nodes.length} up`, `commit ${status.commit}`];
+  const parts = [
+    `term ${leadersTerm(status)}`,
+    leader,
+    `${up}/${status.nodes.length} up`,
+    `commit ${status.commit}`,
+  ];
   return [clockTime(status.atMs), ...parts, load, p99].join('  ');
 }
 
 /** Summarises the facts whose change is always printed. */
 function essence(status: ClusterStatus): string {
-  return `${status.leader} ${status.term} ${status.nodes.map(node => node.state).join(' ')}`;
+  return `${status.leader} ${leadersTerm(status)} ${status.nodes.map(node => node.state).join(' ')}`;
 }
 
 /** Runs the script until its end or its first failure. Prints the replies to stdout. */

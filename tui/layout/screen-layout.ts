@@ -1,7 +1,7 @@
 import { activeFaults, faultyLinks } from '../../src/explain/view/faults.js';
 import { isForeign } from '../../src/explain/view/status-facts.js';
 import { steppedRecord } from '../state/following.js';
-import { isGuided } from '../state/guided.js';
+import { isGuided, isLesson } from '../state/guided.js';
 import { isOverview, isRecorded } from '../state/overview.js';
 import { replayMomentOf } from '../state/replay-moment.js';
 import type { PanelId, State } from '../state/state.js';
@@ -95,9 +95,9 @@ function overviewChoices(state: State): OverviewChoices {
     hasReplay: replayMomentOf(state) !== null,
     tour: state.tour,
     isCaptioned: state.lesson !== null && (isGuided(state) || showsSession(state)),
-    isLesson: isGuided(state),
+    isLesson: isLesson(state),
     // As in the tour, the captions of a lesson speak of the logs.
-    needsMatrix: isChosen || (hasLinkFault(state) && state.lesson?.isGuided !== true),
+    needsMatrix: isChosen || (hasLinkFault(state) && !isLesson(state)),
     stepRows:
       step === undefined ? null : stepLines(step.number, step.text, state.columns - FRAME_WIDTH).length,
   };

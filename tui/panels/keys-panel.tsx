@@ -28,7 +28,7 @@ function NoKeys() {
   const node = status?.nodes.find(({ state, port }) => state === 'up' && port !== 0);
   return (
     <>
-      {hasLoad && <Line as="dim">The load writes 1 key in db 15.</Line>}
+      {hasLoad && <Line as="dim">The load writes a hidden key.</Line>}
       <Line as="dim">{`${hasLoad ? 'You have no keys yet.' : 'The store is empty.'}${facts.isReadOnly ? '' : ' Type'}`}</Line>
       {!facts.isReadOnly && <Line as="key">{'  :set greeting hello'}</Line>}
       {node !== undefined && (

@@ -82,10 +82,14 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   const isSilent = state.phase.kind === 'silent';
   const waitedMs = state.waitingSinceMs === null ? 0 : status.atMs - state.waitingSinceMs;
   const islands = isSilent ? [] : islandsOf(status, waitedMs);
-  const nodes = status.nodes.filter(node => node.state !== 'removed').map(({ node }) => node);
   const labels = isGuided(state) ? SCENE_LABELS : LABELS;
   const moment = replayMomentOf(state);
-  const centre = isSilent ? null : (moment?.election?.stage.focus ?? status.leader);
+  const stage = moment?.election?.stage;
+  const nodes = status.nodes
+    .filter(({ node, state }) => state !== 'removed' || stage?.nodes.get(node)?.isUp === true)
+    .map(({ node }) => node);
+  // Only a candidate sends to all nodes, so the other stages leave the nodes in their places.
+  const centre = isSilent ? null : stage !== undefined && stage.parts.size > 0 ? stage.focus : status.leader;
   const inRing = (): Seating | null =>
     seatsInRing({ nodes, leader: centre }, size, labels, moment !== null && !isGuided(state));
   if (islands.length <= 1) return inRing();

@@ -9,10 +9,12 @@ import type { NodeStatus } from '../../src/contract/status/status.js';
 import type { Part } from '../../src/explain/view/election-stages.js';
 import type { Size } from '../layout/frame-size.js';
 import type { ElectionMoment } from '../state/election-replay.js';
-import { type Activity, activityOf } from '../state/samples.js';
+import { isLesson } from '../state/guided.js';
+import { activityOf } from '../state/samples.js';
+import type { State } from '../state/state.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
-import { valueSpan } from './node-label.js';
-import { lookOf } from './node-look.js';
+import { termSpan, valueSpan } from './node-label.js';
+import { LEARNER, type Look, lookOf } from './node-look.js';
 import { type Row, rowWidth, span, type View } from './rows.js';
 
 /** From this width, the first row of a label has room for the role. */
@@ -28,23 +30,35 @@ function wordingOf(part: Part, quorum: number, glyphs: Glyphs): Wording {
   switch (part.kind) {
     case 'timed-out':
       return { texts: ['timer ran out', 'timed out', 'timeout', '?'], style: 'candidate' };
-    case 'pre-candidate':
+    case 'pre-candidate': {
+      const share = `${part.votes}/${quorum}`;
+      const texts = [
+        `${count(part.votes, 'pre-vote')}, needs ${quorum}`,
+        `${share} pre-votes`,
+        `${share} pre`,
+        '?',
+      ];
+      return { texts: part.votes === 0 ? ['asks who would vote', 'pre-vote', '?'] : texts, style: 'plain' };
+    }
     case 'candidate': {
       const share = `${part.votes}/${quorum}`;
-      const vote = part.kind === 'candidate' ? 'vote' : 'pre-vote';
       const texts = [
-        `${count(part.votes, vote)}, needs ${quorum}`,
-        `${share} ${vote}s`,
+        `${count(part.votes, 'vote')}, needs ${quorum}`,
+        `${share} votes`,
         share,
         `:${part.votes}`,
       ];
-      return { texts, style: part.votes < quorum ? 'candidate' : 'good' };
+      const style = part.votes < quorum ? 'candidate' : 'good';
+      return { texts: part.votes === 0 ? ['asks for votes', 'candidate'] : texts, style };
     }
     case 'leader':
-      return { texts: [`won with ${count(part.votes, 'vote')}`, 'leader'], style: 'leader' };
+      return {
+        texts: part.votes === 0 ? ['won'] : [`won with ${count(part.votes, 'vote')}`, 'leader', 'won'],
+        style: 'leader',
+      };
     case 'would-vote':
       return {
-        texts: [`would vote for n${part.candidate}`, 'would vote', 'would', glyphs.reply],
+        texts: [`would vote for n${part.candidate}`, 'would vote', 'would', glyphs.preCandidate],
         style: 'plain',
       };
     case 'voted': {
@@ -60,10 +74,18 @@ function wordingOf(part: Part, quorum: number, glyphs: Glyphs): Wording {
   }
 }
 
-function roleOf(node: NodeStatus, { stage }: ElectionMoment): Activity {
+function lookAt(node: NodeStatus, { stage }: ElectionMoment): Look {
   const recorded = stage.nodes.get(node.node);
-  if (recorded === undefined || node.state === 'paused') return activityOf(node);
-  return recorded.isUp ? recorded.role : 'down';
+  if (node.state === 'paused') return lookOf('paused');
+  if (recorded === undefined) return lookOf(node.state === 'up' ? 'unknown' : activityOf(node));
+  if (!recorded.isUp) return lookOf('down');
+  return recorded.isLearner && recorded.role === 'follower' ? LEARNER : lookOf(recorded.role);
+}
+
+/** Returns the term of a node at this stage. Null: all running nodes have the same one, and no lesson speaks of it. */
+function termAt(state: State, node: number, { stage }: ElectionMoment): number | null {
+  const terms = new Set([...stage.nodes.values()].filter(({ isUp }) => isUp).map(({ term }) => term));
+  return terms.size > 1 || isLesson(state) ? (stage.nodes.get(node)?.term ?? null) : null;
 }
 
 export function electionLabelRows(
@@ -73,7 +95,7 @@ export function electionLabelRows(
   { width, height }: Size,
 ): readonly Row[] {
   const { state, theme } = view;
-  const { glyph, word, style } = lookOf(roleOf(node, moment));
+  const { glyph, word, style } = lookAt(node, moment);
   const recorded = moment.stage.parts.get(node.node);
   const part = recorded?.kind === 'unreached' && node.state !== 'up' ? undefined : recorded;
   const wording = part === undefined ? null : wordingOf(part, moment.record.quorum, theme.glyphs);
@@ -81,18 +103,26 @@ export function electionLabelRows(
     const text = wording?.texts.find(one => one.length <= room);
     return text === undefined ? [] : [span(text, wording?.style)];
   };
-  const value = valueSpan(view, node.node, width);
+  // A lesson stops time after the replayed events, so the current value would give their outcome away.
+  const value = isLesson(state) ? null : valueSpan(view, node.node, width);
   const hasOwnRow = height > (value === null ? 1 : 2);
-  const hasRole = width >= MIN_ROLE_WIDTH && (hasOwnRow || part === undefined);
+  const term = termAt(state, node.node, moment);
+  // A part implies the role, so the term can take the place of the role's word.
+  const hasRole = width >= MIN_ROLE_WIDTH && (part === undefined || (hasOwnRow && term === null));
   const name = span(`${theme.glyphs[glyph]}${hasRole ? ` n${node.node} ${word}` : `n${node.node}`}`, style);
   const title = [span(state.node === node.node ? theme.glyphs.selected : '', 'focus'), name];
+  const withTerm = (row: Row): Row => {
+    const beside = term === null ? null : termSpan(term, width - rowWidth(row) - 1);
+    return beside === null ? row : [...row, span(' '), beside];
+  };
   const values = value === null ? [] : [[value]];
   if (hasOwnRow) {
     const role = hasRole || word.length >= width ? [] : [span(word, word === 'follower' ? 'dim' : style)];
-    return [title, ...values, part === undefined ? role : partIn(width)];
+    if (hasRole && term !== null) return [title, ...values, [span(`term ${term}`)]];
+    return [withTerm(title), ...values, part === undefined ? role : partIn(width)];
   }
   const room = width - rowWidth([name]);
   const beside = partIn(room - 1);
   const mark = rowWidth(beside) > 2 ? [span(' '), ...beside] : partIn(Math.min(2, room));
-  return [[...title, ...mark], ...values].slice(0, height);
+  return [part === undefined ? withTerm(title) : [...title, ...mark], ...values].slice(0, height);
 }

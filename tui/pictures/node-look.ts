@@ -7,7 +7,7 @@ import type { NodeStatus } from '../../src/contract/status/status.js';
 import { type Activity, activityOf } from '../state/samples.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
 
-interface Look {
+export interface Look {
   readonly glyph: keyof Glyphs;
   readonly word: string;
   readonly style: StyleName;
@@ -27,11 +27,13 @@ const LOOKS: Readonly<Record<Activity, Look>> = {
   removed: { glyph: 'removed', word: 'removed', style: 'dim' },
 };
 
+export const LEARNER: Look = { ...LOOKS.follower, word: 'learner', style: 'warning' };
+
 /** Returns the look of a node now. A node that runs but has no vote or does not serve its data says so in place of its role. */
 export function nodeLook(node: NodeStatus, isSilent = false): Look {
   const look = LOOKS[isSilent ? 'unknown' : activityOf(node)];
   const isLearner = !isSilent && node.state === 'up' && node.raft?.role === 'follower' && node.raft.lacksVote;
-  if (isLearner && node.phase !== 'differs') return { ...look, word: 'learner', style: 'warning' };
+  if (isLearner && node.phase !== 'differs') return LEARNER;
   if (isSilent || node.phase === undefined || node.phase === 'serving') return look;
   // In an election, the role matters more than the wait for the first commit.
   if (node.phase === 'loading' && node.raft !== null && node.raft.role !== 'follower') return look;

@@ -8,6 +8,7 @@ import { count, duration } from '../../src/base/display/format.js';
 import { printable, wrap } from '../../src/base/display/text.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { activeFaults } from '../../src/explain/view/faults.js';
+import { leadersTerm } from '../../src/explain/view/status-facts.js';
 import type { State } from '../state/state.js';
 
 /** An attached cluster keeps its faults after this program. */
@@ -42,7 +43,7 @@ export function summaryOf(state: State, ranMs: number): readonly string[] {
   const entries = count(status.commit, 'entry', 'entries');
   return [
     `raftkv: ${count(status.nodes.length, 'node')} for ${duration(ranMs)}, ${facts.store}, seed ${status.seed}`,
-    `  term ${status.term}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,
+    `  term ${leadersTerm(status)}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,
     `  ${count(commands.length, 'command')} from here, ${failed} failed${unanswered === 0 ? '' : `, ${unanswered} without a certain reply`}`,
     ...(facts.isAttached ? remainingFaults(status, state.columns) : []),
     ...scriptFailure(state),

@@ -23,6 +23,12 @@ export function standsStill({ speed, nodes }: ClusterStatus): boolean {
   return speed === 0 || (speed !== undefined && isAlone && nodes.some(({ state }) => state === 'paused'));
 }
 
+/** Returns the term of the leader, or else the highest one. A node that is cut off can have a higher term than the leader. */
+export function leadersTerm({ nodes, leader, term }: ClusterStatus): number {
+  const node = nodes[leader ?? -1];
+  return (node?.raft ?? node?.inferred)?.term ?? term;
+}
+
 /** Counts the keys of a node that belong to the user. The automatic load has one key of its own. */
 export const userKeys = ({ keys }: NodeStatus, check: LiveView | null): number =>
   Math.max(0, keys - (check?.isApart === true ? 1 : 0));
