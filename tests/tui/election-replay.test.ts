@@ -121,6 +121,29 @@ test('P pauses the replay and not the cluster, and the arrows step through it, a
     await screen.shows(/TIME STANDS STILL/);
   }));
 
+test('a pre-vote has other lines and other words than a vote', () =>
+  withScreen(3, async screen => {
+    screen.press('K');
+    await screen.shows(/heard no leader/);
+    screen.press('P');
+    const frames: string[] = [];
+    for (; screen.state.election?.state === 'paused'; screen.press('right')) {
+      await sleep(1_000);
+      frames.push(screen.text());
+    }
+    // Both stages draw one answer between the same two nodes.
+    const [preVote = '', vote = ''] = ['that it would vote', 'votes of a majority'].map(words =>
+      frames.find(frame => ringWords(frame).includes(words)),
+    );
+    const dotsIn = (frame: string): number =>
+      [...frame.replace(/[^\u2801-\u28ff]/g, '')]
+        .map(cell => (cell.charCodeAt(0) - 0x2800).toString(2))
+        .join('')
+        .replaceAll('0', '').length;
+    assert.ok(dotsIn(preVote) > 0 && 2 * dotsIn(preVote) < dotsIn(vote), preVote + vote);
+    assert.not.match(ringWords(preVote), /◐|voted|\d votes/);
+  }));
+
 test('the header gives the leader its own term, and the nodes show theirs only while they differ', () =>
   withVirtualCluster({ nodes: 5, config: { switches: { preVote: false } } }, async cluster => {
     const screen = new LiveScreen(cluster, 80, 24);
