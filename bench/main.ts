@@ -44,6 +44,7 @@ import { benchRdbExport } from './modes/rdb-export.js';
 import { benchRelay } from './modes/relay.js';
 import { benchRest } from './modes/rest.js';
 import { benchRestarts } from './modes/restarts.js';
+import { benchScaling } from './modes/scaling.js';
 import { benchScreen } from './modes/screen.js';
 import { benchScripts } from './modes/scripts.js';
 import {
@@ -104,6 +105,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   pubsub: benchPubSub,
   'rdb-export': benchRdbExport,
   relay: benchRelay,
+  scaling: benchScaling,
   scripts: benchScripts,
   settings: benchSettings,
   simulator: benchSimulator,
@@ -189,6 +191,7 @@ async function benchTargets(all: BenchFlags): Promise<void> {
     benchPromisedSeries,
     benchDrops,
     benchIdle,
+    benchScaling,
   ];
   for (const mode of [...ofServers, benchWarmSeries, benchModel, benchTestStore, benchTui]) await mode(all);
 }
