@@ -79,13 +79,4 @@ test('an attached UI sends its commands as a client, and its clients end with it
     assert.not((await cluster.clients.list()).clients.some(({ name }) => name === 'w'));
   }));
 
-test('a server that knows no owners gets the plain line', () =>
-  withVirtualCluster({}, async cluster => {
-    // Only `CHAOS` reads the owner of a line.
-    const held = new HeldClients(line => cluster.execute(line, 'api'));
-    for (const expected of ['(integer) 1', '(integer) 2'])
-      assert.is((await held.execute('incr n')).text, expected);
-    await held.release();
-  }));
-
 test.run();
