@@ -201,7 +201,7 @@ Only the replay is slow. The header, the other panels and the values below the n
 
 \`P\` pauses the replay of an election, while the cluster keeps running. \`←\` and \`→\` step through it. After its end, \`←\` leads back into it. For [your own nodes](../learn/own-node.md), the ring replaces the tables during a replay, and shows only what their messages prove.
 
-Of several failed rounds, the replay shows the last one that came furthest, and counts the others. It shows no election that begins more than 5 seconds, or three election timeouts, after your fault. Replays need all nodes on one machine.
+Of several failed rounds, the replay shows the one that came furthest, and counts the others. It shows no election that begins more than 5 seconds, or three election timeouts, after your fault. Replays need all nodes on one machine.
 
 \`%\` slows the cluster down, so that the Nodes panel shows each message as it travels. \`*\` speeds it up again.
 
@@ -295,13 +295,13 @@ Press \`[\` to step back, by up to ten minutes. The cluster keeps running. Escap
 
 The Keys and Clients panels always show the present, and your commands always affect the present.
 
-\`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay opens at the first leader, and lacks keys, throughput, latency and election timers. A trace from \`raftkv sim\` also lacks link faults.
+\`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay opens at the first leader. The Nodes panel says what the nodes have just reported, such as a vote. A replay lacks keys, throughput, latency and election timers. A trace from \`raftkv sim\` also lacks link faults. A trace of 0.14.0 or older does not say who is a candidate, or which votes have arrived. Several runs in one file play one after the other.
 
 ## Share a recording
 
 - \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, it plays the trace. The page works offline, and shows the replies to your commands.
 - \`raftkv replay TRACE --html FILE\` makes the same page from a trace, with every message and vote.
-- \`raftkv run SCRIPT --html FILE\` makes the page of a script, with [its captions](#write-a-lesson).
+- \`raftkv run SCRIPT --html FILE\` makes the page of a script, with [its captions](#write-a-lesson). On the page of a lesson, → plays up to the next caption, and Shift+→ goes to the next event. The address identifies the step.
 - \`--cast FILE\` records the terminal for asciinema.
 
 ## Options

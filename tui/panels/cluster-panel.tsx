@@ -25,10 +25,10 @@ function valueTitle(key: string, width: number): string {
 
 function replayNote(
   { election }: ReplayMoment,
-  { election: replay, tour }: State,
+  { election: replay, tour, replay: recorded }: State,
   isNarrow: boolean,
 ): string {
-  if (election === null) return isNarrow ? 'replay' : 'slow replay of the write';
+  if (election === null) return isNarrow || recorded !== null ? 'replay' : 'slow replay of the write';
   const stages = electionStages(election.record);
   const place = tour === null ? ` ${stages.indexOf(election.stage) + 1}/${stages.length}` : '';
   if (replay?.state === 'paused') return `${isNarrow ? '' : 'replay '}paused${place}`;

@@ -24,7 +24,7 @@ export interface ReplayMoment {
   readonly arrived: readonly FollowedMessage[];
   /** Share of their way that the travelling messages have covered. */
   readonly share: number;
-  /** Null in the replay of a write. */
+  /** Null in the replay of a write or of a trace. */
   readonly election: ElectionMoment | null;
 }
 
@@ -38,6 +38,9 @@ function momentOf(election: ElectionMoment | null): ReplayMoment | null {
 /** Returns null if nothing is played. */
 export function replayMomentOf(state: State): ReplayMoment | null {
   const { status, phase, frozen, present, tour } = state;
+  const { text } = state.replay ?? {};
+  if (text !== undefined)
+    return { text, texts: [text], travelling: [], arrived: [], share: 1, election: null };
   if (status === null || phase.kind !== 'running') return null;
   if (tour?.election !== undefined) return momentOf(electionOfTour(state));
   const election = momentOf(playedElection(state));

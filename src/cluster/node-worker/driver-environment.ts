@@ -14,7 +14,7 @@ import type { NodeResources } from './node-resources.js';
 /** The driver's calls to the parts of the node that are built on it. */
 type Callbacks = Required<Pick<Environment, 'outcome' | 'gatewayMessage' | 'memberLimits' | 'wake'>>;
 
-/** Trace events are written to the file before other nodes or clients can see their effects. */
+/** Trace events are written to the file before other nodes, clients or the event log can see their effects. */
 export function driverEnvironment(resources: NodeResources, callbacks: Callbacks): Environment {
   const { place, clock, pace, random, trace, messageTrace, sharing, disk } = resources;
   const { spec, links, rig } = place;
@@ -54,7 +54,10 @@ export function driverEnvironment(resources: NodeResources, callbacks: Callbacks
       trace?.add(spec.node, { ev: 'report', ...report });
       place.emit({ kind: 'raft', report, atMs: place.time.sharedMs() });
     },
-    event: detail => place.emit({ kind: 'event', detail }),
+    event: detail => {
+      trace?.flush();
+      place.emit({ kind: 'event', detail });
+    },
     wake: callbacks.wake,
     fault: error => {
       trace?.flush();

@@ -30,6 +30,7 @@ const RUNTIME_VARIABLES = [
   'flights',
   'followed',
   'next-election',
+  'next-lesson',
   'election',
   'fates',
   'roll-call',

@@ -149,6 +149,8 @@ export interface ReplayView {
   readonly position: number;
   readonly events: number;
   readonly isPlaying: boolean;
+  /** What the nodes of a trace have just reported, in the words of the page. */
+  readonly text?: string;
   /** Set if this is the past of a cluster that is still running. Times are then times of day. */
   readonly isLive?: true;
 }

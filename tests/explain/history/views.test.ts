@@ -1,5 +1,5 @@
 /**
- * Judges the terminal's replay, the replay of a trace and the page against the own state of the nodes in the simulator. The long form
+ * Judges the terminal's replay, the replay of a trace, the page and the lab against the own state of the nodes in the simulator. The long form
  * runs every example, and more seeds.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -19,8 +19,10 @@ import { TraceProjector } from '../../../src/explain/replay/trace-projector.js';
 import { electionStages } from '../../../src/explain/view/election-stages.js';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
+import { Projector } from '../../../tools/lab/session/lab-view.js';
 import { EXAMPLES } from '../../examples/run-example.js';
 import { isLong } from '../../helpers/long-form.js';
+import { sessionOf } from '../../tools/lab/sessions.js';
 import { nowMs, type TrueState, Truth } from './truth.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-views-'));
@@ -239,6 +241,29 @@ end
       judge(scriptOfText('random', text, { config: LOCAL_CONFIG }), seed));
   }
 }
+
+test('the lab', async () => {
+  const truth = new Truth();
+  const script = 'config pre_vote no\nloss * * 0.6\nkill leader\nwait 3s';
+  const session = sessionOf({ nodes: 5, seed: 1, script });
+  const projector = new Projector(session);
+  const counts = new Set<number>();
+  try {
+    await session.replay([], 3_000, () => {
+      for (const { node, role, term, voteCount: votes, last } of projector.view().nodes) {
+        const own = truth.states.get(node)?.at(-1);
+        if (own === undefined || role === 'down' || role === 'starting') continue;
+        assert.equal([role, term, votes, last], [own.role, own.term, own.votes, own.last]);
+        counts.add(votes);
+      }
+      return false;
+    });
+  } finally {
+    truth.stop();
+    session.end();
+  }
+  assert.ok(counts.has(2));
+});
 
 test('the runs have had each role, and each kind of stage', () => {
   const roles = ['follower', 'pre-candidate', 'candidate', 'leader', 'learner'];

@@ -69,6 +69,16 @@ test('a moment shows roles, terms, logs and commits as the trace tells them', ()
   assert.equal(logsAt(replay, 9999), ['up follower 2: 12 2', 'up follower 2: 12 2', 'up leader 2: 12 2']);
 });
 
+test('the ring says what the nodes have just reported', () => {
+  const replay = story();
+  const texts = [105, 115, 900, 1_505, 105].map(atMs => {
+    replay.moveTo(atMs);
+    return replay.view(false).text;
+  });
+  const first = 'n0, n1 and n2 vote for n1 in term 1.';
+  assert.equal(texts, [first, 'n1 leads in term 1.', undefined, 'n0 and n2 vote for n2 in term 2.', first]);
+});
+
 test('going back shows exactly what was shown there on the way forward', () => {
   const moments = [0, 90, 115, 125, 900, 1200, 1505, 1525, 2050, 2115, 2130];
   const forward = story();

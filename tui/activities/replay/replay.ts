@@ -4,6 +4,9 @@
  *
  * @module
  */
+import { joinFacts } from '../../../src/cluster/common/history/history.js';
+import type { Fact } from '../../../src/cluster/common/reasons/fact.js';
+import { factText } from '../../../src/cluster/common/reasons/step-text.js';
 import type { ClusterEvent } from '../../../src/contract/status/status.js';
 import { describeEvent, isListed } from '../../../src/explain/replay/describe-event.js';
 import { openingMs } from '../../../src/explain/replay/opening.js';
@@ -65,6 +68,8 @@ class TracedMessages {
 
 /** Number of events between two stored states. */
 const KEEP_EVERY = 20_000;
+/** Time for which the ring shows a fact. */
+const TOLD_MS = 500;
 /** Length of the past that the panels show. */
 const SHOWN_MS = MAX_SAMPLES * STEP_MS;
 
@@ -104,6 +109,8 @@ export class Replay implements Recorded {
   #past: Past;
   #position = 0;
   #atMs = 0;
+  /** The newest fact, until a node stops. */
+  #told: { readonly atMs: number; readonly fact: Fact } | null = null;
   #picture: Picture = NO_PICTURE;
 
   constructor(events: readonly TracedEvent[]) {
@@ -169,7 +176,9 @@ export class Replay implements Recorded {
   }
 
   view(isPlaying: boolean): ReplayView {
+    const fact = this.tour === null ? this.#factAt(this.#atMs) : null;
     return {
+      ...(fact !== null && { text: factText(fact, this.#past.voters.length) }),
       atMs: this.#atMs,
       endMs: this.endMs,
       position: this.#position,
@@ -233,12 +242,25 @@ export class Replay implements Recorded {
         sampledMs += Math.floor((event.atMs - sampledMs) / STEP_MS) * STEP_MS;
         this.#sample(sampledMs);
       }
+      this.#tell(event);
       this.#past.apply(event);
       this.#position++;
       if (this.#position % KEEP_EVERY === 0) this.#keep();
     }
     this.#atMs = atMs;
     this.#sample(atMs);
+  }
+
+  #tell(event: TracedEvent): void {
+    if (event.kind === 'crash') this.#told = null;
+    for (const fact of this.#past.factsOf(event)) {
+      const earlier = this.#factAt(event.atMs);
+      this.#told = { atMs: event.atMs, fact: (earlier && joinFacts(earlier, fact)) ?? fact };
+    }
+  }
+
+  #factAt(atMs: number): Fact | null {
+    return this.#told !== null && atMs - this.#told.atMs < TOLD_MS ? this.#told.fact : null;
   }
 
   /** Goes back to a stored state at or before `position`. The charts are cleared and recomputed on the way forward. */
@@ -248,6 +270,7 @@ export class Replay implements Recorded {
     this.#position = kept?.position ?? 0;
     this.#atMs = this.#events[this.#position - 1]?.atMs ?? 0;
     this.#picture = NO_PICTURE;
+    this.#told = null;
   }
 
   #keep(): void {
