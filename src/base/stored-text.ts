@@ -4,10 +4,15 @@
  *
  * @module
  */
+import { READABLE } from './text/printable.js';
+
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** The length is limited, because a longer match needs too much stack. */
-const UNPRINTABLE = /["\\\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]{1,4096}/gu;
+const UNPRINTABLE = new RegExp(
+  String.raw`(${READABLE})|["\\\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]{1,4096}`,
+  'gu',
+);
 const ESCAPES: Readonly<Record<string, string>> = {
   '\n': '\\n',
   '\r': '\\r',
@@ -48,7 +53,7 @@ export function printBytes(bytes: string): string {
   const text = textOfBytes(bytes);
   if (text === null) return bytes.replace(/[^ !#-[\]-~]{1,4096}/g, escapeBytes);
   if (/^[ !#-[\]-~]*$/.test(text)) return text;
-  return text.replace(UNPRINTABLE, run => escapeBytes(bytesOfText(run)));
+  return text.replace(UNPRINTABLE, (run, readable?: string) => readable ?? escapeBytes(bytesOfText(run)));
 }
 
 /** A value may have megabytes of such bytes, so this writes into one buffer. */

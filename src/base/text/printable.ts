@@ -10,7 +10,7 @@ import { hideSecrets, jsonWithoutSecrets } from './secrets.js';
 const JOINING_LETTER = `[${'Arab Syrc Mong Deva Beng Guru Gujr Orya Taml Telu Knda Mlym Sinh'.replace(/(\w+) ?/g, String.raw`\p{scx=$1}`)}]`;
 
 /** Format characters in places where they only shape the visible text. Elsewhere they would hide a difference between two texts. */
-const READABLE = [
+export const READABLE = [
   String.raw`\u200d(?<=\p{Extended_Pictographic}[\ufe0f\p{Emoji_Modifier}]?.)(?=\p{Extended_Pictographic})`,
   String.raw`[\u200c\u200d](?<=(?=[\p{L}\p{M}])${JOINING_LETTER}.)`,
   // The flags of England, Scotland and Wales.

@@ -1,6 +1,7 @@
 /** Tests that printed texts cannot affect the user's terminal. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { bytesOfText, printBytes } from '../../../src/base/stored-text.js';
 import { printable, printableLine, textFor } from '../../../src/base/text/printable.js';
 
 const test = suite('printable');
@@ -22,7 +23,8 @@ test('joiners stay in emoji and in the scripts that need them, and are shown whe
     'می\u200cخواهم',
     'क्\u200dष',
   ];
-  for (const text of readable) assert.equal([printable(text), printableLine(text)], [text, text]);
+  for (const text of readable)
+    assert.equal([printable(text), printableLine(text), printBytes(bytesOfText(text))], [text, text, text]);
   const hidden = [
     'ad\u200dmin',
     'ad\u200cmin',

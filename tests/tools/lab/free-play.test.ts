@@ -192,6 +192,17 @@ test('a write of the minority that is sent again says that its first entry was d
   await page.close();
 });
 
+test('joined emoji and Persian text are readable in replies and logs', async () => {
+  const { page } = await paused();
+  for (const value of ['👩\u200d👧', 'می\u200cرود']) {
+    await type(page, `SET a ${value}`, 'GET a');
+    await pass(page, 300);
+    assert.is(await textOf(page, 'reply'), `GET a → "${value}"`);
+    assert.match(await page.innerHTML('#logs'), value);
+  }
+  await page.close();
+});
+
 test('on a short phone, Kill, the reply and every caption of a scene are in view', async () => {
   const { page, leader } = await paused();
   for (const [width, height] of [

@@ -54,7 +54,7 @@ test('a link that was cut, made up or is too much says so', async () => {
   assert.match(await refusal(code.slice(0, -9)), /damaged/);
   assert.match(await refusal(`${code}<script>`), /damaged/);
   assert.match(await refusal(await packed([1, 2])), /cannot be used/);
-  assert.match(await refusal(await packed({ v: 3, s: 1, n: 5, t: 0 })), /newer version/);
+  assert.match(await refusal(await packed({ v: 5, s: 1, n: 5, t: 0 })), /newer version/);
   assert.match(await refusal(await packed({ v: 1, s: 1, n: 400, t: 0 })), /nodes/);
   assert.match(await refusal(await packed({ v: 1, s: 1, n: 5, t: 1e12 })), /moment/);
   assert.match(

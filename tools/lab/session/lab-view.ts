@@ -413,7 +413,7 @@ function remarkLine(remark: Remark): Line {
     case 'resent': {
       const { node, commands, deleted, applied } = remark;
       const write = commands.map(([name = '', ...words]) => [name.toUpperCase(), ...words].join(' '));
-      const text = `sent ${utf8Of(write.join(', '))} again, to the new leader. The first entry of this write, ${deleted.index} of term ${deleted.term}, was deleted. The write took effect as entry ${applied.index} of term ${applied.term}.`;
+      const text = `sent ${write.join(', ')} again, to the new leader. The first entry of this write, ${deleted.index} of term ${deleted.term}, was deleted. The write took effect as entry ${applied.index} of term ${applied.term}.`;
       return { atMs, kind: 'resent', node, text };
     }
   }

@@ -222,7 +222,7 @@ export class Editor {
     else if (this.#task.hasPartition && !this.#links.isSplit)
       this.#setStatus(
         'doubt',
-        `Not tested yet: challenge ${this.#task.challenge} has a partition. Cut the cluster in two.`,
+        `Not tested yet: challenge ${this.#task.challenge} has a partition, and this run had none. Cut more links.`,
       );
     else if (mistakes.length > 0)
       this.#setStatus(

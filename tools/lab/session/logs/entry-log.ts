@@ -14,6 +14,7 @@ import { nodeOf } from '../../../../src/store/node/peer-id.js';
 import type { TraceEvent } from '../../../../src/store/node/trace/trace.js';
 import { type ConfChangeKind, decodeConfChange } from '../../../../src/store/raft/types/conf-change.js';
 import type { Entry } from '../../../../src/store/raft/types/entry.js';
+import { utf8Of } from './call-log.js';
 
 export interface EntryText {
   readonly index: number;
@@ -106,7 +107,8 @@ function keep<Key>(entries: Map<Key, Entry>, key: Key, entry: Entry): void {
 }
 
 function textOf({ index, type, data }: Entry): EntryText {
-  if (type === 'normal') return { index, commands: describeBatch(data)?.commands ?? [] };
+  if (type === 'normal')
+    return { index, commands: (describeBatch(data)?.commands ?? []).map(words => words.map(utf8Of)) };
   const { operations } = decodeConfChange({ type, data });
   return { index, commands: [], changes: operations.map(({ kind, id }) => ({ kind, node: nodeOf(id) })) };
 }
