@@ -260,7 +260,7 @@ export class Trial {
 }
 
 const sentenceOf = ({ name, count, text }: RuleViolation): string =>
-  `${text.replace(/^(?!n\d)./, first => first.toUpperCase())} (${name}${count > 1 ? `, ${count} times` : ''}).`;
+  `${text.charAt(0).toUpperCase()}${text.slice(1)} (${name}${count > 1 ? `, ${count} times` : ''}).`;
 const evidenceOf = (fault: RuleViolation): readonly string[] =>
   faultText(fault)
     .split('\n')

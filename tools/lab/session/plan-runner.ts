@@ -4,7 +4,6 @@
  * @module
  */
 import { asViolation, type ViolationKind } from '../../../src/sim/checks/violation.js';
-import { DELIBERATE } from '../../../src/sim/cluster/simulated-script.js';
 import type { VirtualTime } from '../../../src/sim/machine/virtual-time.js';
 import type { Simulation, SimulationResult } from '../../../src/sim/simulation.js';
 
@@ -33,7 +32,7 @@ export class PlanRunner {
   /**
    * Begins the first phase.
    *
-   * @param isUntouched returns whether only the clients and faults of the plan have taken part
+   * @param isUntouched returns whether the user has not acted yet
    */
   constructor(simulation: Simulation, isUntouched: () => boolean) {
     this.#simulation = simulation;
@@ -50,9 +49,7 @@ export class PlanRunner {
   }
 
   get violation(): SessionViolation | null {
-    const found = this.#simulation.machine.violation?.data;
-    const isDeliberate = found !== undefined && DELIBERATE.has(found.kind) && !this.#isUntouched();
-    return isDeliberate ? this.#violation : (found ?? this.#violation);
+    return this.#simulation.machine.violation?.data ?? this.#violation;
   }
 
   /** If a broken rule leaves a state that makes a node throw an error, the run ends. */

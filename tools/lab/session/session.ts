@@ -12,6 +12,7 @@ import type { ClusterControl } from '../../../src/cluster/control/cluster-contro
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import type { RaftStatus } from '../../../src/contract/status/status.js';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
+import { DELIBERATE } from '../../../src/sim/cluster/simulated-script.js';
 import { trueUnixMs } from '../../../src/sim/event-queue.js';
 import type { Machine } from '../../../src/sim/machine/machine.js';
 import type { NextRound, VirtualTime } from '../../../src/sim/machine/virtual-time.js';
@@ -163,7 +164,7 @@ export class LabSession {
       sleep: time.sleep,
       openWorkload: async () => workload,
     });
-    this.#runner = new PlanRunner(simulation, () => isPlanned && this.#acts.length === 0);
+    this.#runner = new PlanRunner(simulation, () => this.#acts.length === 0);
     const exercise = exerciseOf(experiment);
     const facts = (): Facts => this.facts;
     this.director = story && new Director(story, { queue, facts, execute: line => void this.#run(line) });
@@ -225,7 +226,12 @@ export class LabSession {
   }
 
   get violation(): SessionViolation | null {
-    return this.#runner.violation;
+    const { violation } = this.#runner;
+    const { rule, script } = this.#experiment;
+    const hasCommands = script !== null || this.#acts.length > 0;
+    return violation !== null && DELIBERATE.has(violation.kind) && rule === null && hasCommands
+      ? null
+      : violation;
   }
 
   /** The worst damage so far. If every rule is on, only a bug of raftkv can break a guarantee between nodes. */
