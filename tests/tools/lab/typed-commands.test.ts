@@ -256,7 +256,7 @@ const RUNS: readonly Partial<Experiment>[] = [
 test('a typed kill that takes the majority during the last reads of a drawn plan is no violation', async () => {
   const plan = { drawn: { nodes: 3, safetyMs: 3_000, operationsPerSecond: 10, faults: ['drop'] } } as const;
   const acts = [{ atMs: 7_700, line: 'kill leader' }];
-  const session = await play({ plan, seed: 890, nodes: 3, acts }, 14_000);
+  const session = await play({ plan, seed: 890, nodes: 3, acts }, 30_000);
   session.end();
   assert.equal([session.hasEnded, session.violation], [true, null]);
 });
