@@ -1,6 +1,6 @@
 /**
- * Measures CPU time and memory of the export of an RDB file while the data grows. The time must be linear, and the export may need no memory
- * beyond that of an ordinary backup.
+ * Measures CPU time and memory of the export of an RDB file while the data grows, beside those of an ordinary backup. The time must be linear,
+ * and the memory of the encoder must not grow.
  *
  * @module
  */
@@ -10,7 +10,11 @@ import { cpSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { collectGarbage } from '../../src/base/system/collect-garbage.js';
+import { exportRdb } from '../../src/cluster/common/rdb-export.js';
 import { isLockFile } from '../../src/cluster/data/directory-lock.js';
+import { readBackup } from '../../src/ops/backup/backup-file.js';
+import { InputFile } from '../../src/ops/backup/input-file.js';
 import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags } from '../flags.js';
 import { usageOf } from '../process-usage.js';
@@ -23,11 +27,12 @@ import { thousands } from '../statistics/spread.js';
 const PROGRAM = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
 const SIZES = [100_000, 300_000, 1_000_000];
 const SAMPLE_MS = 10;
+const PIECES_A_SAMPLE = 50;
 const MIB = 2 ** 20;
 
 interface Cost {
   readonly cpuSeconds: number;
-  /** Highest resident memory. For the node: above its memory before the export. */
+  /** Highest memory. For the node and the encoder: above the memory before the export. */
   readonly peakBytes: number;
 }
 
@@ -56,7 +61,7 @@ async function measure(keys: number, flags: BenchFlags): Promise<Row[]> {
   const scratch = scratchFolder('rdb-export');
   const served = await serve({ nodes: 1, durable: true, portStart: flags.port });
   const backup = async (name: string, flag: string, value: string): Promise<Row> => {
-    const file = join(scratch.path, flag + name);
+    const file = join(scratch.path, `${flag.slice(2)}-${name}`);
     const child = spawn(process.execPath, [PROGRAM, 'backup', file, flag, value], {
       stdio: ['ignore', 'ignore', 'inherit'],
     });
@@ -81,6 +86,11 @@ async function measure(keys: number, flags: BenchFlags): Promise<Row[]> {
       cpuSeconds: cpuSeconds - before.cpuSeconds,
       peakBytes: peakBytes - before.residentBytes,
     });
+    rows.push({
+      keys,
+      way: 'the encoder, after garbage collections',
+      ...(await liveCost(join(scratch.path, 'port-x.backup'))),
+    });
     const copy = join(scratch.path, 'data');
     cpSync(served.dataDirectory, copy, { recursive: true, filter: path => !isLockFile(basename(path)) });
     return [...rows, await backup('x.backup', '--data', copy), await backup('x.rdb', '--data', copy)];
@@ -88,6 +98,33 @@ async function measure(keys: number, flags: BenchFlags): Promise<Row[]> {
     await served.stop();
     scratch.remove();
   }
+}
+
+/** Exports a backup in this process. Resident memory includes garbage, and this figure does not. */
+async function liveCost(file: string): Promise<Cost & Pick<Row, 'fileBytes'>> {
+  const state: Buffer[] = [];
+  const input = new InputFile(file);
+  readBackup(input, bytes => state.push(Buffer.from(bytes)));
+  input.close();
+  const live = (): number => {
+    // Buffers are freed after the collection that has found them.
+    collectGarbage();
+    collectGarbage();
+    const { heapUsed, external } = process.memoryUsage();
+    return heapUsed + external;
+  };
+  const [before, cpu] = [live(), process.cpuUsage()];
+  let [peakBytes, fileBytes, pieces] = [0, 0, 0];
+  const rdb = await exportRdb(
+    () => state,
+    Date.now(),
+    async () => {
+      if (++pieces % PIECES_A_SAMPLE === 0) peakBytes = Math.max(peakBytes, live() - before);
+    },
+  );
+  for await (const piece of rdb.pieces()) fileBytes += piece.length;
+  const { user, system } = process.cpuUsage(cpu);
+  return { cpuSeconds: (user + system) / 1e6, peakBytes, fileBytes };
 }
 
 /** Samples a process until `end`. A child that has ended stays in `/proc` until its `exit` event. */

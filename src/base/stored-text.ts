@@ -66,3 +66,14 @@ function escapeBytes(bytes: string): string {
   }
   return decoder.decode(escaped.subarray(0, length));
 }
+
+const SHOWN_CHARACTERS = 64;
+
+/** Quotes the beginning of a key for a message. */
+export function shownKey(key: string): string {
+  const text = textOfBytes(key);
+  const more = (text ?? key).length > SHOWN_CHARACTERS ? '…' : '';
+  return text === null
+    ? `"${printBytes(key.slice(0, SHOWN_CHARACTERS))}"${more}`
+    : `${JSON.stringify(text.slice(0, SHOWN_CHARACTERS))}${more}`;
+}

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { printBytes } from '../stored-text.js';
+import { shownKey } from '../stored-text.js';
 import { plainCount } from '../text/count.js';
 import { OperationFailed } from './cli-error.js';
 
@@ -57,9 +57,9 @@ function textOf(missing: MissingData): string {
         ? 'is a replica without a connection to its master, so it may lack writes. Name the master instead. If the master is gone for good, run REPLICAOF NO ONE on the replica'
         : 'is a replica, and does not tell whether it is connected to its master. Give the user the right +info, or name the master instead';
     case 'streams': {
-      const names = missing.keys.slice(0, SHOWN_KEYS).map(key => `"${printBytes(key)}"`);
+      const names = missing.keys.slice(0, SHOWN_KEYS).map(shownKey);
       return (
-        `has ${plainCount(missing.keys.length, 'stream')} with a text of exactly 16,378 or 2,097,146 bytes: ${names.join(', ')}${missing.keys.length > SHOWN_KEYS ? ', ...' : ''}. ` +
+        `has ${plainCount(missing.keys.length, 'stream')} with a text of exactly 16,378 or 2,097,146 bytes: ${names.join(', ')}${missing.keys.length > SHOWN_KEYS ? ', …' : ''}. ` +
         'An RDB file with such a text crashes either Redis 7.0, or Redis 8.8 and Valkey 9.1. Copy the data with raftkv migrate'
       );
     }

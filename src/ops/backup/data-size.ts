@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { printBytes, textOfBytes } from '../../base/stored-text.js';
+import { shownKey } from '../../base/stored-text.js';
 import type { AppliedState } from '../../store/kv/applied-state.js';
 import type { Value } from '../../store/kv/values/value-types.js';
 
@@ -24,17 +24,6 @@ export interface DataSize {
   readonly largestKey: Largest | null;
   /** Longest string, or longest element of a collection. */
   readonly largestValue: Largest | null;
-}
-
-const SHOWN_CHARACTERS = 64;
-
-/** Quotes the beginning of a key for a message. */
-export function shownKey(key: string): string {
-  const text = textOfBytes(key);
-  const more = (text ?? key).length > SHOWN_CHARACTERS ? '…' : '';
-  return text === null
-    ? `"${printBytes(key.slice(0, SHOWN_CHARACTERS))}"${more}`
-    : `${JSON.stringify(text.slice(0, SHOWN_CHARACTERS))}${more}`;
 }
 
 export function largestIn({ databases }: AppliedState): Pick<DataSize, 'largestKey' | 'largestValue'> {

@@ -9,6 +9,7 @@
  */
 import { constants } from 'node:buffer';
 import { DataMissing } from '../../base/console/missing-data.js';
+import { shownKey } from '../../base/stored-text.js';
 import { plainCount } from '../../base/text/count.js';
 import { AppliedState } from '../../store/kv/applied-state.js';
 import { addLibrary } from '../../store/kv/commands/scripting/function-libraries.js';
@@ -19,7 +20,6 @@ import { markUnix } from '../../store/kv/store/unix-deadline.js';
 import type { Value } from '../../store/kv/values/value-types.js';
 import { BackupFileError, damaged } from './backup-error.js';
 import type { BackupDescription } from './backup-file.js';
-import { shownKey } from './data-size.js';
 import type { InputFile } from './input-file.js';
 import { BadValue, type RdbRecord, readRecord } from './rdb-records.js';
 

@@ -97,4 +97,10 @@ withAll('a client that pauses gets the whole file, and a replica gets none', asy
   assert.is(Buffer.concat(chunks).length, head.length + Number(length));
 });
 
+withAll('redis-cli gets the name of a stream that the file cannot hold', async () => {
+  const { reader, port } = await servers.raftkv();
+  await reader.call('XADD', 'z\xc3\xa4hler', '1-1', 'body', 'x'.repeat(16_378));
+  assert.match(await download(port, 'dump.rdb').then(String, String), /1 stream with .*: "zähler"/);
+});
+
 test.run();

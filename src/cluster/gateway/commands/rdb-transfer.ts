@@ -5,6 +5,7 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { DataMissing } from '../../../base/console/missing-data.js';
 import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
 import { exportRdb } from '../../common/rdb-export.js';
 import type { BackupSource } from '../../node-worker/backups.js';
@@ -15,6 +16,7 @@ import {
   type GatewayServices,
   NO_REPLY,
 } from '../gateway-command.js';
+import { toWire } from '../wire-text.js';
 
 const NO_REPLICAS = error(
   'ERR this store has no Redis replicas; redis-cli --rdb of Redis 6.2 or later downloads its data',
@@ -49,6 +51,9 @@ async function sync(
     const file = await exportRdb(() => chunksOf(backups, id, bytes), Date.now(), nextTurn);
     await client.endWith(withLength(file.bytes, file.pieces()));
     return NO_REPLY;
+  } catch (reason) {
+    if (!(reason instanceof DataMissing)) throw reason;
+    return error(`ERR ${toWire(reason.message)}`);
   } finally {
     backups.end(id);
   }
