@@ -64,7 +64,7 @@ export class HashTerms {
       this.#mixWaiting();
       return;
     }
-    const grown = new Int32Array(Math.max(FIRST_TERMS * TERM_WORDS, 4 * length));
+    const grown = new Int32Array(Math.min(TERMS_MAX * TERM_WORDS, 4 * length || FIRST_TERMS * TERM_WORDS));
     grown.set(this.#waiting);
     this.#waiting = grown;
   }
