@@ -1,5 +1,5 @@
 /**
- * CLIENT PAUSE: for a given time this node starts no client commands, or no writes. Commands that arrive in the meantime wait.
+ * CLIENT PAUSE at one node: for a given time the node starts no client commands, or no writes. Commands that arrive in the meantime wait.
  *
  * @module
  */

@@ -26,6 +26,13 @@ export interface CallObserver {
   settled(segment: Segment, outcome: Outcome): void;
 }
 
+/** The last three digits of a client's id are its node, so no two nodes give out the same id. */
+const ID_STEP = 1000;
+
+export const clientIdOf = (node: number, number: number): number => number * ID_STEP + node;
+
+export const nodeOfClient = (id: number): number => id % ID_STEP;
+
 export class ClientState {
   readonly id: number;
   /** Address of the client as `host:port`. */

@@ -10,6 +10,7 @@ import type { ClusterHandle } from '../control/handle.js';
 import type { BackupSource } from '../node-worker/backups.js';
 import type { RecordEncoder } from './batching/segment.js';
 import type { RecordOutcome } from './batching/submit-record.js';
+import type { PeerGateways } from './channels/peer-gateways.js';
 import type { PubSub } from './channels/pubsub.js';
 import type { Subscriber } from './channels/subscriptions.js';
 import type { ClientPause } from './client-pause.js';
@@ -80,6 +81,7 @@ export interface GatewayServices {
   readonly faults: ClientFaults;
   readonly calls: CallJournal;
   readonly pubsub: PubSub;
+  readonly peers: Pick<PeerGateways, 'client'>;
   readonly waiting: WaitingClients;
   readonly tracking: Tracking;
   /** Null if the engine reports no key changes. */
@@ -88,6 +90,7 @@ export interface GatewayServices {
   readonly startedAtMs: number;
   readonly table: CommandTable;
   readonly inFlightBytes: () => number;
+  readonly hasWritesInFlight: () => boolean;
   /** Appends a record of the gateway itself to the log. */
   readonly submit: (
     encode: RecordEncoder,

@@ -17,7 +17,8 @@ import { PubSub } from './channels/pubsub.js';
 import { clientDescriptors, descriptorOf } from './client-descriptors.js';
 import { ClientPause } from './client-pause.js';
 import { ClientRegistry } from './client-registry.js';
-import { type CallObserver, ClientState } from './client-state.js';
+import { type CallObserver, ClientState, clientIdOf } from './client-state.js';
+import { answerOtherNode } from './commands/client/cluster-wide.js';
 import { COMMAND_TABLE } from './commands/lookup.js';
 import type { GatewayOptions } from './config/options.js';
 import { restoreSettings, type Settings, settingsOf } from './config/settings.js';
@@ -65,7 +66,7 @@ export class Gateway {
   readonly #controlledNodes: number | null;
   #hasReportedDescriptors = false;
   #reportedFullAtMs = Number.NEGATIVE_INFINITY;
-  #nextClientId = 1;
+  #lastClientNumber = 0;
   #isHeld = false;
   #isDrained = false;
   #isClosed = false;
@@ -94,6 +95,7 @@ export class Gateway {
       catchUp,
       cluster: admin,
       others: options.others ?? null,
+      answerClient: words => answerOtherNode(words, this.#services),
     });
     this.#services = {
       settings: this.#settings,
@@ -114,6 +116,7 @@ export class Gateway {
       faults: new ClientFaults(options.node),
       calls: new CallJournal(options.node, options.reportCalls ?? (() => {})),
       pubsub: this.#pubsub,
+      peers: this.#pubsub.peers,
       waiting: new WaitingClients({
         batches: this.#batches,
         watch: this.#watch,
@@ -133,6 +136,7 @@ export class Gateway {
       startedAtMs: Date.now(),
       table: COMMAND_TABLE,
       inFlightBytes: () => this.#batches.bytes,
+      hasWritesInFlight: () => this.#batches.hasWrites,
       submit: (encode, words, settle, database) =>
         submitRecord(this.#batches, encode, words, settle, database),
     };
@@ -368,7 +372,7 @@ export class Gateway {
       if (descriptorOf(socket) >= 0 && socket.writableLength === 0) socket.destroy();
       return null;
     }
-    const id = this.#nextClientId++;
+    const id = this.#nextClientId();
     const local = `${socket.localAddress}:${socket.localPort}`;
     const state = new ClientState(id, address, local, user, Date.now());
     state.name = name;
@@ -386,11 +390,15 @@ export class Gateway {
     return state;
   }
 
+  #nextClientId(): number {
+    return clientIdOf(this.#settings.node, ++this.#lastClientNumber);
+  }
+
   /** Records the refused connection, so that the record shows clients that reconnect immediately. */
   #recordRefusal(address: string): void {
     const { calls } = this.#services;
     if (!calls.isOn) return;
-    const asker = { id: this.#nextClientId++, name: '', address, user: null, database: 0 };
+    const asker = { id: this.#nextClientId(), name: '', address, user: null, database: 0 };
     calls.connection('opened', asker);
     calls.connection('closed', asker, 'fault');
   }

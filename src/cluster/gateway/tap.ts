@@ -1,5 +1,6 @@
 /**
- * MONITOR: one client at a time receives the commands that all other clients send to this node, and the commands that scripts call.
+ * MONITOR: one client at a time receives the commands that all other clients send to this node. From the log, the client also receives the
+ * commands that scripts call, and the writes of other nodes.
  *
  * MONITOR never slows down other clients. If the monitoring client reads too slowly, commands are left out and the client receives the
  * number of missing commands.
@@ -9,8 +10,10 @@
 import { hasSecretArguments } from '../../base/text/secret-commands.js';
 import { simple, type TaggedReply } from '../../store/kv/replies/reply.js';
 import type { ChangeObserver } from '../../store/kv/store/change-observer.js';
+import { nodeOf } from '../../store/node/peer-id.js';
+import { raftId } from '../../store/raft/types/ids.js';
 import type { ClientState } from './client-state.js';
-import type { KeyWatch } from './key-watch.js';
+import { type KeyWatch, SKIP_REASONS } from './key-watch.js';
 
 /** The client that uses MONITOR. */
 export interface TapWatcher {
@@ -21,20 +24,32 @@ export interface TapWatcher {
 
 const MAX_WORD_CHARACTERS = 1024;
 
+/** Whether a node, and no client, has written the command into the log. */
+const isOfNodes = ([name = '']: readonly string[]): boolean => name.startsWith('log.');
+
 export class Tap {
   #watcher: TapWatcher | null = null;
   #lost = 0;
   readonly #replica: KeyWatch;
-  readonly #scripts: ChangeObserver = {
+  readonly #log: ChangeObserver = {
     needsOnlyKeys: true,
     overflowed: () => {
       if (this.#replica.mayPublish)
-        this.#watcher?.offer(simple(`${timestamp()} ... (the commands of a long script left out)`));
+        this.#watcher?.offer(
+          simple(`${timestamp()} ... (the commands of a long script or transaction left out)`),
+        );
+    },
+    skipped: cause => {
+      this.#watcher?.offer(
+        simple(`${timestamp()} ... (writes of other nodes left out: ${SKIP_REASONS[cause]})`),
+      );
     },
     keyChanged: () => {},
     allChanged: () => {},
-    called: (words, database) => {
-      if (this.#replica.mayPublish) this.#print(`${database} lua`, words);
+    called: (words, database, origin) => {
+      if (!this.#replica.mayPublish || isOfNodes(words)) return;
+      // Client libraries such as redis-py expect a colon in every source but `lua`.
+      this.#print(`${database} ${origin === undefined ? 'lua' : `node:${nodeOf(raftId(origin))}`}`, words);
     },
   };
 
@@ -51,7 +66,7 @@ export class Tap {
     if (this.#watcher !== null && this.#watcher !== watcher) return false;
     this.#watcher = watcher;
     this.#lost = 0;
-    this.#replica.set(this.#scripts, true);
+    this.#replica.set(this.#log, true);
     return true;
   }
 
@@ -59,7 +74,7 @@ export class Tap {
   close(watcher: TapWatcher): void {
     if (this.#watcher !== watcher) return;
     this.#watcher = null;
-    this.#replica.set(this.#scripts, false);
+    this.#replica.set(this.#log, false);
   }
 
   /** @param args command name first */

@@ -185,6 +185,7 @@ export class Records {
   #beginCommand(command: Command, args: readonly string[], isInGroup: boolean): Reply | PausingReply {
     if (!hasRightArity(command, args.length)) return wrongArity(command.name);
     const { context } = this.#state;
+    context.reportCommand(command.name, args);
     this.#atWork = { name: command.name, args };
     this.#machine.progress.atCommand(command.opcode);
     if (!context.isAtomic)
@@ -273,9 +274,13 @@ export class Records {
       skipCommands(reader, count);
       return NULL_ARRAY;
     }
-    if (!this.#state.context.isAtomic) return yield* this.#executeCommands(reader, count);
+    const { context } = this.#state;
+    if (!context.isAtomic) return yield* this.#executeCommands(reader, count);
     this.#open(true);
-    return this.#closed(yield* this.#executeCommands(reader, count));
+    context.reportCommand('multi');
+    const replies = yield* this.#executeCommands(reader, count);
+    context.reportCommand('exec');
+    return this.#closed(replies);
   }
 
   /** Returns the replies of a transaction's commands, or the error of the limit that has stopped it. */

@@ -17,7 +17,7 @@ export interface TargetFacts {
   readonly program: string;
   /** Changes when the server starts again. Empty if it is not known. */
   readonly runId: string;
-  /** Whether the server is a node of this project. Its MONITOR shows only the clients of that node. */
+  /** Whether the server is a node of this project. Its MONITOR shows the writes of other nodes late, and without their clients. */
   readonly isRaftkv: boolean;
 }
 

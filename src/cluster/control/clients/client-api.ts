@@ -31,7 +31,7 @@ export interface CommandSelection extends ClientSelection {
 
 export interface ConnectedClient {
   readonly node: number;
-  /** Id of the client on this node, as in CLIENT LIST. */
+  /** Id of the client, as in CLIENT LIST. */
   readonly id: number;
   readonly name: string;
   readonly address: string;

@@ -137,6 +137,11 @@ export class Batches {
     return this.#bytes;
   }
 
+  /** Whether a write was accepted but not answered yet. */
+  get hasWrites(): boolean {
+    return this.#held.length > 0 || this.#ways.some(({ isWrite, lane }) => isWrite && !lane.isIdle);
+  }
+
   /** Queues a segment for execution. Returns false if too much is in flight; in that case no command of the segment is executed. */
   submit(submitter: Submitter, urgency: Urgency = 'now'): boolean {
     const { segment } = submitter;

@@ -16,17 +16,20 @@ const WAIT_TIMEOUT_MS = 500;
  */
 export type AnswerQuestion = (question: Uint8Array, answer: (bytes: Uint8Array) => void) => void;
 
+/** The answer of each node that was awaited. Null if the node has not answered in time. */
+type Answers = Map<number, Uint8Array | null>;
+
 interface Inquiry {
   readonly waitsFor: Set<number>;
-  readonly answers: Uint8Array[];
-  readonly finish: (answers: readonly Uint8Array[]) => void;
+  readonly answers: Answers;
+  readonly finish: (answers: Answers) => void;
   readonly timer: NodeJS.Timeout;
 }
 
 export class Neighbours {
   readonly #others: OtherGateways | null;
   readonly #inquiries = new Map<number, Inquiry>();
-  /** Nodes that did not answer the last question in time. Later questions do not wait for these nodes until they answer again. */
+  /** Nodes that did not answer the last question in time. `ask` does not wait for these nodes until they answer again. */
   readonly #silent = new Set<number>();
 
   /** @param others null if there are no other nodes */
@@ -42,13 +45,20 @@ export class Neighbours {
    * Returns the answers that arrive within `WAIT_TIMEOUT_MS`. The question is sent before this function returns, so questions leave in the
    * order of the calls.
    */
-  ask(question: Uint8Array): Promise<readonly Uint8Array[]> {
+  async ask(question: Uint8Array): Promise<readonly Uint8Array[]> {
+    const answers = await this.askEach(question, node => !this.#silent.has(node), WAIT_TIMEOUT_MS);
+    return [...answers.values()].filter(answer => answer !== null);
+  }
+
+  /** Sends the question to all other nodes, and waits for those that `isAwaited` selects. */
+  askEach(question: Uint8Array, isAwaited: (node: number) => boolean, timeoutMs: number): Promise<Answers> {
     const reported = this.#others?.broadcast(question) ?? null;
-    const waitsFor = new Set(reported?.to.filter(node => !this.#silent.has(node)));
-    if (reported === null || waitsFor.size === 0) return Promise.resolve([]);
+    const waitsFor = new Set(reported?.to.filter(isAwaited));
+    const answers: Answers = new Map([...waitsFor].map(node => [node, null]));
+    if (reported === null || waitsFor.size === 0) return Promise.resolve(answers);
     return new Promise(finish => {
-      const timer = setTimeout(() => this.#giveUp(reported.number), WAIT_TIMEOUT_MS);
-      this.#inquiries.set(reported.number, { waitsFor, answers: [], finish, timer });
+      const timer = setTimeout(() => this.#giveUp(reported.number), timeoutMs);
+      this.#inquiries.set(reported.number, { waitsFor, answers, finish, timer });
     });
   }
 
@@ -60,7 +70,7 @@ export class Neighbours {
     this.#silent.delete(node);
     const inquiry = this.#inquiries.get(number);
     if (inquiry === undefined || !inquiry.waitsFor.delete(node)) return;
-    inquiry.answers.push(bytes.slice());
+    inquiry.answers.set(node, bytes.slice());
     if (inquiry.waitsFor.size === 0) this.#end(number);
   }
 

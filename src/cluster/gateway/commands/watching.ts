@@ -76,7 +76,7 @@ export const WATCHING_COMMANDS: readonly GatewayCommand[] = [
     role: 'admin',
     summary: 'Prints the commands of other clients and of scripts, until RESET or QUIT',
     difference:
-      'One client at a time. Hides commands that take passwords, shortens long arguments, and reports how many commands a slow reader missed. Commands of scripts appear on every node (`[0 lua]`).',
+      'One client per node. Hides commands that take passwords, shortens long arguments, and reports how many commands a slow reader missed. Commands of scripts (`[0 lua]`) and writes at other nodes (`[0 node:2]`) appear when this node applies them, with the name of a write in lower case. Most reads at other nodes do not appear.',
     order: 'exclusive',
     run: monitor,
   },

@@ -63,6 +63,8 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   channels: ChannelListener | null = null;
   /** Whether this node has submitted the batch, and so sends its replies. The state must not depend on it. */
   isOwnBatch = false;
+  /** Raft id of the node that has submitted the batch. */
+  origin = 0;
   /** Called every few milliseconds during work that cannot pause, such as a script. It must not touch the state. */
   keepAlive: () => void = () => {};
   /** Cache of compiled scripts. Short-lived states share one `ScriptHome`, otherwise each would compile every script again. */
@@ -162,6 +164,12 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   /** Number of the database that the command works on. */
   get database(): number {
     return this.store.database;
+  }
+
+  /** Reports a command of the batch for MONITOR. The gateway of this node shows the commands of its own clients when they arrive. */
+  reportCommand(name: string, args: readonly string[] = []): void {
+    if (!this.isOwnBatch)
+      this.databases.shared.observer?.called?.([name, ...args], this.database, this.origin);
   }
 
   /** Selects a database for the rest of the record. */

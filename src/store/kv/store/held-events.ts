@@ -70,9 +70,9 @@ export class HeldEvents implements ChangeObserver {
     this.#hold(channel.length + message.length, observer => observer.published?.(channel, message, isShard));
   }
 
-  called(words: readonly string[], database: number): void {
+  called(words: readonly string[], database: number, origin?: number): void {
     if (this.observer.called === undefined) return;
-    this.#hold(bytesOf(words), observer => observer.called?.(words, database));
+    this.#hold(bytesOf(words), observer => observer.called?.(words, database, origin));
   }
 
   get scriptRead(): ChangeObserver['scriptRead'] {

@@ -233,6 +233,7 @@ export class Waiters {
     const { waiting } = command;
     const timeoutMs = Number(words[WORD.timeout]);
     const args = words.slice(WORD.firstArgument);
+    context.reportCommand(command.name, args);
     const keys = waiting.keys(args);
     const wait: Wait = {
       room,

@@ -1,14 +1,15 @@
 /**
- * CLIENT KILL, in the old form with an address and in the new form with filters.
+ * CLIENT KILL at one node, in the old form with an address and in the new form with filters.
  *
  * @module
  */
 import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.js';
-import { type ErrorReply, error, OK, type Reply } from '../../../../store/kv/replies/reply.js';
+import { type ErrorReply, error } from '../../../../store/kv/replies/reply.js';
+import { nodeOfClient } from '../../client-state.js';
 import type { Client, GatewayServices } from '../../gateway-command.js';
 import { typeOfClient } from './client-line.js';
+import type { Caller, RunPart } from './node-part.js';
 
-const NO_SUCH_CLIENT = error('ERR No such client');
 const BAD_ID = error('ERR client-id should be greater than 0');
 const BAD_AGE = error('ERR maxage is not an integer or out of range');
 
@@ -43,7 +44,7 @@ function filterOf(name: string, value: string, { settings }: GatewayServices): S
 }
 
 function filtersOf(
-  client: Client,
+  caller: Caller,
   args: readonly string[],
   gateway: GatewayServices,
 ): readonly Selects[] | ErrorReply {
@@ -63,26 +64,27 @@ function filtersOf(
     if (typeof filter !== 'function') return filter;
     filters.push(filter);
   }
-  if (sparesMe) filters.push(other => other !== client);
+  if (sparesMe) filters.push(({ state }) => state.id !== caller.id);
   return filters;
 }
 
-function end(victim: Client, self: Client): void {
-  if (victim === self) victim.endAfterReply();
-  else victim.destroy();
+/** Returns the value of a filter. The old form has only an address. */
+export function filterValue(args: readonly string[], name: 'ID' | 'ADDR'): string | undefined {
+  if (args.length === 1) return name === 'ADDR' ? args[0] : undefined;
+  return args.find((_, at) => at % 2 === 1 && args[at - 1]?.toUpperCase() === name);
 }
 
-export function kill(client: Client, args: readonly string[], gateway: GatewayServices): Reply {
-  const all = [...gateway.clients.values()];
-  if (args.length === 1) {
-    const victim = all.find(other => other.state.address === args[0]);
-    if (victim === undefined) return NO_SUCH_CLIENT;
-    end(victim, client);
-    return OK;
-  }
-  const filters = filtersOf(client, args, gateway);
+/** The result is the number of closed connections. */
+export const kill: RunPart = (caller, args, gateway) => {
+  const filters = filtersOf(caller, args.length === 1 ? ['ADDR', ...args, 'SKIPME', 'no'] : args, gateway);
   if ('kind' in filters) return filters;
-  const victims = all.filter(other => filters.every(selects => selects(other)));
-  for (const victim of victims) end(victim, client);
-  return victims.length;
-}
+  const victims = [...gateway.clients.values()].filter(other => filters.every(selects => selects(other)));
+  for (const victim of victims) {
+    if (victim.state.id === caller.id) victim.endAfterReply();
+    else victim.destroy();
+  }
+  const result = String(victims.length);
+  const id = filterValue(args, 'ID');
+  if (id !== undefined) return { result, nodes: [nodeOfClient(Number(id))] };
+  return victims.length > 0 && filterValue(args, 'ADDR') !== undefined ? { result, nodes: [] } : { result };
+};

@@ -1,0 +1,28 @@
+/**
+ * The part of a CLIENT subcommand that one node executes for its own clients. `cluster-wide.ts` combines the parts.
+ *
+ * @module
+ */
+import type { ErrorReply } from '../../../../store/kv/replies/reply.js';
+import type { GatewayServices } from '../../gateway-command.js';
+
+/** The client that has sent the subcommand. It may be connected to another node. */
+export interface Caller {
+  readonly id: number;
+  readonly user: string;
+  readonly role: string;
+}
+
+export interface NodePart {
+  /** Null if the node could not finish its part. */
+  readonly result: string | Promise<string | null>;
+  /** The only nodes that can have the selected clients. Default: all nodes. */
+  readonly nodes?: readonly number[];
+}
+
+/** Returns an error, and does nothing, if the arguments are wrong. */
+export type RunPart = (
+  caller: Caller,
+  args: readonly string[],
+  gateway: GatewayServices,
+) => NodePart | ErrorReply;
