@@ -14,7 +14,9 @@ const client = (from: Redis, ...args: (string | number)[]): Promise<unknown> => 
 
 async function listed(from: Redis, field: string, ...filter: (string | number)[]): Promise<string[]> {
   const text = String(await client(from, 'list', ...filter));
-  return [...text.matchAll(new RegExp(`(?<![\\w-])${field}=(\\S+)`, 'g'))].map(([, value = '']) => value).sort();
+  return [...text.matchAll(new RegExp(`(?<![\\w-])${field}=(\\S+)`, 'g'))]
+    .map(([, value = '']) => value)
+    .sort();
 }
 
 async function named({ connect }: Scene, node: number, name: string): Promise<Redis> {

@@ -6,6 +6,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { GatewayHub } from '../../../src/cluster/external/process-nodes/process-gateway.js';
+import { accountOf } from '../../helpers/accounts.js';
 import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from './helpers.js';
 
 const test = suite('clients');
@@ -62,6 +64,33 @@ test('CLIENT PAUSE WRITE holds writes and what is behind them; reads of others g
   assert.is(await ask(admin, 'CLIENT', 'UNPAUSE'), '+OK\r\n');
   await writer.expect(`+OK\r\n+PONG\r\n${bulk('# Cluster\r\ncluster_enabled:1\r\n')}`);
 });
+
+testInMemory(
+  'another node lists only what the user may see; a node that does not know CLIENT confirms nothing',
+  async () => {
+    const hub = new GatewayHub();
+    const users = [accountOf('root', 'admin', 'pw'), accountOf('ann', 'read-write', 'pw')];
+    await server.gateway.close();
+    server = await startGateway({ users, others: hub.join(0) });
+    const far = await startGateway({ node: 1, users, others: hub.join(1) });
+    const older = hub.join(2);
+    // A gateway answers an unknown message with an empty list of texts.
+    older.listen(message => older.answer(message, new Uint8Array(5)));
+    try {
+      const [root, ann] = [await open(), await open()];
+      const [farRoot, farAnn] = [await RawClient.open(far.port), await RawClient.open(far.port)];
+      clients.push(farRoot, farAnn);
+      for (const each of [root, farRoot]) await ask(each, 'AUTH', 'root', 'pw');
+      for (const each of [ann, farAnn]) await ask(each, 'AUTH', 'ann', 'pw');
+      assert.equal((await ask(ann, 'CLIENT', 'LIST')).match(/user=\w+/g), ['user=ann', 'user=ann']);
+      assert.is((await ask(root, 'CLIENT', 'LIST')).match(/user=\w+/g)?.length, 4);
+      assert.match(await ask(root, 'CLIENT', 'PAUSE', '1'), /^-ERR no confirmation from node 2 /);
+      assert.match(await ask(root, 'CLIENT', 'KILL', 'USER', 'ann'), /node 2 .* closed elsewhere: 2\r/);
+    } finally {
+      await far.gateway.close();
+    }
+  },
+);
 
 test('CLIENT LIST has the fields of Redis, and KILL takes its filters', async () => {
   const [listener, admin] = [await open(), await open()];
