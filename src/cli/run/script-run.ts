@@ -7,6 +7,7 @@
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { BugWatch } from '../../base/text/bug-log.js';
 import { bugText } from '../../base/text/bug-text.js';
+import { codeOf } from '../../base/text/errors.js';
 import { controlsOf } from '../../cluster/chaos/harness-controls.js';
 import { withoutTry } from '../../cluster/chaos/language/command-table.js';
 import { print } from '../../cluster/chaos/language/print.js';
@@ -21,7 +22,9 @@ import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
 import { commandsIn } from '../../cluster/chaos/script/script.js';
 import type { ScriptReply } from '../../cluster/chaos/script/script-clients.js';
 import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import type { Cluster } from '../../cluster/library/cluster.js';
 import type { ClusterOptions } from '../../cluster/library/cluster-options.js';
+import type { NodeStatus } from '../../contract/status/status.js';
 import type { Measurements } from '../../harness/load/measure.js';
 import { Observer, type Timeline } from '../../harness/observer.js';
 import { pause } from '../../harness/pause.js';
@@ -32,7 +35,7 @@ import { ScriptTrace } from './script-trace.js';
 
 export interface RunSettings
   extends Pick<ClusterOptions, 'threads'>,
-    Pick<RunOptions, 'onFault' | 'onReply'> {
+    Pick<RunOptions, 'onFault' | 'onReply' | 'beforeVerdict'> {
   readonly seed: number;
   readonly simulated?: true;
   /** Program to run as every node. */
@@ -82,7 +85,8 @@ async function onRealCluster(file: ScriptFile, settings: RunSettings): Promise<S
     ...(trace !== undefined && { traceFile: trace }),
   });
   try {
-    const ran = await runOn(cluster, file, settings);
+    const beforeVerdict = node === undefined ? () => askNodes(cluster, settings.signal) : undefined;
+    const ran = await runOn(cluster, file, { ...settings, beforeVerdict });
     const ignoresSwitches = node !== undefined && file.config.switches !== undefined;
     const run = ignoresSwitches
       ? { ...ran, notes: [...ran.notes, 'a node program ignores pre_vote, check_quorum and concede'] }
@@ -93,6 +97,26 @@ async function onRealCluster(file: ScriptFile, settings: RunSettings): Promise<S
     return { ...overruled(run, 'UNDECIDED', why), needs };
   } finally {
     await cluster.stop();
+  }
+}
+
+/** A script may end before the runtime notices that a node hangs. So this function waits until each node has answered, or counts as hanging. */
+async function askNodes(cluster: Pick<Cluster, 'status' | 'debug'>, signal?: AbortSignal): Promise<void> {
+  const answered = new Set<number>();
+  const ask = async ({ node }: NodeStatus): Promise<void> => {
+    const error = await cluster.debug('commitIndex', node).then(
+      () => null,
+      (error: unknown) => error,
+    );
+    if (codeOf(error) !== 'timeout') answered.add(node);
+  };
+  while (signal?.aborted !== true) {
+    const silent = (await cluster.status()).nodes.filter(
+      ({ node, state, diskFault, isHanging }) =>
+        state === 'up' && diskFault === null && isHanging !== true && !answered.has(node),
+    );
+    if (silent.length === 0) return;
+    await Promise.all(silent.map(ask));
   }
 }
 
@@ -134,6 +158,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
     signal,
     sleep: ms => pause(ms, signal),
     onFault: settings.onFault,
+    beforeVerdict: settings.beforeVerdict,
     onReply: reply => {
       if (keeps !== undefined) lateReplies.push(reply);
       settings.onReply?.(reply);

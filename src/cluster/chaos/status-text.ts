@@ -67,7 +67,7 @@ const bugLine = ({ host, count, first }: HostBugs): string =>
 /** A learner runs, but counts for no majority. */
 function countText(status: ClusterStatus, members: readonly NodeStatus[]): string {
   const learners = members.filter(node => isLearner(status, node)).length;
-  const up = members.filter(node => node.state === 'up').length - learners;
+  const up = members.filter(node => node.state === 'up' && node.isHanging !== true).length - learners;
   if (learners === 0) return `${up} of ${members.length} up, ${status.quorum} needed`;
   const voters = membersOf(status).voters.length;
   return `${up} of ${voters} voters up, ${status.quorum} needed, ${plainCount(learners, 'learner')}`;
@@ -81,6 +81,7 @@ function standingLines(status: ClusterStatus, member: NodeStatus): readonly stri
       `node ${node}: ${state}: ${lastError}`,
       `node ${node}: its rebuild needs ${bytes(missingBytes)} more free disk space; the log of its host says what may be deleted`,
     ];
+  if (member.isHanging === true) return [`node ${node}: its thread hangs; restart the node`];
   if (state === 'faulty' || state === 'down')
     return lastError === null ? [] : [`node ${node}: ${state}: ${lastError}`];
   const leading = status.nodes.find(each => each.node === status.leader)?.raft;

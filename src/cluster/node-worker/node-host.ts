@@ -11,14 +11,12 @@ import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { NONE, type RaftId } from '../../store/raft/types/ids.js';
 import { nodeStartOf } from '../data/node-start.js';
+import { LONGEST_SLEEP_MS } from '../router/node-activity.js';
 import { Draining } from './draining.js';
 import { nodeApi } from './node-api.js';
 import { assembleNode, type NodeParts } from './node-assembly.js';
 import type { OpenNodeGateway } from './node-gateway.js';
 import type { NodePlace } from './node-place.js';
-
-/** Maximum time between two turns, even if the node's clock stands still. Status reports are sent during turns. */
-const LONGEST_SLEEP_MS = 10_000;
 
 export class NodeHost {
   readonly #node: NodeParts;

@@ -14,8 +14,13 @@ const DISK_WAITS_ENDED = 2;
 const BLOCKED = 3;
 export const ACTIVITY_WORDS = 4;
 
+/** Maximum time between two turns, even if the node's clock stands still. Status reports are sent during turns. */
+export const LONGEST_SLEEP_MS = 10_000;
+
 /** Two samples have the same number only if the same wait or the same work has lasted from one to the other. */
 export interface ActivitySample {
+  /** Changes whenever work begins or ends. */
+  readonly turns: number;
   /** Null if the node is between two turns, and has no unfinished entry. */
   readonly work: number | null;
   /** Null if no write or sync of the log is in progress. */
@@ -55,6 +60,7 @@ export class NodeActivity {
     const work = Atomics.load(this.#words, WORK);
     const ended = Atomics.load(this.#words, DISK_WAITS_ENDED);
     return {
+      turns: work,
       work: (work & 1) === 1 ? work : null,
       diskWait: Atomics.load(this.#words, DISK_CALLS) === 0 ? null : ended,
       isBlocked: Atomics.load(this.#words, BLOCKED) === 1,

@@ -459,6 +459,7 @@ export class ClusterRuntime {
     return new ProgressWatch({
       board,
       heartbeatMs: this.spec.config.heartbeatMs,
+      hasOwnThreads: this.spec.threads === 'many' && this.#time === MACHINE_TIME,
       running: () => new Map(supervisor.nodes.flatMap(activityOf)),
       leader: () => this.view.leader(),
       speed: () => this.#pace.speed,

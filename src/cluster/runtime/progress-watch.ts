@@ -1,6 +1,6 @@
 /**
- * Notices that a node of this host trails the leader, or makes no progress. The node cannot report that itself, because its thread may be
- * blocked in a sync.
+ * Notices that a node of this host trails the leader, makes no progress, or hangs. The node cannot report that itself, because its thread
+ * may be blocked in a sync or in an endless loop.
  *
  * The watch counts its own looks instead of reading a clock. So neither stopped time nor a suspended process counts against a node.
  *
@@ -9,8 +9,9 @@
 import { isDiskProblem } from '../../contract/status/node-health.js';
 import type { RaftStatus } from '../../contract/status/status.js';
 import type { ClusterTime } from '../common/time/cluster-time.js';
+import type { NodeReport } from '../control/status/node-report.js';
 import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
-import type { ActivitySample, NodeActivity } from '../router/node-activity.js';
+import { type ActivitySample, LONGEST_SLEEP_MS, type NodeActivity } from '../router/node-activity.js';
 import { CatchUpMeter, progressOf } from './catch-up.js';
 
 const LOOK_MS = 500;
@@ -23,6 +24,8 @@ const PATIENCE = 12;
 export interface ProgressParts {
   readonly board: Pick<StatusBoard, 'lastReport'>;
   readonly heartbeatMs: number;
+  /** False if the nodes share the thread of this watch, so that none can hang alone. */
+  readonly hasOwnThreads: boolean;
   /** The nodes of this host that are up. Each run of a node has its own activity. */
   readonly running: () => ReadonlyMap<number, NodeActivity>;
   readonly leader: () => number | null;
@@ -41,6 +44,10 @@ interface Watched {
   /** Time for which the node has lacked a committed entry, without progress. */
   idleMs: number;
   diskWaitMs: number;
+  report: NodeReport | null;
+  /** Real time since the last sign of life, which is a report or a turn. A wait for the disk does not count. */
+  silentMs: number;
+  isHanging: boolean;
   isStalled: boolean;
 }
 
@@ -79,11 +86,12 @@ export class ProgressWatch {
   }
 
   /** Returns the standing of a node that is up. */
-  describe(node: number): Pick<NodeFacts, 'isBehind' | 'isStalled'> {
+  describe(node: number): Pick<NodeFacts, 'isBehind' | 'isStalled' | 'isHanging'> {
     const watched = this.#watched.get(node);
     return {
       ...(watched?.isInLongWork !== true && this.#isBehind(node) && { isBehind: true }),
       ...(watched?.isStalled === true && { isStalled: true }),
+      ...(watched?.isHanging === true && { isHanging: true }),
     };
   }
 
@@ -104,7 +112,9 @@ export class ProgressWatch {
       const watched = this.#watched.get(node) ?? newWatched(node, activity);
       this.#watched.set(node, watched);
       const wasStalled = watched.isStalled;
+      const { turns } = watched.sample;
       this.#lookAtThread(watched, passedMs);
+      this.#lookForLife(node, watched, turns);
       this.#lookAtLog(node, watched, passedMs, leaderRaft);
       if (watched.isStalled !== wasStalled) onChange(node, watched.isStalled);
     }
@@ -131,17 +141,28 @@ export class ProgressWatch {
       : 0;
   }
 
+  #lookForLife(node: number, watched: Watched, turnsBefore: number): void {
+    const { board, hasOwnThreads } = this.#parts;
+    const report = board.lastReport(node);
+    const { turns, isBlocked } = watched.sample;
+    const isSilent = hasOwnThreads && report === watched.report && turns === turnsBefore && !isBlocked;
+    watched.report = report;
+    watched.silentMs = isSilent ? watched.silentMs + LOOK_MS : 0;
+    const limitMs = watched.isInLongWork ? PATIENCE * this.#stalledMs : LONGEST_SLEEP_MS + this.#stalledMs;
+    watched.isHanging = watched.silentMs >= limitMs;
+  }
+
   #lookAtLog(node: number, watched: Watched, passedMs: number, leader: RaftStatus | null): void {
     const report = this.#parts.board.lastReport(node);
     const applied = report?.raft?.applied ?? 0;
     const member = leader === null ? undefined : progressOf(leader, node);
     if (applied !== watched.applied) watched.meter = new CatchUpMeter(node);
     const hasAdvanced = watched.meter.hasAdvanced(leader) || applied !== watched.applied;
-    // The status already names the cause for a node without a leader, or with a full disk.
+    // The status already names the cause for a node without a leader, or with a full disk. The report of a silent node may be outdated.
     const shouldAdvance =
       member !== undefined &&
       applied < (leader?.commit ?? 0) &&
-      report?.raft?.leader === leader?.leader &&
+      (report?.raft?.leader === leader?.leader || watched.silentMs > 0) &&
       !isDiskProblem(report?.trouble);
     // The leader may first have to make the snapshot.
     const needsSnapshot =
@@ -151,17 +172,21 @@ export class ProgressWatch {
     watched.applied = applied;
     // A disk that finishes one sync now and then must not make the node healthy each time.
     const staysStalled = watched.isStalled && (member?.snapshotBytes ?? 0) === 0 && this.#isBehind(node);
-    watched.isStalled = staysStalled || Math.max(watched.idleMs, watched.diskWaitMs) >= this.#stalledMs;
+    watched.isStalled =
+      staysStalled || watched.isHanging || Math.max(watched.idleMs, watched.diskWaitMs) >= this.#stalledMs;
   }
 }
 
 const newWatched = (node: number, activity: NodeActivity): Watched => ({
   activity,
-  sample: { work: null, diskWait: null, isBlocked: false },
+  sample: { turns: 0, work: null, diskWait: null, isBlocked: false },
   applied: -1,
   meter: new CatchUpMeter(node),
   isInLongWork: false,
   idleMs: 0,
   diskWaitMs: 0,
+  report: null,
+  silentMs: 0,
+  isHanging: false,
   isStalled: false,
 });

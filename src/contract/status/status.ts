@@ -121,6 +121,8 @@ export interface NodeStatus extends NodeFigures {
   readonly deviceChanges?: { readonly disk?: number; readonly clock?: number };
   /** Present while the node has not applied an entry that was committed some seconds ago. */
   readonly isBehind?: true;
+  /** Present while the node's thread gives no sign of life, although it waits for no disk. The node then is `stalled` too. */
+  readonly isHanging?: true;
   /** Last lines of the standard error output, if the node is an external program. */
   readonly lines?: readonly string[];
 }

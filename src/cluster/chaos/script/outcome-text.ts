@@ -83,6 +83,8 @@ export function noteText(note: ScriptNote): string {
   switch (note.kind) {
     case 'bug':
       return bugText(note.bug);
+    case 'hanging-node':
+      return `the thread of node ${note.node} hangs, and no fault explains that`;
     case 'idle-fault':
       return `line ${note.line}: the fault \`${shown(note.command)}\` ${MISSED[note.missed]}`;
     case 'unchecked-history':

@@ -44,6 +44,8 @@ export interface RunOptions
   readonly isLasting?: boolean;
   /** Replaces the way in which the lines of the script reach the cluster. */
   readonly execute?: (line: string, sender: OwnedSource) => Promise<CommandResult>;
+  /** Called after the last line, before the last look at the status. */
+  readonly beforeVerdict?: (() => Promise<void>) | undefined;
   /** Called after the last line, while the workload of the script and its history still exist. */
   readonly beforeEnd?: (outcome: ScriptOutcome, sender: OwnedSource) => Promise<void>;
   /** Wraps the execution of each command, and may skip it. */
@@ -68,6 +70,8 @@ export type ScriptNote =
   | { readonly kind: 'unchecked-history'; readonly line: number }
   /** raftkv had a bug during the script, which therefore fails. `line` is 0. */
   | { readonly kind: 'bug'; readonly line: number; readonly bug: Bug }
+  /** The thread of a node began to hang during the script, which therefore fails. `line` is 0. */
+  | { readonly kind: 'hanging-node'; readonly line: number; readonly node: number }
   | BlindCheck
   | SkippedLines
   | StepNote
@@ -116,10 +120,12 @@ async function runWithClients(
   const first = await cluster.status();
   bugs.look(first);
   let latest = first;
+  const hanging = new Set<number>();
   // An attached script may have killed every node that it can ask.
   const look = async (): Promise<ClusterStatus> => {
     latest = await cluster.status().catch(() => latest);
     bugs.look(latest);
+    for (const node of hangingIn(latest)) if (!hangingIn(first).includes(node)) hanging.add(node);
     return latest;
   };
   const idle = new IdleFaults(first.links);
@@ -163,6 +169,7 @@ async function runWithClients(
       });
     },
   });
+  if (options.beforeVerdict !== undefined) await options.beforeVerdict();
   const status = await look();
   const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(direct) : null);
   disks.look(status);
@@ -185,14 +192,20 @@ async function runWithClients(
   if (report.ok && blind.note !== null) notes.push(blind.note);
   const bug = bugs.first;
   if (bug !== null) notes.push({ kind: 'bug', line: 0, bug });
+  for (const node of hanging) notes.push({ kind: 'hanging-node', line: 0, node });
   return {
     ...report,
-    ...(bug !== null && { verdict: 'FAIL', ok: false }),
+    ...((bug !== null || hanging.size > 0) && { verdict: 'FAIL', ok: false }),
     notes: notes.sort((a, b) => a.line - b.line),
     faults,
     status,
   };
 }
+
+const hangingIn = ({ nodes }: ClusterStatus): readonly number[] =>
+  nodes
+    .filter(({ isHanging, diskFault }) => isHanging === true && diskFault === null)
+    .map(({ node }) => node);
 
 function* notesOnLines({ statements }: Script, report: ScriptReport): Iterable<ScriptNote> {
   const failed = report.verdict === 'FAIL' ? report.failure?.action : undefined;

@@ -49,6 +49,7 @@ export interface NodeFacts extends Supervised {
   readonly deviceChanges?: NodeStatus['deviceChanges'];
   readonly isBehind?: true;
   readonly isStalled?: true;
+  readonly isHanging?: true;
   readonly mailboxDepth: number;
   readonly outdatedLog?: LogEnd;
   readonly missingBytes?: number;
@@ -183,7 +184,7 @@ export class StatusBoard {
     return {
       ...report,
       ...(report.phase === undefined ? {} : { phase: 'loading' }),
-      raft: { ...report.raft, role: 'follower', leader: null, progress: [], votesGranted: [] },
+      raft: withoutRole(report.raft),
     };
   }
 
@@ -243,9 +244,18 @@ export class StatusBoard {
   }
 }
 
+const withoutRole = (raft: RaftStatus): RaftStatus => ({
+  ...raft,
+  role: 'follower',
+  leader: null,
+  progress: [],
+  votesGranted: [],
+});
+
 /** The optional fields come last, because V8 adds each field behind a spread on a slow path. */
 function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
   const isUp = facts.state === 'up';
+  const raft = report?.raft ?? null;
   return {
     node: facts.node,
     host: facts.host,
@@ -254,7 +264,8 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     health: isUp
       ? healthOf(report?.trouble, facts.isStalled)
       : { state: 'down', cause: facts.lastError ?? `the node is ${facts.state}` },
-    raft: report?.raft ?? null,
+    // A node that hangs neither leads nor follows, whatever it has last reported.
+    raft: raft !== null && facts.isHanging === true ? withoutRole(raft) : raft,
     sinceMs: facts.sinceMs,
     restarts: facts.restarts,
     lastError: facts.lastError,
@@ -279,6 +290,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(isUp && report?.dataLimitShare !== undefined && { dataLimitShare: report.dataLimitShare }),
     ...(isUp && report?.durations !== undefined && { durations: report.durations }),
     ...(isUp && facts.isBehind === true && { isBehind: true }),
+    ...(isUp && facts.isHanging === true && { isHanging: true }),
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
     ...(facts.deviceChanges !== undefined && { deviceChanges: facts.deviceChanges }),
     ...(facts.lastErrorCode !== undefined && { lastErrorCode: facts.lastErrorCode }),
