@@ -10,7 +10,7 @@ import { clientAccess } from '../src/base/config/client-access.js';
 import { programVersion } from '../src/base/config/program-version.js';
 import { printable } from '../src/base/display/text.js';
 import { endWithin } from '../src/base/system/end-within.js';
-import { bugCount } from '../src/base/text/bug-log.js';
+import { bugCount, reportIfBug } from '../src/base/text/bug-log.js';
 import { messageOf } from '../src/base/text/errors.js';
 import { guardOutput } from '../src/base/text/output.js';
 import { textFor } from '../src/base/text/printable.js';
@@ -90,7 +90,7 @@ async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Pro
     isOpen = true;
   } catch (error) {
     if (start.signal.aborted) return signalled;
-    complain(messageOf(error));
+    if (!reportIfBug(error, 'escaped')) complain(messageOf(error));
     return 1;
   }
   const ended = Promise.race([signalled, untilFailure(handle)]);
@@ -165,6 +165,7 @@ async function run(args: Arguments): Promise<number> {
       },
     };
   } catch (error) {
+    if (reportIfBug(error, 'escaped')) return 1;
     complain(messageOf(error));
     return 2;
   }

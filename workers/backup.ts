@@ -3,6 +3,7 @@
  *
  * @module
  */
+import './pass-bugs.js';
 import { workerData } from 'node:worker_threads';
 import { exposeRpc } from '../src/cluster/common/rpc/rpc.js';
 import type { BackupThreadApi, BackupThreadData } from '../src/ops/backup/backup-thread.js';
@@ -32,6 +33,7 @@ exposeRpc<BackupThreadApi>(
         size: { ...largestIn(state), dataBytes, ...memory.measure() },
       };
     },
+    ping() {},
     found: founding => foundCluster(loaded, founding),
     living() {
       const { databases, context } = loaded;

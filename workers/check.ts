@@ -3,11 +3,12 @@
  *
  * @module
  */
-import './pass-bugs.js';
-import { checkShard, type ShardResult, type ShardTask } from '../src/harness/check-shard.js';
-import { findLostWrites, type LostWrite } from '../src/harness/lost-writes.js';
+
+import { checkShard } from '../src/harness/check-shard.js';
+import { findLostWrites } from '../src/harness/lost-writes.js';
+import { poolTask } from './pass-bugs.js';
 
 // biome-ignore lint/style/noDefaultExport: the pool calls the default export
-export default (task: ShardTask): ShardResult => checkShard(task);
+export default poolTask(checkShard);
 
-export const lostWrites = (path: string): readonly LostWrite[] => findLostWrites(path);
+export const lostWrites = poolTask(findLostWrites);

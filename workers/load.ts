@@ -3,9 +3,9 @@
  *
  * @module
  */
-import './pass-bugs.js';
-import { type LoadTask, runLoad } from '../src/harness/load/load-task.js';
-import type { Backlog } from '../src/harness/load/open-loop.js';
+
+import { runLoad } from '../src/harness/load/load-task.js';
+import { poolTask } from './pass-bugs.js';
 
 // biome-ignore lint/style/noDefaultExport: the pool calls the default export
-export default (task: LoadTask): Promise<readonly Backlog[]> => runLoad(task);
+export default poolTask(runLoad);

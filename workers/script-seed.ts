@@ -3,6 +3,8 @@
  *
  * @module
  */
-import './pass-bugs.js';
 
-export { runSeed } from '../src/cli/run/seed-search.js';
+import { runSeed as run } from '../src/cli/run/seed-search.js';
+import { poolTask } from './pass-bugs.js';
+
+export const runSeed = poolTask(run);

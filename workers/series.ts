@@ -3,6 +3,8 @@
  *
  * @module
  */
-import './pass-bugs.js';
 
-export { runSimulatedCell } from '../src/sim/cluster/simulated-run.js';
+import { runSimulatedCell as run } from '../src/sim/cluster/simulated-run.js';
+import { poolTask } from './pass-bugs.js';
+
+export const runSimulatedCell = poolTask(run);

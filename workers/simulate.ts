@@ -3,6 +3,8 @@
  *
  * @module
  */
-import './pass-bugs.js';
 
-export { runSeed } from '../src/sim/campaign/seed-report.js';
+import { runSeed as run } from '../src/sim/campaign/seed-report.js';
+import { poolTask } from './pass-bugs.js';
+
+export const runSeed = poolTask(run);

@@ -15,8 +15,8 @@ import {
   RefusedOption,
   UnusableFile,
 } from '../base/console/cli-error.js';
-import { print, printError } from '../base/console/terminal.js';
-import { reportIfBug } from '../base/text/bug-log.js';
+import { print, printError, releaseVerdict } from '../base/console/terminal.js';
+import { noteBug, reportIfBug } from '../base/text/bug-log.js';
 import { codeOf, messageOf, systemErrorText } from '../base/text/errors.js';
 import { shellCommand } from '../base/text/shell.js';
 import { sourceStack } from '../base/text/source-stack.js';
@@ -49,8 +49,11 @@ export const runProgram = async (program: Command, argv: readonly string[]): Pro
         ? [...argv.slice(0, after), ...(await withOptionsFirst(command, argv.slice(after)))]
         : argv,
     );
+    await releaseVerdict();
     return Number(process.exitCode ?? EXIT_OK);
   } catch (error) {
+    noteBug(error, 'escaped');
+    await releaseVerdict();
     return report(error, program, argv);
   }
 };
@@ -82,7 +85,7 @@ function refuseHostOption(command: Command, argv: readonly string[]): void {
 const report = async (error: unknown, program: Command, argv: readonly string[]): Promise<number> => {
   if (error instanceof CommanderError && error.exitCode === 0) return EXIT_OK;
   // An error with a code of its own may say more than the bug that has caused it, such as the entry that a backup must skip.
-  if (reportIfBug(error, 'caught') && (codeOf(error) ?? 'bug') === 'bug') return EXIT_FAILED;
+  if (reportIfBug(error, 'escaped') && (codeOf(error) ?? 'bug') === 'bug') return EXIT_FAILED;
   if (argv.includes('--verbose') && error instanceof Error) printError(sourceStack(error.stack ?? ''));
   const isUsage = error instanceof CommanderError || error instanceof InvalidOperation;
   const names = program.commands.map(command => command.name());

@@ -7,16 +7,36 @@
 import { Piscina } from 'piscina';
 import { codeRange } from '../base/system/address-space.js';
 import { THREAD_FLAGS } from '../base/system/thread-flags.js';
-import type { Bug } from '../base/text/bug.js';
-import { addBug } from '../base/text/bug-log.js';
+import { addBug, withVerdict } from '../base/text/bug-log.js';
+import { type ErrorData, remoteError } from '../cluster/common/rpc/rpc.js';
+import type { PassedBug } from '../cluster/common/threads/thread-task.js';
 
 type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
 
-/** The entry of the pool's threads must import `workers/pass-bugs.ts`. */
+class ThreadPool<Task, Result> extends Piscina<Task, Result> {
+  #isDestroyed = false;
+
+  override async run(...args: Parameters<Piscina<Task, Result>['run']>): Promise<Result> {
+    try {
+      return await super.run(...args);
+    } catch (error) {
+      if (!(error instanceof Error)) throw remoteError(error as ErrorData);
+      // piscina ends the open tasks with a plain `Error`.
+      throw this.#isDestroyed ? withVerdict(error, null) : error;
+    }
+  }
+
+  override destroy(): Promise<void> {
+    this.#isDestroyed = true;
+    return super.destroy();
+  }
+}
+
+/** The entry of the pool's threads must wrap its functions in `poolTask` of `workers/pass-bugs.ts`. */
 export const openThreadPool = <Task, Result>(options: PoolOptions): Piscina<Task, Result> =>
-  new Piscina<Task, Result>({
+  new ThreadPool<Task, Result>({
     ...options,
     resourceLimits: { ...codeRange(), ...options.resourceLimits },
     // piscina 5 tries `require` before `import`. Node.js 20.20 aborts the process if a thread ends while `require` loads an ES module.
     execArgv: ['--no-experimental-require-module', ...THREAD_FLAGS],
-  }).on('message', (bug: Bug) => addBug(bug));
+  }).on('message', ({ passedBug }: PassedBug) => addBug(passedBug));

@@ -5,6 +5,7 @@
  */
 
 import { scriptFileOf } from '../../src/base/config/shipped-scripts.js';
+import { InvalidValue } from '../../src/base/text/invalid-value.js';
 import { nameOfFile, readText } from '../../src/base/text/read-text.js';
 import type { ParseContext } from '../../src/cluster/chaos/language/parse.js';
 import { hasCommands, parseScript, type Script, ScriptError } from '../../src/cluster/chaos/script/script.js';
@@ -27,7 +28,7 @@ function execText(text: string): string {
  */
 export function tourOf(exec: string | null): Extract<LocalCommand, { kind: 'tour' }> | null {
   const parsed = parseLocal(withoutColon(exec ?? ''));
-  if (parsed?.kind === 'invalid') throw new Error(parsed.text);
+  if (parsed?.kind === 'invalid') throw new InvalidValue(parsed.text);
   return parsed?.kind === 'local' && parsed.command.kind === 'tour' ? parsed.command : null;
 }
 
@@ -56,14 +57,14 @@ export function scriptOf(
   const ofExec = typed.map((line, at) => {
     const test = parseTest(line);
     if (test === null) return inCommandLanguage(line);
-    if (test.kind === 'invalid') throw new Error(`${line}: ${test.reason}`);
+    if (test.kind === 'invalid') throw new InvalidValue(`${line}: ${test.reason}`);
     tests.set(ofFile.length + at + 1, line.trim());
     return PLACEHOLDER;
   });
   try {
     const script = parseScript([...ofFile, ...ofExec].join('\n'), context);
     if (path !== null && !hasCommands(script))
-      throw new Error(`${nameOfFile(path)}: there are no commands in this file`);
+      throw new InvalidValue(`${nameOfFile(path)}: there are no commands in this file`);
     return { ...script, tests };
   } catch (error) {
     if (!(error instanceof ScriptError)) throw error;
@@ -72,6 +73,6 @@ export function scriptOf(
       if (line !== undefined) return asTyped(one, line).atLine(one.line - ofFile.length).message;
       return path === null ? one.message : `${nameOfFile(path)}: ${one.message}`;
     });
-    throw new Error(messages.join('\n'));
+    throw new InvalidValue(messages.join('\n'));
   }
 }

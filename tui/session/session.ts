@@ -7,7 +7,7 @@
 
 import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises';
 import { PortTaken } from '../../src/base/client/index.js';
-import { onceEach, reportBugsTo, reportIfBug } from '../../src/base/text/bug-log.js';
+import { noteBug, onceEach, reportBugsTo, reportIfBug } from '../../src/base/text/bug-log.js';
 import { bugReport, bugText } from '../../src/base/text/bug-text.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import { textFor } from '../../src/base/text/printable.js';
@@ -270,6 +270,7 @@ export class UiSession {
    * Otherwise the program ends, and the error is printed on the normal screen.
    */
   #fail(error: unknown): void {
+    noteBug(error, 'escaped');
     const reason = messageOf(error);
     const phase: Phase = { kind: 'failed', reason };
     this.#happen({ kind: 'phase', phase }, 'status');

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { basename } from 'node:path';
 import { parseHostPort } from '../../src/base/addresses/host-port.js';
 import { listenHost } from '../../src/base/addresses/listen-addresses.js';
@@ -13,6 +14,7 @@ import { loadConfig, loadMatrix } from '../../src/base/config/load-config.js';
 import { unusedMatrixNotice } from '../../src/base/config/matrix-beside.js';
 import { loadUsers } from '../../src/base/config/users.js';
 import { withSettings } from '../../src/base/config/with-settings.js';
+import { InvalidValue } from '../../src/base/text/invalid-value.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import type { Script } from '../../src/cluster/chaos/script/script.js';
 import type { ClusterHandle } from '../../src/cluster/control/handle.js';
@@ -69,7 +71,7 @@ export function planConnect(target: string, holdsSpeed: boolean): ClusterPlan {
     source: cluster(async () => {
       const { attach } = await import('./attach.js');
       const address = parseHostPort(target);
-      if (address === null) throw new Error(`expected HOST:PORT, found ${target}`);
+      if (address === null) throw new InvalidValue(`expected HOST:PORT, found ${target}`);
       return attach(address, clientAccess(null, process.env), holdsSpeed);
     }),
   };

@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { createConnection, createServer } from 'node:net';
 import { isWildcard, listenAddresses } from '../addresses/listen-addresses.js';
+import { OperationFailed } from '../console/cli-error.js';
 import { isWindows } from '../system/windows.js';
 import { connect } from './connection.js';
 
@@ -170,7 +172,8 @@ export async function choosePorts(
 ): Promise<number> {
   if (port === 'auto') {
     const free = await freeRange(range);
-    if (free === null) throw new Error(`no ${range.count} ports in a row are free from ${range.first} on`);
+    if (free === null)
+      throw new OperationFailed(`no ${range.count} ports in a row are free from ${range.first} on`);
     return free;
   }
   const wanted = { ...range, first: port ?? range.first };

@@ -6,6 +6,7 @@
  */
 import { type Verdict, verdictAtStart, wrapResultLine } from '../display/result-lines.js';
 import { printBytes, textOfBytes } from '../stored-text.js';
+import { bugCount, untilRejectionsSeen } from '../text/bug-log.js';
 import { dataFor, jsonFor, printable, textFor } from '../text/printable.js';
 
 const line = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`);
@@ -17,9 +18,37 @@ export const reserveStandardOutput = (): void => {
   isOutputReserved = true;
 };
 
+/** The results since `holdVerdict`, and the number of bugs before them. */
+let held: { readonly writes: (() => void)[]; readonly bugsBefore: number } | null = null;
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  if (held === null) stream.write(text);
+  else held.writes.push(() => stream.write(text));
+}
+
+/** Holds back all further results until the command has finished. A bug in that time discards them. Errors are still printed at once. */
+export function holdVerdict(): void {
+  if (held !== null) return;
+  held = { writes: [], bugsBefore: bugCount() };
+  process.once('exit', printHeld);
+}
+
+function printHeld(): void {
+  if (held?.bugsBefore === bugCount()) for (const each of held.writes) each();
+  held = null;
+  process.off('exit', printHeld);
+}
+
+/** Ends `holdVerdict`. */
+export async function releaseVerdict(): Promise<void> {
+  if (held === null) return;
+  await untilRejectionsSeen();
+  printHeld();
+}
+
 export const print = (text: string): void => {
   const stream = isOutputReserved ? process.stderr : process.stdout;
-  stream.write(line(textFor(stream, text)));
+  write(stream, line(textFor(stream, text)));
 };
 
 const VERDICT_COLOURS: Readonly<Record<Verdict, number>> = { PASS: 32, FAIL: 31, UNDECIDED: 33 };
@@ -41,12 +70,11 @@ export function printResult(text: string): void {
     .split('\n')
     .flatMap(row => wrapResultLine(row, stream.columns || 80));
   // A break must not put a command for the CI server at the start of a line.
-  stream.write(line(rows.map(row => coloured(textFor(stream, row))).join('\n')));
+  write(stream, line(rows.map(row => coloured(textFor(stream, row))).join('\n')));
 }
 
 /** Prints data of a store, or a command for the CI server, which the filter must not change. */
-export const printData = (text: string): void =>
-  void process.stdout.write(line(dataFor(process.stdout, text)));
+export const printData = (text: string): void => write(process.stdout, line(dataFor(process.stdout, text)));
 
 export const printError = (text: string): void => {
   process.stderr.write(line(textFor(process.stderr, text)));
@@ -55,7 +83,7 @@ export const printError = (text: string): void => {
 /** Prints one JSON value per line, or over several lines with `indent`. Integers above 2^53 become strings. */
 export const printJson = (value: unknown, indent = 0): void => {
   const stream = isOutputReserved ? process.stderr : process.stdout;
-  stream.write(line(jsonFor(stream, value, indent)));
+  write(stream, line(jsonFor(stream, value, indent)));
 };
 
 /**

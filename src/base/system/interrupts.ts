@@ -29,6 +29,18 @@ export function honourNohup(): void {
 export const stopSignals = (): readonly NodeJS.Signals[] =>
   ignoresHangup ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
+const stopListeners = new Set<() => void>();
+
+/** Calls `listener` when a command of this thread gets a signal to stop. Handles no signal itself. @returns a function that removes the listener */
+export function whenAskedToStop(listener: () => void): () => void {
+  stopListeners.add(listener);
+  return () => void stopListeners.delete(listener);
+}
+
+function announceStop(): void {
+  for (const listener of [...stopListeners]) listener();
+}
+
 /** `npx` and `timeout` pass a signal on to a program that has already got it with its process group. */
 const SAME_SIGNAL_MS = 250;
 
@@ -46,6 +58,7 @@ export function onEachInterrupt(advance: () => boolean): () => void {
   };
   const handle = (signal: NodeJS.Signals): void => {
     if (lastAtMs !== null && (signal === 'SIGHUP' || performance.now() - lastAtMs < SAME_SIGNAL_MS)) return;
+    announceStop();
     if (hasStage) hasStage = advance();
     else {
       release();
@@ -65,11 +78,15 @@ export function onEachInterrupt(advance: () => boolean): () => void {
  */
 export function onInterrupt(cancel: () => void): () => void {
   const signals = stopSignals();
+  const handle = (): void => {
+    announceStop();
+    cancel();
+  };
   for (const signal of signals) {
-    if (signal === 'SIGHUP') process.on(signal, cancel);
-    else process.once(signal, cancel);
+    if (signal === 'SIGHUP') process.on(signal, handle);
+    else process.once(signal, handle);
   }
   return () => {
-    for (const signal of signals) process.off(signal, cancel);
+    for (const signal of signals) process.off(signal, handle);
   };
 }

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { OperationFailed } from '../console/cli-error.js';
 
 /** The path of a socket has at most 103 bytes on macOS, and 107 on Linux. Node.js 24 silently cuts a longer one. */
 const MAX_PATH_BYTES = 103;
@@ -22,8 +24,11 @@ export function makeSocketFolder(prefix: string): string {
   try {
     return mkdtempSync(join('/tmp', prefix));
   } catch (cause) {
-    throw new Error('TMPDIR is too long for a Unix socket, and /tmp is not writable: set a shorter TMPDIR', {
-      cause,
-    });
+    throw new OperationFailed(
+      'TMPDIR is too long for a Unix socket, and /tmp is not writable: set a shorter TMPDIR',
+      {
+        cause,
+      },
+    );
   }
 }

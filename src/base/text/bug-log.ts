@@ -121,6 +121,9 @@ export function ignoreBugs(): () => void {
   return () => void ignoring--;
 }
 
+/** Node.js reports an unhandled rejection only after the current task. Await this function before a verdict. */
+export const untilRejectionsSeen = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
+
 /** Number of bugs since this thread began. */
 export const bugCount = (): number => count;
 

@@ -26,12 +26,13 @@ export interface Bugs {
  * Where an error has arrived. The less a place expects, the more errors are bugs:
  *
  * - `caught`: at any `catch`. Programming errors and failed assertions are bugs.
+ * - `escaped`: at the end of a command, or of a call from another thread. Errors with neither a class nor a code are bugs too.
  * - `unexpected`: where each legitimate error has a code, such as at the end of a node. Errors without a code are bugs too.
  * - `uncaught`: at the end of a thread. Every error is a bug.
  *
  * A lack of memory or disk space is never a bug, and neither is a file that cannot be written.
  */
-export type Arrival = 'caught' | 'unexpected' | 'uncaught';
+export type Arrival = 'caught' | 'escaped' | 'unexpected' | 'uncaught';
 
 /** Not `Error`, because a test runner may give this module another realm than the error has. */
 export interface Thrown {
@@ -92,10 +93,21 @@ const isFailedWrite = ({ syscall, code, message }: Thrown): boolean =>
 const isOutOfRange = ({ name, code }: Thrown): boolean =>
   name === 'RangeError' && (code === undefined || code === 'ERR_BUFFER_OUT_OF_BOUNDS');
 
+const CLASSES_OF_JAVASCRIPT: ReadonlySet<unknown> = new Set([
+  'Error',
+  'SyntaxError',
+  'URIError',
+  'EvalError',
+]);
+
+const isPlain = (error: Thrown): boolean =>
+  error.code === undefined && CLASSES_OF_JAVASCRIPT.has(error.constructor?.name);
+
 export function isBug(error: unknown, arrival: Arrival): boolean {
   const causes = causesOf(error);
   if (causes.some(isShortage) || causes.some(isFailedWrite)) return false;
   if (arrival === 'uncaught' || causes.some(isMistake) || isOutOfRange(causes[0] ?? {})) return true;
+  if (arrival === 'escaped') return causes.length > 0 && causes.every(isPlain);
   const innermost = causes.at(-1) ?? {};
   return arrival === 'unexpected' && (typeof innermost.code !== 'string' || isOfNodeJs(innermost));
 }

@@ -7,8 +7,9 @@
 import { Command } from 'commander';
 import { EXIT_FAILED, EXIT_USAGE } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
-import { print, printError, printJson } from '../../base/console/terminal.js';
+import { holdVerdict, print, printError, printJson } from '../../base/console/terminal.js';
 import { onInterrupt } from '../../base/system/interrupts.js';
+import { noteBug } from '../../base/text/bug-log.js';
 import { plainCount } from '../../base/text/count.js';
 import { messageOf, systemErrorText } from '../../base/text/errors.js';
 import { excerpt } from '../../base/text/found.js';
@@ -87,6 +88,7 @@ const run = async (path: string, flags: CheckFlags): Promise<void> => {
       },
     });
     progress.end();
+    holdVerdict();
     show(path, judgement, elapsedMs(), isVerdictShown, flags);
   } catch (error) {
     progress.end();
@@ -179,6 +181,7 @@ const unusable = (path: string, error: unknown, flags: CheckFlags): void => {
 
 /** Reports a failure of the checker itself. Such a failure says nothing about the history, so it must not exit with 1. */
 const crashed = (path: string, error: unknown, flags: CheckFlags): void => {
+  noteBug(error, 'escaped');
   const isOutOfMemory = (error as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
   const message = `the checker failed: ${isOutOfMemory ? OUT_OF_MEMORY : (systemErrorText(error) ?? messageOf(error))}`;
   if (flags.verbose && error instanceof Error) printError(error.stack ?? '');

@@ -10,7 +10,7 @@ import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { startTimeoutOption } from '../../../tools/challenge/commands/own-node-flags.js';
 import { EXIT_FAILED, EXIT_INTERRUPTED, InvalidOperation } from '../../base/console/cli-error.js';
-import { print, printJson, printResult } from '../../base/console/terminal.js';
+import { holdVerdict, print, printJson, printResult, releaseVerdict } from '../../base/console/terminal.js';
 import { onInterrupt } from '../../base/system/interrupts.js';
 import { plainCount } from '../../base/text/count.js';
 import { outputFile, outputFileOf, reportFolder } from '../../base/text/output-file.js';
@@ -128,6 +128,7 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   const interrupt = new AbortController();
   let passed = 0;
   for (const file of files) {
+    await releaseVerdict();
     if (await runWithPage(file, flags, { results, interrupt })) passed++;
     if (interrupt.signal.aborted) break;
   }
@@ -214,6 +215,8 @@ const runFile = async (
   const finished = { ...ran, file, seed, simulated, startedAt, command: commandOf(file.path, seed, flags) };
   const report = reportOf(finished);
   if (report !== null) results.push(report);
+  // Shrinking takes minutes, and follows only a FAIL.
+  if (flags.shrink === undefined || finished.outcome.ok) holdVerdict();
   if (!flags.json) printResult(verdictText(finished));
   if (!flags.json && seeds !== undefined) print(searchText(seeds));
   const shrunk = flags.shrink === undefined ? undefined : await shrink(finished, flags);

@@ -18,7 +18,7 @@ import {
 } from '../../../tools/challenge/commands/own-node-flags.js';
 import { OperationFailed, RefusedOption } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
-import { printError } from '../../base/console/terminal.js';
+import { holdVerdict, printError } from '../../base/console/terminal.js';
 import { BugWatch } from '../../base/text/bug-log.js';
 import { InvalidValue } from '../../base/text/invalid-value.js';
 import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
@@ -377,6 +377,7 @@ const testStore = async (
     const isKept = isStopped || flags.history !== undefined || flags.report !== undefined;
     const history = isKept ? files.history : '(not saved; use --history FILE)';
     const described = describe(experiment, flags, kind, target.cluster, seed, history);
+    if (!isStopped) holdVerdict();
     showResult({ ...described, warmUp, circumstances }, result, flags, noteRows);
     if (isStopped) printError(`check the whole history with: ${shellCommand(['raftkv', 'check', history])}`);
   } finally {

@@ -7,7 +7,7 @@
 import { basename, join } from 'node:path';
 import { EXIT_FAILED, EXIT_INTERRUPTED } from '../../base/console/cli-error.js';
 import { type ProgressLine, progressLine, SILENT, timeLeftText } from '../../base/console/progress-line.js';
-import { print, printJson } from '../../base/console/terminal.js';
+import { holdVerdict, print, printJson } from '../../base/console/terminal.js';
 import { BugWatch } from '../../base/text/bug-log.js';
 import { count, grouped } from '../../base/text/count.js';
 import { writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
@@ -93,6 +93,7 @@ export async function runSeriesCommand(
   clearInterval(timer);
   progress.end();
   await runner.close();
+  holdVerdict();
   show(description, { ...result, bug: watch.bugs?.first }, flags);
 }
 

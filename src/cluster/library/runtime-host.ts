@@ -13,6 +13,7 @@ import type { ActionKind } from '../common/actions/action.js';
 import type { CertificateHolder } from '../common/certificates/certificate-holder.js';
 import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import { noticeOf } from '../common/events/event-text.js';
+import { ControlError } from '../common/rpc/control-error.js';
 import { exposeRpc } from '../common/rpc/rpc.js';
 import type { ClusterControl } from '../control/cluster-control.js';
 import type { ControlPort, OpenControlPort } from '../control/control-port.js';
@@ -78,7 +79,7 @@ export function exposeCluster(
   let registry: ControlPort | null = null;
   let certificates: CertificateHolder | null = null;
   const cluster = (): HostedCluster => {
-    if (opened === null) throw new Error('the cluster is not started');
+    if (opened === null) throw new ControlError('refused', 'the cluster is not started');
     return opened;
   };
   const control = (): ClusterControl => cluster().control;

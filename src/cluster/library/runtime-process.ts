@@ -6,11 +6,13 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { codeRange } from '../../base/system/address-space.js';
-import { addBug, noteBug, orElse } from '../../base/text/bug-log.js';
+import { whenAskedToStop } from '../../base/system/interrupts.js';
+import { addBug, orElse } from '../../base/text/bug-log.js';
 import { knownSecrets } from '../../base/text/secrets.js';
 import type { Notice } from '../../contract/status/event-detail.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.js';
+import { ControlError } from '../common/rpc/control-error.js';
 import { NodeGone, RpcClient } from '../common/rpc/rpc.js';
 import { threadEntry } from '../common/threads/thread-entry.js';
 import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.js';
@@ -37,6 +39,8 @@ const CALL_TIMEOUT_MS = 120_000;
 const STOP_TIME_LIMIT_MS = 3_000;
 /** Time that a host may need before its stop, to pass the leadership to another host. */
 const HAND_OVER_LIMIT_MS = 3_500;
+/** After a signal to stop, a runtime is terminated if it answers no call for 5 s. Counting looks is safe even if this thread is busy itself. */
+const SILENCE = { looks: 10, lookMs: 500 };
 
 export class RuntimeProcess {
   readonly rpc: RpcClient<RuntimeApi>;
@@ -100,8 +104,6 @@ export class RuntimeProcess {
       {
         onMessage: () => {},
         onError: error => {
-          // The runtime has recorded the error itself, unless its program has failed to load.
-          noteBug(error, 'uncaught');
           this.#cause = this.#explain(error);
         },
         // The output can only be a warning from a library, which must not appear on the terminal UI.
@@ -109,6 +111,26 @@ export class RuntimeProcess {
         onExit: exitCode => void this.#onExit(exitCode),
       },
     );
+    const stopListening = whenAskedToStop(() => {
+      stopListening();
+      this.#terminateIfSilent();
+    });
+    void this.ended.then(stopListening);
+  }
+
+  /** A command that waits for a hanging runtime would never act on the signal. The end of the runtime rejects the command's calls. */
+  #terminateIfSilent(): void {
+    let looks = 0;
+    const answered = (): void => {
+      looks = 0;
+    };
+    const timer = setInterval(() => {
+      if (looks === 0) this.rpc.call('status', []).then(answered, answered);
+      if (++looks <= SILENCE.looks) return;
+      this.#cause ??= Promise.resolve(new ControlError('timeout', 'it did not respond after the signal'));
+      this.#task.terminate();
+    }, SILENCE.lookMs).unref();
+    void this.ended.then(() => clearInterval(timer));
   }
 
   /** Stops all nodes cleanly, then the runtime. Anything that does not stop before the timeout is terminated. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ClusterControls } from '../../contract/faults/controls.js';
 import type { LinkStatus } from '../../contract/status/status.js';
 import type { CellSettings } from './cells.js';
@@ -42,10 +43,10 @@ export function missingFaultLines(settings: CellSettings, links: readonly LinkSt
   });
 }
 
-/** @throws Error if the cluster refuses a fault */
+/** @throws OperationFailed if the cluster refuses a fault */
 export async function setFaults(controls: ClusterControls, settings: CellSettings): Promise<void> {
   for (const line of faultLinesOf(settings)) {
     const { ok, text } = await controls.execute(line);
-    if (!ok) throw new Error(`${line}: ${text}`);
+    if (!ok) throw new OperationFailed(`${line}: ${text}`);
   }
 }

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ClusterControls, TestControls } from '../../contract/faults/controls.js';
 import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
 import type { ClusterUnderTest } from '../cluster-under-test.js';
@@ -210,7 +211,8 @@ async function runMeasured(
 async function awaitLeader(controls: ClusterControls): Promise<number> {
   const { text } = await controls.execute(`wait until converged within ${CONVERGE_MS}ms`);
   const status = await controls.status();
-  if (status?.leader == null) throw new Error(`the cluster has no leader before any fault: ${text}`);
+  if (status?.leader == null)
+    throw new OperationFailed(`the cluster has no leader before any fault: ${text}`);
   return status.leader;
 }
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ClusterControls } from '../../contract/faults/controls.js';
 import type { Gap } from '../load/gaps.js';
 import type { FailoverPeriod } from '../observer.js';
@@ -104,7 +105,7 @@ export class MeasuredTime {
   async #read(): Promise<Reading> {
     const atMs = this.#nowMs();
     const status = await this.#controls.status();
-    if (status === null) throw new Error('the cluster reports no status');
+    if (status === null) throw new OperationFailed('the cluster reports no status');
     if (this.#first === null) this.routes.note(atMs, status);
     const between = status.links.filter(({ from, to }) => from !== to);
     return {

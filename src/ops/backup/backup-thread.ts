@@ -5,12 +5,12 @@
  * @module
  */
 
-import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import { THREAD_FLAGS } from '../../base/system/thread-flags.js';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { codeOf } from '../../base/text/errors.js';
 import { nameOfFile } from '../../base/text/read-text.js';
-import { RpcClient } from '../../cluster/common/rpc/rpc.js';
+import { NodeGone, RpcClient } from '../../cluster/common/rpc/rpc.js';
 import { type MemoryPlan, planMemory } from '../../cluster/common/threads/memory-plan.js';
+import { startThread } from '../../cluster/common/threads/thread-task.js';
 import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
 import { limitsOfNodes } from '../../cluster/supervisor/node-limits.js';
 import type { HostList } from '../../store/kv/host-list.js';
@@ -45,6 +45,7 @@ interface LivingData {
 export interface BackupThreadApi {
   /** Reads and verifies the whole file, and keeps its state. */
   load(file: string): BackupFacts;
+  ping(): void;
   /** Writes the state into a new data directory. Resolves with the number of its nodes. */
   found(founding: Founding): Promise<number>;
   /** Removes the keys that have expired by now, and describes the rest. */
@@ -54,7 +55,7 @@ export interface BackupThreadApi {
 }
 
 type BackupThread = {
-  readonly [Name in Exclude<keyof BackupThreadApi, 'load'>]: (
+  readonly [Name in Exclude<keyof BackupThreadApi, 'load' | 'ping'>]: (
     ...args: Parameters<BackupThreadApi[Name]>
   ) => Promise<Awaited<ReturnType<BackupThreadApi[Name]>>>;
 };
@@ -75,24 +76,30 @@ export async function withLoadedBackup<Result>(
   const { port1, port2 } = new MessageChannel();
   const plan = planMemory(1);
   const rpc = new RpcClient<BackupThreadApi>(port1, 'the thread of the backup', LONGEST_TIMER_MS);
-  const worker = new Worker(ENTRY, {
-    workerData: { port: port2, plan } satisfies BackupThreadData,
-    transferList: [port2],
-    execArgv: THREAD_FLAGS,
-    resourceLimits: limitsOfNodes(plan),
-  });
-  worker.on('error', error => {
+  const data: BackupThreadData = { port: port2, plan };
+  const onError = (error: Error): void => {
     const isFull = codeOf(error) === 'ERR_WORKER_OUT_OF_MEMORY';
     rpc.end(isFull ? tooLarge(nameOfFile(file), 'it has filled the heap of a node') : error);
-  });
+  };
+  const resourceLimits = limitsOfNodes(plan);
+  const worker = startThread(
+    { entry: ENTRY, name: 'backup', resourceLimits, data, ports: [port2] },
+    { onError },
+  );
+  /** An unhandled rejection ends the thread only after its answer, so a second call must succeed too. */
+  const confirmed = async <Value>(answer: Promise<Value>): Promise<Value> => {
+    const value = await answer;
+    await rpc.call('ping', []);
+    return value;
+  };
   try {
-    return await use(await rpc.call('load', [file]), {
-      found: founding => rpc.call('found', [founding]),
+    return await use(await confirmed(rpc.call('load', [file])), {
+      found: founding => confirmed(rpc.call('found', [founding])),
       living: () => rpc.call('living', []),
       read: (database, commands) => rpc.call('read', [database, commands]),
     });
   } finally {
-    rpc.end(new Error('the backup is closed'));
+    rpc.end(new NodeGone('the thread of the backup', null));
     await worker.terminate();
   }
 }

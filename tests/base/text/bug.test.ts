@@ -108,6 +108,16 @@ test(
   }),
 );
 
+test('an error that escapes is a bug unless it or a cause has a class or a code', () => {
+  class Expected extends Error {}
+  const coded = Object.assign(new Error('x'), { code: 14 });
+  for (const error of [new Error('x'), new SyntaxError('x'), new Error('x', { cause: new Error('y') })])
+    assert.deepEqual([isBug(error, 'caught'), isBug(error, 'escaped')], [false, true]);
+  for (const error of [new Expected('x'), coded, new Error('x', { cause: coded }), 'SIGTERM'])
+    assert.equal(isBug(error, 'escaped'), false);
+  assert.equal(isBug(new Expected('x', { cause: new Error('y') }), 'escaped'), false);
+});
+
 test('the receiver accepts the verdict of the sender', () => {
   assert.equal(noteBug(remoteError({ code: 'entry-crashes', message: 'out of memory' }), 'unexpected'), null);
 });

@@ -419,7 +419,7 @@ test('a crash is no kill, and the status keeps its bug after the restart. A late
 });
 
 test('if a bug ends the cluster, its open calls fail with the error', async () => {
-  const run = build.plant({ file: PLACES['the router'], after: null, isUncaught: true });
+  const run = build.plant({ file: PLACES['the router'], after: null, kind: 'uncaught' });
   const output = await library(
     run,
     `const cluster = await (await import('raftkv-tui')).startCluster({ nodes: 3 });
@@ -434,7 +434,7 @@ test('if a bug ends the cluster, its open calls fail with the error', async () =
 (hasTmux() ? test : test.skip)(
   'if a bug ends its cluster, the UI restores the terminal, prints the error and exits with 1',
   async () => {
-    const run = build.plant({ file: PLACES['the router'], after: null, isUncaught: true });
+    const run = build.plant({ file: PLACES['the router'], after: null, kind: 'uncaught' });
     const terminal = new TmuxTerminal(200, 40, { ...run.environment, XDG_STATE_HOME: run.folder });
     try {
       terminal.run(`${process.execPath} ${build.tui} ${write(run, 'config.txt', CONFIG)}; echo status=$?`);

@@ -32,14 +32,14 @@ export interface Plant {
   readonly file: string;
   /** The bug waits until a function of this file has run. Null: it waits for `arm`. */
   readonly after: string | null;
-  /** Set if no `catch` may get the error. */
-  readonly isUncaught?: true;
+  /** Default: a thrown `TypeError`. No `catch` gets an `uncaught` error or a `rejection`. A `loop` blocks the thread after the call. */
+  readonly kind?: 'uncaught' | 'rejection' | 'plain' | 'loop';
 }
 
 /** Every thread loads this program first. The copy calls `plantedBug` at the beginning of each function of the chosen files. */
 const TRIGGER = `
 const { existsSync, mkdirSync } = require('node:fs');
-const { file, after, isUncaught, folder } = JSON.parse(process.env.PLANT);
+const { file, after, kind, folder } = JSON.parse(process.env.PLANT);
 let isArming = true;
 let isOver = false;
 globalThis.plantedBug = place => {
@@ -50,9 +50,11 @@ globalThis.plantedBug = place => {
   if (place !== file || isOver || !existsSync(folder + '/armed')) return;
   isOver = true;
   if (mkdirSync(folder + '/fired', { recursive: true }) === undefined) return;
-  const error = new TypeError('a planted error');
-  if (!isUncaught) throw error;
-  setImmediate(() => { throw error; });
+  const error = new (kind === 'plain' ? Error : TypeError)('a planted error');
+  if (kind === 'uncaught') setImmediate(() => { throw error; });
+  else if (kind === 'loop') setImmediate(() => { for (;;); });
+  else if (kind === 'rejection') Promise.reject(error);
+  else throw error;
 };`;
 
 export class PlantedBuild {

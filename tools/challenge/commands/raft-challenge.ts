@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { EXIT_FAILED, InvalidOperation } from '../../../src/base/console/cli-error.js';
 import { print, printError, printJson } from '../../../src/base/console/terminal.js';
+import { untilRejectionsSeen } from '../../../src/base/text/bug-log.js';
 import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.js';
 import { shellCommand } from '../../../src/base/text/shell.js';
 import { makeDirectory } from '../../../src/store/storage/disk/make-directory.js';
@@ -124,6 +125,7 @@ export async function runRaftChallenge(challenge: RaftChallenge, signal: AbortSi
   if (report !== undefined) writeReport(report, run, summary);
   if (!json && challenge.lab.only !== null && challenge.lab.rounds === 1)
     await printOutputOfOnlyTest(run.results);
+  await untilRejectionsSeen();
   if (json) printJson(summary);
   else print(`${scenesText(run)}${report === undefined ? '' : `\npage: ${join(report, 'report.html')}`}`);
   if (!summary.ok) process.exitCode = EXIT_FAILED;

@@ -11,6 +11,7 @@ import { pipeline } from 'node:stream/promises';
 import { EXIT_FAILED } from '../../../src/base/console/cli-error.js';
 import { progressLine, SILENT } from '../../../src/base/console/progress-line.js';
 import { print, printError, printJson } from '../../../src/base/console/terminal.js';
+import { untilRejectionsSeen } from '../../../src/base/text/bug-log.js';
 import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.js';
 import { shellCommand } from '../../../src/base/text/shell.js';
 import { formatOperation } from '../../../src/harness/history/history.js';
@@ -103,6 +104,7 @@ export const runNodeTest = async (
     rmSync(scratch, { recursive: true, force: true });
   }
   keep(outcome, files);
+  await untilRejectionsSeen();
   if (files.json) printJson(summaryOf(outcome));
   else {
     print(outcomeText(outcome));

@@ -7,7 +7,7 @@
 import { constants } from 'node:os';
 import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
 import { EXIT_FAILED, EXIT_OK, OperationFailed, UnusableFile } from '../../../src/base/console/cli-error.js';
-import { print, printData, printError, printJson } from '../../../src/base/console/terminal.js';
+import { holdVerdict, print, printData, printError, printJson } from '../../../src/base/console/terminal.js';
 import { stopSignals } from '../../../src/base/system/interrupts.js';
 import { BugWatch, noteBug } from '../../../src/base/text/bug-log.js';
 import { messageOf } from '../../../src/base/text/errors.js';
@@ -54,7 +54,7 @@ export async function runTry(
     const result = await tryOn(words, flags, config, calling.signal, bugs);
     return calling.signal.aborted ? statusOf(calling.signal.reason) : exitStatusOf(result);
   } catch (error) {
-    if (noteBug(error) !== null || bugs.bugs !== null) throw new OperationFailed(NO_VERDICT);
+    if (noteBug(error, 'escaped') !== null || bugs.bugs !== null) throw new OperationFailed(NO_VERDICT);
     if (calling.signal.aborted) return statusOf(calling.signal.reason);
     throw error instanceof ProgramMissing ? new UnusableFile(error.message) : error;
   } finally {
@@ -87,7 +87,8 @@ async function tryOn(
     // A PASS needs the keys of a shared server back.
     if (environment.halt !== undefined && result.ok) await environment.empty?.();
     bugs.throwIfFound();
-    // Prints the result before the cluster stops, because the user who interrupted the run may not wait for that.
+    // A user who has interrupted the run may not wait until the cluster has stopped.
+    if (!signal.aborted) holdVerdict();
     session.writeReport(result);
     if (flags.json) printJson(result);
     else print(`${restText(result)}${verdictText(result)}`);

@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import type { ConnectOptions } from '../../../src/base/client/connection.js';
 import { type ClientConnection, connect, plain } from '../../../src/base/client/index.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.js';
 import { OPERATOR_NAME } from '../../../src/contract/calls/client-fault.js';
 
 export type StoreLogin = Omit<ConnectOptions, 'timeoutMs' | 'encoding'>;
@@ -39,11 +41,11 @@ export class KeyCopies {
     this.#connection = connection;
   }
 
-  /** Returns the keys of all databases. @throws Error if there are more than `max` */
+  /** Returns the keys of all databases. @throws OperationFailed if there are more than `max` */
   async names(max: number): Promise<readonly KeyName[]> {
     const counts = [...String(await this.#ask('INFO', 'keyspace')).matchAll(/^db(\d+):keys=(\d+)/gm)];
     if (counts.reduce((sum, [, , keys]) => sum + Number(keys), 0) > max)
-      throw new Error('too many keys to copy');
+      throw new OperationFailed('too many keys to copy');
     const names: KeyName[] = [];
     for (const [, database = ''] of counts) {
       await this.#ask('SELECT', database);
@@ -121,7 +123,7 @@ export class KeyCopies {
   /** @throws Error for an error reply */
   async #ask(...words: readonly string[]): Promise<unknown> {
     const reply = await this.#connection.command(words);
-    if (reply.kind === 'error') throw new Error(`${words[0]}: ${reply.text}`);
+    if (reply.kind === 'error') throw new OperationFailed(`${words[0]}: ${reply.text}`);
     return plain(reply);
   }
 

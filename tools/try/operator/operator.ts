@@ -6,6 +6,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { OperationFailed } from '../../../src/base/console/cli-error.js';
 import { quoteBytes } from '../../../src/cluster/chaos/language/quote.js';
 import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.js';
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
@@ -99,7 +100,7 @@ export class Operator {
     const { signal, sharedLogin = null } = this.#options;
     const login = this.#options.login ?? (expiryOf(fault) === 'takeover' ? sharedLogin : null);
     if (changesKeys(fault) && login === null) {
-      throw new Error(
+      throw new OperationFailed(
         'this fault changes keys, so it needs a server of its own: leave out --target, or use --spawn',
       );
     }
@@ -117,7 +118,7 @@ export class Operator {
     if (effect.kind === 'run') {
       const { kind, text } = await execute(effect.line);
       await cluster.clients.heal(id);
-      if (kind !== 'done') throw new Error(`${effect.line}: ${text}`);
+      if (kind !== 'done') throw new OperationFailed(`${effect.line}: ${text}`);
       return true;
     }
     if (effect.kind !== 'cause' || login === null || !isKeyEvent(effect.event)) return this.#crash(id, held);
@@ -177,7 +178,7 @@ export class Operator {
 
   async #set(line: string): Promise<number> {
     const result = await this.#options.cluster.execute(line);
-    if (result.kind !== 'done' || !isFault(result.data)) throw new Error(result.text);
+    if (result.kind !== 'done' || !isFault(result.data)) throw new OperationFailed(result.text);
     return result.data.id;
   }
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { OperationFailed } from '../../../src/base/console/cli-error.js';
 import type { ClusterHandle, CommandResult } from '../../../src/cluster/control/handle.js';
 import type { SeenMessages } from '../../../src/cluster/router/message-tap.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
@@ -43,7 +44,7 @@ export class ReplayPlayer extends Player {
 
   #status(): ClusterStatus {
     const { status } = this.#replay.picture;
-    if (status === null) throw new Error('the trace is empty');
+    if (status === null) throw new OperationFailed('the trace is empty');
     return status;
   }
 }

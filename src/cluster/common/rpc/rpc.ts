@@ -9,7 +9,7 @@
 
 import type { MessagePort } from 'node:worker_threads';
 import * as Comlink from 'comlink';
-import { BUG_CODES, type Bug } from '../../../base/text/bug.js';
+import { type Arrival, BUG_CODES, type Bug } from '../../../base/text/bug.js';
 import { noteBug, withVerdict } from '../../../base/text/bug-log.js';
 import { bugText } from '../../../base/text/bug-text.js';
 import { codeOf, messageOf } from '../../../base/text/errors.js';
@@ -89,7 +89,7 @@ export function exposeRpc<Api extends Callable<Api>>(api: Api, port: MessagePort
         if (method === undefined) throw new RemoteError('no-such-method', `no method ${name}`);
         return { ok: true, value: await method(...args) };
       } catch (error) {
-        return { ok: false, ...describeError(error) };
+        return { ok: false, ...describeError(error, 'escaped') };
       }
     },
   };
@@ -177,8 +177,8 @@ export class RpcClient<Api extends Callable<Api>> {
 const OF_ENDED_NODE: ReadonlySet<string> = new Set(['node-gone', 'node-down']);
 
 /** Returns the parts of an error that can be sent to another thread, and records a bug before any `catch` there can swallow it. */
-export function describeError(error: unknown): ErrorData {
-  const bug = noteBug(error);
+export function describeError(error: unknown, arrival: Arrival = 'caught'): ErrorData {
+  const bug = noteBug(error, arrival);
   const code = codeOf(error) ?? 'error';
   const message = messageOf(error);
   if (bug === null) return { code, message };

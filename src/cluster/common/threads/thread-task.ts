@@ -8,6 +8,8 @@
 import type { Readable } from 'node:stream';
 import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads';
 import { THREAD_FLAGS } from '../../../base/system/thread-flags.js';
+import type { Bug } from '../../../base/text/bug.js';
+import { addBug, noteBug } from '../../../base/text/bug-log.js';
 
 export interface TaskOptions {
   readonly entry: URL;
@@ -48,7 +50,17 @@ export const inNewThread: StartTask = (options, listeners) => {
   return { post: message => worker.postMessage(message), end: terminate, terminate };
 };
 
-export function startThread(options: TaskOptions, listeners: TaskListeners): Worker {
+/** A bug on its way from a thread to its owner. */
+export interface PassedBug {
+  readonly passedBug: Bug;
+}
+
+/**
+ * Starts a thread, and records its bugs in this thread: an uncaught error, and those that `workers/pass-bugs.ts` sends. A node and a runtime
+ * send theirs through the port of their task instead, because a kept thread outlives its task.
+ */
+export function startThread(options: TaskOptions, listeners: Partial<TaskListeners>): Worker {
+  const { onMessage, onError, onOutput = () => {}, onExit = () => {} } = listeners;
   const worker = new Worker(options.entry, {
     name: options.name,
     workerData: options.data,
@@ -58,11 +70,18 @@ export function startThread(options: TaskOptions, listeners: TaskListeners): Wor
     execArgv: THREAD_FLAGS,
     resourceLimits: options.resourceLimits,
   });
-  worker.on('message', listeners.onMessage);
-  worker.on('error', listeners.onError);
-  worker.once('exit', listeners.onExit);
-  forwardLines(worker.stdout, listeners.onOutput);
-  forwardLines(worker.stderr, listeners.onOutput);
+  worker.on('message', (message: Partial<PassedBug> | null) => {
+    if (message?.passedBug === undefined) onMessage?.(message);
+    else addBug(message.passedBug);
+  });
+  worker.on('error', error => {
+    // The listener comes first, because it may know the node in which the bug has occurred.
+    onError?.(error);
+    noteBug(error, 'uncaught');
+  });
+  worker.once('exit', onExit);
+  forwardLines(worker.stdout, onOutput);
+  forwardLines(worker.stderr, onOutput);
   return worker;
 }
 
