@@ -11,6 +11,7 @@ import {
   type NodeAddress,
   plain,
 } from '../../src/base/client/index.js';
+import { objectOfReply } from '../../src/base/client/json-reply.js';
 import type { ClientAccess } from '../../src/base/config/client-access.js';
 import { AttachedControls } from '../../src/cluster/chaos/remote/attached-controls.js';
 import { executeRemotely } from '../../src/cluster/chaos/remote/remote-command.js';
@@ -32,7 +33,7 @@ const NOT_SENT: CommandResult = { kind: 'failed', text: 'not sent', code: 'endin
 async function fetchStatus(client: ClusterClient): Promise<ClusterStatus> {
   const reply = plain(await client.command(['RAFT', 'STATUS']));
   if (typeof reply !== 'string') throw new ClientError('protocol', 'RAFT STATUS did not answer with text');
-  const status = JSON.parse(reply) as Partial<ClusterStatus>;
+  const status = objectOfReply(reply) as Partial<ClusterStatus>;
   if (!Array.isArray(status.nodes) || !Array.isArray(status.links) || !Array.isArray(status.events)) {
     throw new ClientError('protocol', 'there is no raftkv cluster with its control at this address');
   }

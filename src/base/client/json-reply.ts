@@ -5,9 +5,13 @@
  */
 import { ClientError } from './client-error.js';
 
-/** @throws ClientError `protocol` for other JSON, SyntaxError for other text */
+/** @throws ClientError `protocol` for any other text */
 export function objectOfReply(text: string): object {
-  const value: unknown = JSON.parse(text);
-  if (typeof value === 'object' && value !== null) return value;
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value === 'object' && value !== null) return value;
+  } catch {
+    // Another kind of server may answer with any text.
+  }
   throw new ClientError('protocol', `expected a JSON object from the server, found ${text.slice(0, 40)}`);
 }

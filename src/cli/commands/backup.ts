@@ -6,6 +6,7 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { type ClientConnection, ClientError, connect, findNode, plain } from '../../base/client/index.js';
+import { objectOfReply } from '../../base/client/json-reply.js';
 import { type ClientAccess, clientAccess } from '../../base/config/client-access.js';
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
@@ -171,7 +172,7 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
 /** The backup is on disk by now, so a server without a status does not fail it. */
 const statusAt = async (connection: ClientConnection): Promise<Partial<ClusterStatus>> => {
   const outcome = await connection.execute(['RAFT', 'STATUS']);
-  return outcome.kind === 'ok' ? JSON.parse(String(plain(outcome.reply))) : {};
+  return outcome.kind === 'ok' ? objectOfReply(String(plain(outcome.reply))) : {};
 };
 
 /** Returns the leader if the connected node cannot write to its disk, and may therefore lack recent writes. */

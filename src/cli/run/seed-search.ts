@@ -8,12 +8,12 @@ import type { ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.js
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import { runOnNewCluster } from './script-run.js';
 
-interface SeedTask {
+export interface SeedTask {
   readonly file: ScriptFile;
   readonly seed: number;
 }
 
-interface SeedResult {
+export interface SeedResult {
   readonly verdict: ScriptOutcome['verdict'];
   readonly hasNotes: boolean;
 }

@@ -5,6 +5,7 @@
  */
 
 import { type ClientConnection, connect, type NodeAddress, plain } from '../../../base/client/index.js';
+import { objectOfReply } from '../../../base/client/json-reply.js';
 import type { Access, ControlAnswer, TestControls } from '../../../contract/faults/controls.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import { faultChangeOf } from '../fault-change.js';
@@ -60,7 +61,7 @@ export class AttachedControls implements TestControls {
     for (let attempt = 0; attempt < this.#addresses.length; attempt++) {
       const connection = await this.#watching();
       const outcome = await connection?.execute(['RAFT', 'STATUS']);
-      if (outcome?.kind === 'ok') return JSON.parse(String(plain(outcome.reply))) as ClusterStatus;
+      if (outcome?.kind === 'ok') return objectOfReply(String(plain(outcome.reply))) as ClusterStatus;
       this.#goOn();
     }
     return null;

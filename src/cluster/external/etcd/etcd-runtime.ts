@@ -213,8 +213,11 @@ function claimDirectory(directory: string, members: number): void {
     writeFileSync(stamp, `${JSON.stringify({ members })}\n`);
     return;
   }
-  const found = JSON.parse(readFileSync(stamp, 'utf8')) as { readonly members?: number };
-  if (found.members === members) return;
-  const text = `${directory} holds an etcd of ${found.members} members, not ${members}`;
+  const [, found] = /"members":\s*(\d+)/.exec(readFileSync(stamp, 'utf8')) ?? [];
+  if (Number(found) === members) return;
+  const text =
+    found === undefined
+      ? `${stamp} is damaged`
+      : `${directory} holds an etcd of ${found} members, not ${members}`;
   throw new EtcdClusterError('wrong-directory', text);
 }
