@@ -7,11 +7,20 @@
 import { Piscina } from 'piscina';
 import { codeRange } from '../base/system/address-space.js';
 import { THREAD_FLAGS } from '../base/system/thread-flags.js';
+import type { Bug, PassedBug } from '../base/text/bug.js';
 import { addBug, withVerdict } from '../base/text/bug-log.js';
-import { type ErrorData, remoteError } from '../cluster/common/rpc/rpc.js';
-import type { PassedBug } from '../cluster/common/threads/thread-task.js';
 
 type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
+
+/** What `poolTask` rejects with. */
+interface TaskFailure {
+  readonly code: string;
+  readonly message: string;
+  readonly bug?: Bug;
+}
+
+const errorOf = ({ code, message, bug }: TaskFailure): Error =>
+  withVerdict(Object.assign(new Error(message), { code }), bug ?? null);
 
 class ThreadPool<Task, Result> extends Piscina<Task, Result> {
   #isDestroyed = false;
@@ -20,7 +29,7 @@ class ThreadPool<Task, Result> extends Piscina<Task, Result> {
     try {
       return await super.run(...args);
     } catch (error) {
-      if (!(error instanceof Error)) throw remoteError(error as ErrorData);
+      if (!(error instanceof Error)) throw errorOf(error as TaskFailure);
       // piscina ends the open tasks with a plain `Error`.
       throw this.#isDestroyed ? withVerdict(error, null) : error;
     }

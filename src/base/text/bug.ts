@@ -16,6 +16,11 @@ export interface Bug {
   readonly node?: number;
 }
 
+/** A bug on its way from a thread to its owner. */
+export interface PassedBug {
+  readonly passedBug: Bug;
+}
+
 export interface Bugs {
   readonly count: number;
   readonly first: Bug;

@@ -8,7 +8,7 @@
 import type { Readable } from 'node:stream';
 import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads';
 import { THREAD_FLAGS } from '../../../base/system/thread-flags.js';
-import type { Bug } from '../../../base/text/bug.js';
+import type { PassedBug } from '../../../base/text/bug.js';
 import { addBug, noteBug } from '../../../base/text/bug-log.js';
 
 export interface TaskOptions {
@@ -49,11 +49,6 @@ export const inNewThread: StartTask = (options, listeners) => {
   const terminate = (): void => void worker.terminate();
   return { post: message => worker.postMessage(message), end: terminate, terminate };
 };
-
-/** A bug on its way from a thread to its owner. */
-export interface PassedBug {
-  readonly passedBug: Bug;
-}
 
 /**
  * Starts a thread, and records its bugs in this thread: an uncaught error, and those that `workers/pass-bugs.ts` sends. A node and a runtime
