@@ -80,6 +80,7 @@ test('a longer election timeout makes the failover longer when the leader is kil
   assert.match(stdout, /Not\smodelled\sare\sprocessor\stime/);
   assert.match(stdout, /^election_timeout_start=100ms probably has the shortest failover/m);
   assert.equal(readdirSync(report).sort(), [
+    '.raftkv-written',
     'elections.svg',
     'errors.svg',
     'failover_cdf.svg',

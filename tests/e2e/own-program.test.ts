@@ -32,7 +32,7 @@ test('a job that is queued twice is found, reduced to one fault, and the written
   );
   assert.match(
     readFileSync(script, 'utf8'),
-    /^# raftkv try .*\n(#.*\n)+nodes 1\nseed \d+\nclients break before reply of \w+ lpush\n$/,
+    /^# raftkv try .*\n(#.*\n)+nodes 1\nseed \d+\nclients break before reply of \w+ lpush\n# checksum: \w+\n$/,
   );
   const again = tryOut('--script', script, ...program);
   assert.is(again.code, 1, again.stdout + again.stderr);
