@@ -15,4 +15,4 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-export const EMPTY_DATA = new Uint8Array(0);
+export const EMPTY_DATA: Uint8Array = new Uint8Array(0);

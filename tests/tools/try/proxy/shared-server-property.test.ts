@@ -188,7 +188,7 @@ for (const version of casesOf([7, 8], 1)) {
           if (steps++ === endAt) run(() => proxy.close(), writesAfterEnd);
         };
         const clients = await Promise.all(
-          programs.map(() => connect({ ...address, port: proxy.port, timeoutMs: HANG_MS })),
+          programs.map(() => connect({ ...target, port: proxy.port, timeoutMs: HANG_MS })),
         );
         await Promise.all(
           clients.map(async (client, at) => {
