@@ -94,6 +94,27 @@ withRedis('a target without functions is refused before a key is written', async
   assert.is(to.writes, 0);
 });
 
+withRedis('a library that the source has deleted needs --delete-lost, like a key', async () => {
+  const [from, to] = [await startRedis(), await startRedis()];
+  await from.write([
+    ['FUNCTION', 'LOAD', LIBRARY],
+    ['FUNCTION', 'LOAD', LIBRARY.replace('shop', 'two').replace('one', 'two')],
+  ]);
+  const copy = (...flags: readonly string[]) =>
+    new Terminal(folder).run(['migrate', from.name, to.name, ...flags]);
+  // The target already has a function `two`, so the first run stops after the library `shop`, and keeps its checkpoint.
+  await to.write([['FUNCTION', 'LOAD', LIBRARY.replace('shop', 'own').replace('one', 'two')]]);
+  assert.match((await copy()).said, 'while loading the function library two');
+  await from.write([['FUNCTION', 'FLUSH']]);
+  assert.match(
+    (await copy('--overwrite')).said,
+    /no longer has the function library shop\..* --delete-lost 1$/m,
+  );
+  assert.is((await to.libraries?.())?.size, 2);
+  assert.is((await copy('--delete-lost', '1')).code, 0);
+  assert.equal([...((await to.libraries?.())?.keys() ?? [])], ['own']);
+});
+
 withRedis('a full target is not blamed on the size of a value', async () => {
   const [from, to] = [await withValueOf(1_200_000), await startRedis('--maxmemory', '1')];
   const said = await run(from, to);
