@@ -198,13 +198,19 @@ test('a vote is stored although a commit index waits for the disk', () => {
   assert.equal([a.driver.term, a.status.raft.vote], [5, b.node]);
 });
 
-test('a message that only brings a commit index gets its reply without a tick', () => {
+test('an empty message that asks for a lost acknowledgement gets its reply without a tick', () => {
   const { script, a, b } = withLeader({ voters: 2 });
   script.drop({ to: a });
   a.write('set k v');
   b.forget();
   const { lastIndex: index, term } = a.driver;
-  b.receive(a, { type: 'AppendEntries', prevLogIndex: index, prevLogTerm: term, entries: [], commit: index });
+  b.receive(a, {
+    type: 'AppendEntries',
+    prevLogIndex: index,
+    prevLogTerm: term,
+    entries: [],
+    commit: index - 1,
+  });
   assert.is(b.lastSent('AppendEntriesReply').index, index);
 });
 

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Message, raftId } from '../../../../src/store/raft/index.js';
-import { appendReply, heartbeatReply, ofType, type SingleNode } from '../single-node.js';
+import { append, appendReply, entry, heartbeatReply, ofType, SingleNode } from '../single-node.js';
 import { leader } from '../standing-nodes.js';
 
 const rules = suite('deferred commit notice');
@@ -169,6 +169,28 @@ rules('lazily, membership changes and transfers are told to all at once', () => 
     [2, 0, 2],
     [3, 0, 2],
   ]);
+});
+
+const acknowledged = (node: SingleNode, message: Message): readonly number[] =>
+  ofType(node.step(message), 'AppendEntriesReply').map(({ index }) => index);
+
+rules(
+  'a follower answers no notice for entries that it has acknowledged, but answers the next question',
+  () => {
+    const node = new SingleNode({ deferCommitNotice: true });
+    assert.equal(acknowledged(node, append(2, 1, [0, 0], [entry(1, 1), entry(2, 1)])), [2]);
+    assert.equal(acknowledged(node, append(2, 1, [2, 1], [], 1)), []);
+    assert.is(node.core.commitIndex, 1);
+    assert.equal(acknowledged(node, append(2, 1, [2, 1], [], 1)), [2]);
+  },
+);
+
+rules('a follower answers the notice of a new leader, and the first one after a restart', () => {
+  const node = new SingleNode({ deferCommitNotice: true });
+  node.step(append(2, 1, [0, 0], [entry(1, 1), entry(2, 1)]));
+  assert.equal(acknowledged(node, append(3, 2, [2, 1], [], 2)), [2]);
+  const restarted = new SingleNode({ deferCommitNotice: true, log: [1, 1], term: 1 });
+  assert.equal(acknowledged(restarted, append(2, 1, [2, 1], [], 2)), [2]);
 });
 
 rules.run();
