@@ -10,7 +10,7 @@ export const RULE_SEEDS: Readonly<Record<string, number>> = {
   'two-votes-in-a-term': 1,
   'commit-on-append': 2,
   'heartbeat-commits-unmatched': 4,
-  'directory-not-synced': 7,
+  'directory-not-synced': 17,
 };
 
 /** For mutants in runs with all kinds of fault. */
