@@ -7,8 +7,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkLinearizable } from '../../src/harness/check.js';
-import { readForeignHistory } from '../../src/harness/history/foreign/foreign-history.js';
 import type { Operation } from '../../src/harness/history/history.js';
+import { readForeignHistory } from '../harness/history/read-foreign.js';
 import type { Report } from './report.js';
 
 interface Case {

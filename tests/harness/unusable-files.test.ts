@@ -2,9 +2,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseMatrix } from '../../src/base/config/matrix-file.js';
-import { readForeignHistory } from '../../src/harness/history/foreign/foreign-history.js';
 import { HistoryError } from '../../src/harness/history/history.js';
 import { parsePlan } from '../../src/sim/plan/plan-file.js';
+import { readForeignHistory } from './history/read-foreign.js';
 
 const test = suite('extreme files');
 

@@ -24,7 +24,7 @@ export function watchFlights({ handle, isRingShown, show }: FlightWatchContext):
     try {
       show({ flights: messagesIn(await handle.execute(FLIGHTS_QUERY, 'tui')) });
     } catch {
-      // An older cluster does not support this request. The ring then shows only the nodes.
+      // An attached cluster may not answer. The ring then shows only the nodes.
     }
   });
 }

@@ -1,5 +1,5 @@
 /**
- * What the committed list means for the nodes of one host, from level 9 on. Nothing else stops a node or moves its files.
+ * What the committed list means for the nodes of one host. Nothing else stops a node or moves its files.
  *
  * @module
  */

@@ -11,13 +11,14 @@ import {
   nodeCountOf,
   withNodeCount,
 } from '../../base/config/cluster-config.js';
+import { Expected } from '../../base/config/config-values.js';
 import { choiceProblem } from '../../base/config/given-options.js';
 import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
+import { readSetting } from '../../base/config/parse-config.js';
 import { loadUsers, type UserAccount } from '../../base/config/users.js';
 import { InvalidValue } from '../../base/text/invalid-value.js';
 import type { Notice } from '../../contract/status/event-detail.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
-import { OLDEST_RUNNING_LEVEL } from '../../store/kv/level.js';
 import { noticeOf } from '../common/events/event-text.js';
 import { demandType } from '../common/rpc/control-error.js';
 import { planMemory } from '../common/threads/memory-plan.js';
@@ -214,10 +215,9 @@ function checkValues({ nodes, seed, config, gateway, host, join }: ClusterOption
   if (seed !== undefined && !Number.isFinite(seed))
     throw new InvalidValue(`seed: expected a number, found ${seed}`);
   const { portStart = 0, maxLevel = 0 } = config ?? {};
-  if (maxLevel !== 0 && maxLevel < OLDEST_RUNNING_LEVEL)
-    throw new InvalidValue(
-      `config.maxLevel: expected at least ${OLDEST_RUNNING_LEVEL} or no value, found ${maxLevel}`,
-    );
+  const level = maxLevel === 0 ? null : readSetting('max_level', String(maxLevel));
+  if (level instanceof Expected)
+    throw new InvalidValue(`config.maxLevel: expected ${level.what}, found ${maxLevel}`);
   const lastPort = portStart + (nodes ?? 1) - 1;
   if (!(Number.isInteger(portStart) && portStart >= 0) || (portStart > 0 && lastPort > LAST_PORT)) {
     throw new InvalidValue(

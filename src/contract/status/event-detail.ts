@@ -103,7 +103,7 @@ interface MessageDetail {
 }
 
 type ClusterDetail =
-  /** `message` is the drawn line. `held` identifies the faults of nodes that `random` will take back; 0.11.0 does not send it. */
+  /** `message` is the drawn line. `held` identifies the faults of nodes that `random` will take back. Absent in traces up to 0.11.0. */
   | {
       readonly code: 'random-fault';
       readonly message: string;

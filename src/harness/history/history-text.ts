@@ -11,10 +11,7 @@ import { HistoryError, type Operation, parseHistory } from './history.js';
 /** Number of characters that are examined to detect the format. */
 const START_CHARACTERS = 64 * 1024;
 
-/** @throws HistoryError naming the invalid line */
-export const readHistoryText = (given: string): readonly Operation[] => readNumberedHistory(given).operations;
-
-/** Also returns the line at which each operation begins. @throws HistoryError naming the invalid line */
+/** Returns the operations, and the line at which each operation begins. @throws HistoryError naming the invalid line */
 export function readNumberedHistory(given: string): {
   readonly operations: readonly Operation[];
   readonly lines: readonly number[];

@@ -36,7 +36,7 @@ export interface SceneEntry {
   readonly stores?: readonly StoreTraits['kind'][];
 }
 
-/** The model does not know the exceptions of other engines and of old format levels. */
+/** The model does not know the exceptions of other engines. */
 const conversation = (workload: Parameters<typeof conversationAbout>[0]): SceneEntry => ({
   name: CONVERSATION_SCENE,
   workload,

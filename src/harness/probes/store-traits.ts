@@ -5,7 +5,7 @@
  */
 
 export interface StoreTraits {
-  /** `gateway`: a gateway of raftkv in front of another engine, such as etcd, or at an old format level. `other`: Redis, or a store that imitates it. */
+  /** `gateway`: a gateway of raftkv in front of another engine, such as etcd. `other`: Redis, or a store that imitates it. */
   readonly kind: 'raftkv' | 'gateway' | 'other';
   readonly hasScripts: boolean;
   readonly hasResp3: boolean;

@@ -20,8 +20,6 @@ export interface Survey {
 }
 
 const TIMEOUT_MS = 3_000;
-/** The guarantees of messages and of blocked clients hold from this format level on. */
-const CHECKED_LEVEL = 10;
 const NEED_LOG: readonly AnyWorkloadName[] = [
   'messages',
   'blocked-clients',
@@ -75,8 +73,7 @@ export async function surveyStore(
   for (const name of workloads) {
     const command = NEEDS[name]?.find(line => rejected.includes(line))?.match(/^(CLIENT )?\S+/)?.[0];
     if (command !== undefined) skipped.set(name, `the store rejects ${command}`);
-    else if (kind === 'gateway' && NEED_LOG.includes(name))
-      skipped.set(name, `INFO shows no Raft log of format level ${CHECKED_LEVEL}`);
+    else if (kind === 'gateway' && NEED_LOG.includes(name)) skipped.set(name, 'INFO shows no Raft log');
   }
   const hasResp3 = kind === 'other' ? hello?.kind === 'ok' : true;
   const hasConversations =
@@ -122,18 +119,16 @@ function kindOf(info: string | null, raftCommand: CommandOutcome | null): StoreT
     const isForeign = raftCommand?.kind === 'failed' && /unknown command/i.test(raftCommand.error.message);
     return isForeign ? 'other' : 'gateway';
   }
-  if (!/^(raft_node|engine):/m.test(info)) return 'other';
-  return Number(/^raft_level:(\d+)/m.exec(info)?.[1]) >= CHECKED_LEVEL ? 'raftkv' : 'gateway';
+  if (/^raft_node:/m.test(info)) return 'raftkv';
+  return /^engine:/m.test(info) ? 'gateway' : 'other';
 }
 
-/** A node that lags may show an old format level, so the other nodes are asked too. */
 async function findInfo(options: SurveyOptions): Promise<{ node: number; info: string | null }> {
-  let found: { node: number; info: string | null } = { node: 0, info: null };
-  for (let node = 0; node < options.nodes && kindOf(found.info, null) === 'gateway'; node++) {
+  for (let node = 0; node < options.nodes; node++) {
     const outcome = await ask(node, 'INFO all', options);
-    if (outcome?.kind === 'ok') found = { node, info: String(plain(outcome.reply)) };
+    if (outcome?.kind === 'ok') return { node, info: String(plain(outcome.reply)) };
   }
-  return found;
+  return { node: 0, info: null };
 }
 
 /** Each command gets a new connection, because some change its state. */

@@ -32,6 +32,9 @@ const FACTS: readonly Fact[] = readProjectText(
     return { subject: line.slice(0, at).trim(), isCall, released: line.slice(at + mark.length) };
   });
 
+const BETWEEN_LIST_AND_KILL =
+  'client|getname 2 client|setname 3 client|setinfo 4 client|tracking -3 client|caching 3 client|trackinginfo 2 client|getredir 2';
+
 /** Mistakes of the release that were corrected: what it replied, what is right, and the commands. */
 const CORRECTIONS: readonly (readonly [wrong: string, right: string, commands: string])[] = [
   ['h: RW access update', 'h: RW update', 'hexpire hexpireat hpexpire hpexpireat hpersist hsetex'],
@@ -45,6 +48,8 @@ const CORRECTIONS: readonly (readonly [wrong: string, right: string, commands: s
   ['adds |', 'never adds |', 'eval evalsha fcall'],
   // Workers need moves to empty a full queue. The state machine bounds what a move adds.
   ['adds |', 'never adds |', 'blmove brpoplpush lmove rpoplpush'],
+  // Only the order differs.
+  [`client|list -2 ${BETWEEN_LIST_AND_KILL}`, `${BETWEEN_LIST_AND_KILL} client|list -2`, 'client'],
   // A monitoring tool needs no admin role.
   ['admin 0 0 0 @admin @dangerous', '0 0 0 @admin', 'latency slowlog'],
 ];

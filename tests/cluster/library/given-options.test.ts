@@ -19,6 +19,11 @@ test('a cluster does not start without the data directory or the password that i
     assert.match(await failureOf(options), /has no option .*; did you mean/);
 });
 
+test('a cluster does not start below format level 14', async () => {
+  assert.match(await failureOf({ config: { maxLevel: 13 } }), /config.maxLevel: expected .*14.*found 13/);
+  assert.is(await failureOf({ config: { maxLevel: 14 } }), 'started');
+});
+
 test('each unknown option gets a warning with the nearest name', async () => {
   const warnings: string[] = [];
   const listen = ({ message }: Error) => warnings.push(message.replace(/.* option /, ''));

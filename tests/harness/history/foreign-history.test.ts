@@ -6,11 +6,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { checkLinearizable } from '../../../src/harness/check.js';
 import { checkHistoryFile } from '../../../src/harness/check-file.js';
-import {
-  type ForeignForm,
-  foreignOperations,
-  readForeignHistory,
-} from '../../../src/harness/history/foreign/foreign-history.js';
+import { type ForeignForm, foreignOperations } from '../../../src/harness/history/foreign/foreign-history.js';
+import { readForeignHistory } from './read-foreign.js';
 
 const test = suite('histories of other tools');
 

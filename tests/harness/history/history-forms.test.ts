@@ -6,9 +6,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readPieces } from '../../../src/base/text/read-pieces.js';
 import { formatOperation, type Operation, parseHistory } from '../../../src/harness/check.js';
-import { foreignFormOf, readForeignHistory } from '../../../src/harness/history/foreign/foreign-history.js';
-import { readHistoryText } from '../../../src/harness/history/history-text.js';
+import { foreignFormOf } from '../../../src/harness/history/foreign/foreign-history.js';
+import { readNumberedHistory } from '../../../src/harness/history/history-text.js';
 import { fc } from '../../helpers/properties.js';
+import { readForeignHistory } from './read-foreign.js';
 
 const test = suite('forms of a history');
 
@@ -116,7 +117,7 @@ test('our own, in lines, as a list and with Windows line ends', () =>
       const list = lines.map(line => JSON.parse(line) as unknown);
       assert.equal(parseHistory(lines.join('\n')), history);
       for (const text of [lines.join('\r\n'), JSON.stringify(list), JSON.stringify(list, null, 2)])
-        assert.equal(readHistoryText(text), history);
+        assert.equal(readNumberedHistory(text).operations, history);
     }),
     { numRuns: 60 },
   ));

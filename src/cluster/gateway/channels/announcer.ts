@@ -60,11 +60,6 @@ export class Announcer {
     this.schedule();
   }
 
-  announceAll(): void {
-    this.#mustAnnounceAll = true;
-    this.schedule();
-  }
-
   /** Called for each record about this node. */
   applied({ id, scope, counts }: Announcement): void {
     const [oldest] = this.#inFlight.keys();

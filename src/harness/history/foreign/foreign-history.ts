@@ -49,11 +49,6 @@ export function foreignOperations(
   return operationsOf(form === 'edn' ? ednEvents(pieces) : jsonEvents(pieces), lines);
 }
 
-/** @throws HistoryError naming the invalid line */
-export const readForeignHistory = (text: string, form: ForeignForm): readonly Operation[] => [
-  ...foreignOperations([text], form),
-];
-
 const TYPES: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
 const isType = (text: string): text is EventType => TYPES.includes(text);
 

@@ -1,5 +1,5 @@
 /**
- * The blocking pops of one node's clients, from level 8 on. The state machine holds the clients and serves them (`kv/waiters/`). This class
+ * The blocking pops of one node's clients. The state machine holds the clients and serves them (`kv/waiters/`). This class
  * sends their records, one at a time for each client, and retries each record until it knows the reply. `wait-states.ts` says which record is next.
  *
  * A client gets an element only after the log has confirmed the claim of this node. So an element never both reaches a client and returns to

@@ -3,6 +3,7 @@ import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
 import { KeptThread } from '../../../../src/cluster/common/threads/kept-thread.js';
 import type { ThreadTask } from '../../../../src/cluster/common/threads/thread-task.js';
+import { planted } from '../../../helpers/planted.js';
 import type { Behaviour } from './task-worker.js';
 
 const test = suite<{ thread: KeptThread }>('kept thread');
@@ -56,13 +57,14 @@ test('a task that does not end loses its thread', async ({ thread }) => {
   assert.notEqual((await run(thread, 'ends')).threadId, hanging.threadId);
 });
 
-test('a crash reports the last message and the error, and the next task gets a new thread', async ({
-  thread,
-}) => {
-  const crashed = await run(thread, 'crashes', () => {});
-  assert.deepEqual([crashed.later, crashed.error], [['last words'], 'crashed on purpose']);
-  assert.notEqual((await run(thread, 'ends')).threadId, crashed.threadId);
-});
+test(
+  'a crash reports the last message and the error, and the next task gets a new thread',
+  planted(async ({ thread }) => {
+    const crashed = await run(thread, 'crashes', () => {});
+    assert.deepEqual([crashed.later, crashed.error], [['last words'], 'crashed on purpose']);
+    assert.notEqual((await run(thread, 'ends')).threadId, crashed.threadId);
+  }),
+);
 
 test('a thread runs one task at a time', async ({ thread }) => {
   const first = run(thread, 'ends');

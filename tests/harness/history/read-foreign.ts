@@ -1,0 +1,8 @@
+/**
+ * Reads a whole history of another tool from a text.
+ *
+ * @module
+ */
+import { type ForeignForm, foreignOperations } from '../../../src/harness/history/foreign/foreign-history.js';
+
+export const readForeignHistory = (text: string, form: ForeignForm) => [...foreignOperations([text], form)];
