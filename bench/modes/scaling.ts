@@ -103,13 +103,21 @@ async function runJob(job: Job, size: number, port: number, pids: readonly numbe
 
 async function onThisStore(job: Job, size: number, portStart: number): Promise<number> {
   const served = await serve({ nodes: 3, durable: true, portStart });
-  return runJob(job, size, await leaderPort(served.ports), [served.pid]).finally(() => served.stop());
+  try {
+    return await runJob(job, size, await leaderPort(served.ports), [served.pid]);
+  } finally {
+    await served.stop();
+  }
 }
 
 async function onRedis(job: Job, size: number, port: number): Promise<number | null> {
   if (versionOf('redis-server') === null) return null;
   const redis = await startRedis(port);
-  return runJob(job, size, port, redis.pids).finally(() => redis.stop());
+  try {
+    return await runJob(job, size, port, redis.pids);
+  } finally {
+    await redis.stop();
+  }
 }
 
 /** The time includes the nodes, which run in the same process. */
