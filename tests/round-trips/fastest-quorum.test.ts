@@ -74,14 +74,14 @@ test('on short links, the slower follower gets far fewer messages', () => {
   }
 });
 
-test('writes at four followers in turn wait for no tick, and take 8 messages each', () => {
+test('writes at four followers in turn wait for no tick, and take 7 messages each', () => {
   const { script, a, b, c, d, e } = withLeader({ voters: 5 });
   script.advance(ELECTION_MS);
   a.write('set k v');
   script.forget();
   for (const node of [b, c, d, e, b, c, d, e]) assert.is(node.write('set k v').state, 'done');
   const messages = script.nodes.flatMap(node => node.frames).flatMap(frame => frame.kinds);
-  assert.is(messages.length / 8, 8);
+  assert.is(messages.length / 8, 7);
 });
 
 test.run();

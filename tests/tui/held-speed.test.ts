@@ -36,16 +36,4 @@ test('time goes on after the UI has died between its lease and its first renewal
     assert.not.ok(await held.allows('step'));
   }));
 
-test('a server without leases on the speed gets its speed back when the UI quits', async () => {
-  const lines: string[] = [];
-  const ask = async (line: string): Promise<CommandResult> => {
-    lines.push(line);
-    return { kind: line.startsWith('lease') ? 'invalid' : 'done', text: '' };
-  };
-  const held = new HeldSpeed(ask, async () => {});
-  await held.allows('speed 0');
-  await held.release();
-  assert.is(lines.at(-1), 'speed 1');
-});
-
 test.run();

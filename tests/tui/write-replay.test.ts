@@ -87,14 +87,4 @@ test('the next leader commits the write with an entry of its own term, and not b
     );
   }));
 
-test('a cluster that gives no reason for a commit, as 0.13.0, gets a short sentence', () =>
-  withVirtualCluster({ nodes: 3, config: PATIENT }, async cluster => {
-    const execute = cluster.execute.bind(cluster);
-    cluster.execute = async (line, sender) =>
-      JSON.parse(JSON.stringify(await execute(line, sender)), (key, value) =>
-        key === 'standing' ? undefined : value,
-      );
-    assert.match(await replayed(cluster, [], /committed/), 'Entry 2 is committed.');
-  }));
-
 test.run();

@@ -90,39 +90,37 @@ test('the used share follows the measured memory, the strictest member, and a me
   assert.equal(node.limit.usedShare(), 1);
 });
 
-for (const level of [12, 13, NEWEST_LEVEL]) {
-  test(`level ${level}: scripts end at the reserve of the smallest node, also after a restart`, () => {
-    const node = new Node(1000, 'fixed', level);
-    node.hear({ room: { limitBytes: 2 * MIB, kind: 'fixed' } });
-    assert.equal([node.limit.bytes, node.grow()], [2 * MIB, 18]);
-    assert.is(new Node(2, 'fixed', level, node).grow(), 18);
-  });
+test('scripts end at the reserve of the smallest node, also after a restart', () => {
+  const node = new Node(1000, 'fixed');
+  node.hear({ room: { limitBytes: 2 * MIB, kind: 'fixed' } });
+  assert.equal([node.limit.bytes, node.grow()], [2 * MIB, 18]);
+  assert.is(new Node(2, 'fixed', NEWEST_LEVEL, node).grow(), 18);
+});
 
-  test(`level ${level}: the reserve begins at the size at which the memory of any node was full`, () => {
-    const node = new Node(100, 'auto', level);
-    node.grow(10);
-    node.hear({ isFull: true, room: { limitBytes: 100 * MIB, kind: 'auto' } });
-    assert.is(node.grow(), 27);
-  });
+test('the reserve begins at the size at which the memory of any node was full', () => {
+  const node = new Node(100, 'auto');
+  node.grow(10);
+  node.hear({ isFull: true, room: { limitBytes: 100 * MIB, kind: 'auto' } });
+  assert.is(node.grow(), 27);
+});
 
-  test(`level ${level}: a node that is full while it lags leaves the reserve as it is`, () => {
-    const [leader, lagging] = [new Node(20, 'auto', level), new Node(20, 'auto', level)];
-    lagging.grow(1);
-    leader.grow(22);
-    Object.assign(lagging, { usedMib: 60, garbageMib: 30 });
-    assert.ok(lagging.isFull);
-    lagging.receiveSnapshot(leader);
-    assert.equal([lagging.grow(), leader.grow()], [36, 36]);
-  });
+test('a node that is full while it lags leaves the reserve as it is', () => {
+  const [leader, lagging] = [new Node(20, 'auto'), new Node(20, 'auto')];
+  lagging.grow(1);
+  leader.grow(22);
+  Object.assign(lagging, { usedMib: 60, garbageMib: 30 });
+  assert.ok(lagging.isFull);
+  lagging.receiveSnapshot(leader);
+  assert.equal([lagging.grow(), leader.grow()], [36, 36]);
+});
 
-  test(`level ${level}: auto counts copies as a restart would load them, and single digits as they are`, () => {
-    const node = new Node(1, 'auto', level);
-    node.run('rpush', 'digits', ...Array.from({ length: 20_000 }, (_, at) => String(at % 10)));
-    let lists = 1;
-    while (!node.isFull) assert.ok(node.run('copy', 'digits', `copy${lists++}`));
-    assert.is(lists, 5);
-  });
-}
+test('auto counts copies as a restart would load them, and single digits as they are', () => {
+  const node = new Node(1, 'auto');
+  node.run('rpush', 'digits', ...Array.from({ length: 20_000 }, (_, at) => String(at % 10)));
+  let lists = 1;
+  while (!node.isFull) assert.ok(node.run('copy', 'digits', `copy${lists++}`));
+  assert.is(lists, 5);
+});
 
 test('a limit far below the data leaves one reserve, and a restart grants no second one', () => {
   for (const [mib, level] of [

@@ -49,7 +49,8 @@ function eventsOf(machine: StateMachine): unknown[] {
     keyEvent: (...event) => events.push(event),
     allChanged: () => events.push('all'),
     published: (...message) => events.push(message),
-    called: ([name], database) => events.push([name, database]),
+    // MONITOR shows a client's command also if a limit then stops it.
+    called: ([name], database, origin) => origin === undefined && events.push([name, database]),
   });
   return events;
 }
