@@ -60,8 +60,6 @@ test('a wrong command, option, value or missing argument is found, in a block an
 
 /** Options of other programs that the manual names alone. */
 const FOREIGN_OPTIONS = ['--allow-git', '--redis-use-sentinel', '--max-txn-ops'];
-/** An example of a typo, and an option whose removal has an upgrade step. */
-const NO_OPTIONS = ['--databse', '--health-file'];
 
 test('every option that the manual names alone belongs to a command', async () => {
   const commands = [...(await loadCommands(undefined)), maelstromTestCommand()];
@@ -69,7 +67,6 @@ test('every option that the manual names alone belongs to a command', async () =
     ...commands.flatMap(({ options }) => options.map(({ long }) => long)),
     ...(USAGE.match(/--[a-z-]+/g) ?? []),
     ...FOREIGN_OPTIONS,
-    ...NO_OPTIONS,
   ]);
   const unknown = PAGES.filter(name => name.startsWith('docs/') || name === 'README.md').flatMap(name =>
     [...readProjectText(join(ROOT, name)).matchAll(/(?<!`)`(--[a-z-]*[a-z])(?:[ =][^`\n]*)?`/g)]
