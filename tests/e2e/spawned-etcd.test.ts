@@ -3,7 +3,8 @@
  * and the harness judges the replies that clients received.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -205,6 +206,16 @@ check('when the program is killed, its etcd ends and what it wrote is removed', 
     await server.end('SIGKILL');
     space.remove();
   }
+});
+
+check('etcd starts although TMPDIR is too long for its sockets', async () => {
+  const space = workspace(1, PORT);
+  const TMPDIR = join(space.folder, 'x'.repeat(100));
+  mkdirSync(TMPDIR);
+  const serve = [space.config, '--engine', 'etcd', '--spawn', '1', '--memory'];
+  const server = await startServer(serve, { environment: { TMPDIR } });
+  assert.is(await server.end('SIGTERM'), 0, server.output());
+  space.remove();
 });
 
 check(

@@ -11,6 +11,7 @@ import { progressLine } from '../../base/console/progress-line.js';
 import { credentialsFor } from '../../base/console/store-credentials.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
 import { withoutPassword } from '../../base/console/without-password.js';
+import { isFile } from '../../base/system/search-path.js';
 import { plainCount } from '../../base/text/count.js';
 import { wholeNumber } from '../../flags/arguments.js';
 import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.js';
@@ -81,7 +82,7 @@ const run = async (from: string, to: string, flags: MigrateFlags): Promise<void>
   if (from === to) throw new InvalidOperation('FROM and TO are the same store');
   // Checks both addresses before it connects to a store.
   const [server, target] = [
-    ADDRESS.test(from) ? storeAt(from, 'FROM', flags) : null,
+    ADDRESS.test(from) && !isFile(from) ? storeAt(from, 'FROM', flags) : null,
     storeAt(to, 'TO', flags),
   ];
   const copyFrom = (source: StoreEnd): Promise<void> =>

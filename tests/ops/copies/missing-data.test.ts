@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { readdirSync } from 'node:fs';
+import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -136,7 +136,9 @@ withRedis(
   'migrate copies all databases of a server and of a file, or the one that the address names',
   async () => {
     const expected = await source.reader.everything(DATABASES);
-    for (const from of [source.url, 'dump.rdb']) {
+    // The name of this file looks like an address.
+    copyFileSync(join(servers.folder, 'dump.rdb'), join(servers.folder, 'before-14:05'));
+    for (const from of [source.url, 'dump.rdb', 'before-14:05']) {
       assert.match(await servers.run('migrate', from, target.url), /2 keys .*\ndatabases: 1, 2\n/);
       assert.equal(differences(await target.reader.everything(DATABASES), expected), []);
       await target.reader.call('FLUSHALL');

@@ -4,17 +4,9 @@
  * @module
  */
 
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmdirSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { makeSocketFolder } from '../../../base/system/socket-folder.js';
 import { EtcdEngine } from '../../../store/engine/etcd/etcd-engine.js';
 import { ETCD_DEFAULTS } from '../../../store/engine/etcd/options.js';
 import { makeDirectory, OWNER_ENTERS } from '../../../store/storage/disk/make-directory.js';
@@ -68,7 +60,7 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
     const version = await etcdVersion();
     const isKept = spec.dataDirectory !== null;
     if (spec.dataDirectory !== null) claimDirectory(spec.dataDirectory, spec.nodes);
-    const temporaryDirectory = mkdtempSync(join(tmpdir(), 'raftkv-etcd-'));
+    const temporaryDirectory = makeSocketFolder('raftkv-etcd-');
     const directory = spec.dataDirectory ?? temporaryDirectory;
     const plans = await planMembers(spec.nodes, directory, temporaryDirectory, spec.etcdPort).catch(error => {
       rmdirSync(temporaryDirectory);
