@@ -105,8 +105,8 @@ export class Dispatcher implements WaitedKeys {
     const hadReady = this.#ready.size > 0;
     if (this.#reservations.reserve(wait, wait.args)) return;
     this.#active.append(wait);
-    // The command has at most created its consumer, which ends no other wait.
-    if (!hadReady) this.#ready.clear();
+    // XREADGROUP has at most created its consumer, which ends no other wait. A pop may have removed an expired stream.
+    if (!hadReady && wait.waiting.type === 'stream') this.#ready.clear();
   }
 
   /** Adds the clients of a snapshot, in the order of their arrival. */
