@@ -100,6 +100,8 @@ for (const [fault, repair] of [
       const farId = Number(await client(await named(scene, other, 'far'), 'id'));
       await cluster.execute(`${fault} ${other}`);
       assert.deepEqual(await listed(admin, 'name'), ['admin', 'near']);
+      // A client with a timeout of 1 s gets its list while the node stays away.
+      assert.deepEqual(await Promise.race([listed(admin, 'name'), sleep(500)]), ['admin', 'near']);
       const unconfirmed = new RegExp(`no confirmation from node ${other} `);
       for (const args of [
         ['pause', 1],

@@ -23,7 +23,7 @@ interface Inquiry {
   readonly waitsFor: Set<number>;
   readonly answers: Answers;
   readonly finish: (answers: Answers) => void;
-  readonly timer: NodeJS.Timeout;
+  readonly timers: readonly NodeJS.Timeout[];
 }
 
 export class Neighbours {
@@ -50,15 +50,32 @@ export class Neighbours {
     return [...answers.values()].filter(answer => answer !== null);
   }
 
-  /** Sends the question to all other nodes, and waits for those that `isAwaited` selects. */
-  askEach(question: Uint8Array, isAwaited: (node: number) => boolean, timeoutMs: number): Promise<Answers> {
+  /**
+   * Sends the question to all other nodes, and waits for those that `isAwaited` selects.
+   *
+   * @param silentTimeoutMs shorter timeout for the nodes that did not answer the last question
+   */
+  askEach(
+    question: Uint8Array,
+    isAwaited: (node: number) => boolean,
+    timeoutMs: number,
+    silentTimeoutMs?: number,
+  ): Promise<Answers> {
     const reported = this.#others?.broadcast(question) ?? null;
     const waitsFor = new Set(reported?.to.filter(isAwaited));
     const answers: Answers = new Map([...waitsFor].map(node => [node, null]));
     if (reported === null || waitsFor.size === 0) return Promise.resolve(answers);
     return new Promise(finish => {
-      const timer = setTimeout(() => this.#giveUp(reported.number), timeoutMs);
-      this.#inquiries.set(reported.number, { waitsFor, answers, finish, timer });
+      const { number } = reported;
+      const timers = [setTimeout(() => this.#giveUp(number), timeoutMs)];
+      if (silentTimeoutMs !== undefined)
+        timers.push(
+          setTimeout(() => {
+            for (const node of this.#silent) waitsFor.delete(node);
+            if (waitsFor.size === 0) this.#end(number);
+          }, silentTimeoutMs),
+        );
+      this.#inquiries.set(number, { waitsFor, answers, finish, timers });
     });
   }
 
@@ -83,7 +100,7 @@ export class Neighbours {
     const inquiry = this.#inquiries.get(number);
     if (inquiry === undefined) return;
     this.#inquiries.delete(number);
-    clearTimeout(inquiry.timer);
+    for (const timer of inquiry.timers) clearTimeout(timer);
     inquiry.finish(inquiry.answers);
   }
 }

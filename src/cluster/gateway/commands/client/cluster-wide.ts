@@ -23,6 +23,8 @@ const BAD_ID = error('ERR value is not an integer or out of range');
 const NOT_AN_ID = error('ERR Invalid client ID');
 const NOT_A_TIMEOUT = error('ERR timeout is not an integer or out of range');
 const POLL_MS = 2;
+/** LIST waits only this long for a node that has missed the last request. Programs call it regularly, also while a node is down for hours. */
+const SILENT_TIMEOUT_MS = 100;
 
 /** Only an admin sees the connections of other users. RQ and BullMQ look for their own workers in this list. */
 const list: RunPart = ({ user, role }, args, gateway) => {
@@ -99,7 +101,7 @@ export async function answerOtherNode(
 type Combine = (results: readonly string[], missing: readonly number[], args: readonly string[]) => Reply;
 
 const atAllNodes =
-  (name: keyof typeof PARTS, combine: Combine): Subcommand['run'] =>
+  (name: keyof typeof PARTS, combine: Combine, silentTimeoutMs?: number): Subcommand['run'] =>
   async ({ state }, args, gateway) => {
     const { id } = state;
     const { name: user = '', role = '' } = state.user ?? {};
@@ -112,6 +114,7 @@ const atAllNodes =
         : gateway.peers.client(
             [name, String(id), user, role, ...args],
             each => own.nodes?.includes(each) ?? true,
+            silentTimeoutMs,
           );
     const all = [[node, await own.result] as const, ...(await others)].sort(([one], [other]) => one - other);
     const missing = all.flatMap(([each, result]) => (result === null ? [each] : []));
@@ -150,7 +153,7 @@ export const CLUSTER_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     summary:
       'Returns the connections of this user at all nodes that answer; for an admin, those of all users',
     // An error would hide all workers from a dashboard while one node is down.
-    run: atAllNodes('list', lines => verbatim(lines.join(''))),
+    run: atAllNodes('list', lines => verbatim(lines.join('')), SILENT_TIMEOUT_MS),
   },
   KILL: {
     arity: -3,
