@@ -4,7 +4,6 @@
  * @module
  */
 
-import { randomBytes } from 'node:crypto';
 import { error, type Reply } from '../../../store/kv/replies/reply.js';
 import type { UserAccount, UserRole } from '../config/users.js';
 import { digestsOf, roleSuffices } from '../config/users.js';
@@ -91,7 +90,8 @@ function generatePassword(_client: Client, [bits = String(DEFAULT_BITS)]: readon
     );
   }
   const characters = Math.ceil(Number(bits) / 4);
-  return randomBytes(Math.ceil(characters / 2))
+  // The lab runs this command in a browser, which has no `node:crypto`.
+  return Buffer.from(crypto.getRandomValues(new Uint8Array(Math.ceil(characters / 2))))
     .toString('hex')
     .slice(0, characters);
 }

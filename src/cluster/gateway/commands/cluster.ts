@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { createHash } from 'node:crypto';
 import { type ErrorReply, error, OK, type Reply, verbatim } from '../../../store/kv/replies/reply.js';
+import { sha1 } from '../../../store/kv/scripts/sha1.js';
 import { announcedLeader, announcedNode, announcedNodes } from '../announced-nodes.js';
 import type { NodeEndpoint } from '../config/options.js';
 import type { Settings } from '../config/settings.js';
@@ -18,7 +18,7 @@ const DISABLED: ErrorReply = error('ERR This instance has cluster support disabl
 
 /** Returns a node ID of 40 hexadecimal digits that depends only on the node's number and address. */
 export function nodeId({ node, host, port, listensOn = host }: NodeEndpoint): string {
-  return createHash('sha1').update(`${node} ${listensOn}:${port}`).digest('hex');
+  return sha1(`${node} ${listensOn}:${port}`);
 }
 
 /**

@@ -6,7 +6,6 @@
  * @module
  */
 
-import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import {
   type CallEvent,
@@ -14,6 +13,7 @@ import {
   EVENT_MS,
   OPERATOR_NAME,
 } from '../../../contract/calls/client-fault.js';
+import { sha1 } from '../../../store/kv/scripts/sha1.js';
 import type { HeldCall } from '../../control/clients/client-api.js';
 import {
   atReplica,
@@ -203,7 +203,7 @@ export class CallEvents {
     const isLoad = /^script$/i.test(name) && /^load$/i.test(second);
     if (!isLoad && !/^eval(_ro)?$/i.test(name)) return;
     const script = isLoad ? third : second;
-    this.#emptied.loaded.add(createHash('sha1').update(script, 'latin1').digest('hex'));
+    this.#emptied.loaded.add(sha1(script));
   }
 
   /**
