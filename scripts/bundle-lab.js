@@ -93,17 +93,14 @@ const SETTINGS = {
 
 const hashOf = text => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-/** A simulated cluster cannot change the speed of its time, and a page has no files. */
-const NEEDS_MORE = /^\s*(?:at \S+ )?(?:speed|step|upload)\b/m;
-
-/** Returns the example scripts that the page can play, as JSON. The text must not contain anything that ends the script element. */
+/** Returns the example scripts as JSON. The text must not contain anything that ends the script element. */
 function examples() {
   const names = readdirSync('examples').filter(name => name.endsWith('.chaos'));
   const scripts = names.sort().map(name => ({
     name: name.replace(/\.chaos$/, ''),
     text: readFileSync(join('examples', name), 'utf8').replaceAll('\r\n', '\n'),
   }));
-  return JSON.stringify(scripts.filter(({ text }) => !NEEDS_MORE.test(text))).replaceAll('<', '\\u003c');
+  return JSON.stringify(scripts).replaceAll('<', '\\u003c');
 }
 
 /** Libraries that only the page needs. */

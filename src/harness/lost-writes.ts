@@ -12,8 +12,12 @@ import { runSteps } from './steps.js';
 export type { LostWrite };
 
 /** Returns at most 1000 lost writes. */
-export function findLostWrites(path: string): readonly LostWrite[] {
+export const findLostWrites = (path: string): readonly LostWrite[] =>
+  lostWritesOf(keys => runSteps(readOperations(path, (operation, isFinal) => keys.take(operation, isFinal))));
+
+/** @param read passes each operation of the history to `keys` */
+export function lostWritesOf(read: (keys: Pick<KeyHistories, 'take'>) => void): readonly LostWrite[] {
   const keys = new KeyHistories([]);
-  runSteps(readOperations(path, (operation, isFinal) => keys.take(operation, isFinal)));
+  read(keys);
   return runSteps(keys.judge(new Findings())).lost;
 }

@@ -21,6 +21,7 @@ import {
   unreadFinding,
 } from './load/history-verdict.js';
 import { Load } from './load/load.js';
+import { SIMULATED_CLIENT_RATE } from './load/load-client.js';
 import type { LoadCounts } from './load/load-counters.js';
 import { findLostWrites, type LostWrite } from './lost-writes.js';
 import { pause } from './pause.js';
@@ -83,8 +84,6 @@ const MAX_CALLS = 2_000_000;
 /** Maximum wait for the first reply after the clients have started. A cluster without a leader does not reply. */
 const FIRST_CALL_MS = 2_000;
 const FIRST_CALL_POLL_MS = 5;
-/** Calls per second of a simulated client without a rate. No processor limits its speed, but each call costs real time. */
-const SIMULATED_CLIENT_RATE = 100;
 const WATCH_INTERVAL_MS = 250;
 
 export class ScriptWorkload {

@@ -56,6 +56,8 @@ export interface CallPlan<Call> {
 /** Long enough not to fill the history with rejections, but short compared with an election. */
 const BACKOFF_MS = 20;
 const STAYING_EVERY = 4;
+/** Calls per second of a simulated client without a rate. No processor limits its speed, but each call costs real time. */
+export const SIMULATED_CLIENT_RATE = 100;
 
 /** One in four clients of a node stays with the node, so that the history also shows the replies of a node that was cut off. */
 export const staysWithNode = (client: number, nodes: number): boolean =>

@@ -35,6 +35,9 @@ const OWN = [
   'kill followers\nexpect no leader within 2s\nput a 1',
   'nodes 3\nconfig pre_vote no\nlet t = term\nisolate follower\nwait 3s\nexpect term > $t',
   'nodes 3\nlet t = term\nisolate follower\nwait 3s\nexpect term > $t',
+  'nodes 3\nworkload register stale rate 200\nisolate follower\nwait 2s\nheal\nwait 500ms\nexpect no acknowledged write lost',
+  'nodes 3\nworkload counter rate 100\nwait 500ms\nflushall\nexpect no acknowledged write lost',
+  'nodes 3\nworkload register\nwait 1s\nexpect commit < 1000',
   'nodes 3\nconfig election_timeout_start 1\nconfig election_timeout_end 1\nput a 1',
 ].map(text => [text.replaceAll('\n', '; '), text] as const);
 

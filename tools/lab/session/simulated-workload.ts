@@ -18,7 +18,9 @@ import {
   lostWritesFinding,
   unreadFinding,
 } from '../../../src/harness/load/history-verdict.js';
+import { SIMULATED_CLIENT_RATE } from '../../../src/harness/load/load-client.js';
 import { MemoryLoad } from '../../../src/harness/load/memory-load.js';
+import { lostWritesOf } from '../../../src/harness/lost-writes.js';
 import { checkCalls } from '../../../src/harness/script-calls/check-calls.js';
 import type { WorkloadName } from '../../../src/harness/workloads/workload-names.js';
 import type { Machine } from '../../../src/sim/machine/machine.js';
@@ -78,23 +80,21 @@ export class SimulatedWorkload implements WorkloadRunner {
 
   async checkLinearizable(): Promise<HistoryFinding> {
     await this.#load.stop();
-    const finding = this.#check();
+    const finding = linearizableFinding(checkLinearizable(this.#load.history), this.#evidence());
     this.#goOn();
     return finding;
   }
 
-  /** Reads every key at the end. If an acknowledged write is missing, the history is not linearizable. */
+  /** Only the final reads count, because a stale read on the way has lost nothing. */
   async checkNothingLost(): Promise<HistoryFinding> {
     await this.#load.stop();
     const unread = await this.#load.readAll();
-    const finding = this.#check();
     this.#goOn();
     if (unread !== null) return unreadFinding(unread);
-    return finding.holds ? lostWritesFinding([], this.#evidence()) : finding;
-  }
-
-  #check(): HistoryFinding {
-    return linearizableFinding(checkLinearizable(this.#load.history), this.#evidence());
+    const lost = lostWritesOf(keys => {
+      for (const operation of this.#load.history) keys.take(operation, operation.phase === 'final');
+    });
+    return lostWritesFinding(lost, this.#evidence());
   }
 
   async close(): Promise<void> {
@@ -104,6 +104,8 @@ export class SimulatedWorkload implements WorkloadRunner {
 
   #goOn(): void {
     const settings = this.#settings;
-    if (settings !== null) this.#load.start({ ...settings, workloads: settings.workloads as WorkloadName[] });
+    if (settings === null) return;
+    const rate = settings.rate ?? settings.clients * SIMULATED_CLIENT_RATE;
+    this.#load.start({ ...settings, rate, workloads: settings.workloads as WorkloadName[] });
   }
 }
