@@ -113,7 +113,10 @@ test('a script waits for the first leader, obeys its config, and begins with no 
   await shows(page, 'stop', /holds/);
   assert.ok((await page.evaluate<number>(redPixels)) > 0, 'a killed node is red');
   await page.click('#scenes');
-  assert.is(await page.locator('[data-script="slow-election"]').count(), 0);
+  await page.click('[data-script="slow-election"]');
+  await page.waitForSelector('dialog.scenes', { state: 'hidden' });
+  await page.press('#speed', 'End');
+  assert.match((await page.textContent('#stop h2')) ?? '', /^The script holds: 3/);
   await page.close();
 });
 
@@ -138,6 +141,9 @@ test('two tabs keep both programs, “Start over” can be undone, and Tab inden
   const [first, second] = await browser.twoTabs('#editor');
   await first.fill(PROGRAM, '// first');
   await until(second, `document.querySelector('${PROGRAM}').value === '// first'`);
+  await second.fill(PROGRAM, '// second');
+  await second.selectOption('dialog.editor select', { index: 1 });
+  assert.is(await second.inputValue(PROGRAM), '// first', 'the first tab may never return');
   await second.fill(PROGRAM, '// second\n// line');
   await first.reload();
   assert.is(await first.inputValue(PROGRAM), '// first');
@@ -203,6 +209,31 @@ test('joined emoji and Persian text are readable in replies and logs', async () 
   await page.close();
 });
 
+test('commands that need a hash or random bytes work in a browser', async () => {
+  const { page } = await paused();
+  await type(page, 'CLUSTER MYID', 'ACL GENPASS');
+  await pass(page, 300);
+  assert.match(await textOf(page, 'story'), /CLUSTER MYID → "[\da-f]{40}"/);
+  assert.match(await textOf(page, 'story'), /ACL GENPASS → "[\da-f]{64}"/);
+  assert.not.match(await textOf(page, 'verdict'), 'bug');
+  await page.close();
+});
+
+test('a long key and its value do not reach the text of the next node', async () => {
+  const { page } = await paused();
+  await type(page, 'SET shopping-basket twelve-apples');
+  await pass(page, 500);
+  const boxes = await Promise.all(
+    (await page.locator('#ring text', { hasText: ' = twel' }).all()).map(text => text.boundingBox()),
+  );
+  assert.is(boxes.length, 5);
+  for (const one of boxes)
+    for (const other of boxes)
+      if (one && other && one.x < other.x && Math.abs(one.y - other.y) < one.height)
+        assert.ok(one.x + one.width < other.x);
+  await page.close();
+});
+
 test('on a short phone, Kill, the reply and every caption of a scene are in view', async () => {
   const { page, leader } = await paused();
   for (const [width, height] of [
@@ -230,7 +261,7 @@ test('on a short phone, Kill, the reply and every caption of a scene are in view
   await page.close();
 });
 
-test('Back returns to the same place in the essay, and to the same run', async () => {
+test('Back returns to the same place in the essay and to the same run, and a reload offers that run', async () => {
   const { page } = await paused();
   await type(page, 'kill leader');
   await pass(page, 1_000);
@@ -263,6 +294,9 @@ test('Back returns to the same place in the essay, and to the same run', async (
     await page.goBack();
     await isSameRun();
   }
+  await page.reload();
+  await page.click('text=Return to your run');
+  await isSameRun();
   await page.close();
 });
 

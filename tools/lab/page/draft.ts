@@ -2,7 +2,7 @@
  * A text that the user writes, such as a program. The browser keeps it, and no other tab and no button can destroy it.
  *
  * A tab shows the newest text of all tabs until the user changes the text in that tab. From then on the tab keeps its own text.
- * A text that is replaced as a whole becomes an earlier version, which the user can restore.
+ * A text that a button or another tab replaces becomes an earlier version, which the user can restore.
  *
  * @module
  */
@@ -23,8 +23,6 @@ export class Draft {
   readonly #start: string;
   /** The text of this tab. Null until the user changes the text here. */
   #own: string | null;
-  /** The stored text that this tab has last shown or written. Any other stored text is the work of another tab. */
-  #known: string | null = null;
   #versions: readonly Version[] = [];
 
   /** @param onChange called when another tab or the menu has changed the text */
@@ -47,24 +45,22 @@ export class Draft {
 
   /** Returns the text to show. */
   read(): string {
-    if (this.#own !== null) return this.#own;
-    this.#known = stored(this.#name);
-    return this.#known ?? this.#start;
+    return this.#own ?? stored(this.#name) ?? this.#start;
   }
 
   /** Returns whether the browser has kept the text. */
   write(text: string): boolean {
     const found = stored(this.#name);
-    if (found !== null && found !== this.#known && found !== this.#own) this.#keep(found, 'from another tab');
+    if (found !== null && found !== this.#own) this.#keep(found, 'from another tab');
     this.#own = text;
-    this.#known = text;
     store(this.#name, text, 'tab');
     return store(this.#name, text);
   }
 
   /** Writes another text, and keeps the current one as an earlier version. */
   replace(text: string, why: string): void {
-    this.#keep(this.read(), why);
+    this.#own = this.read();
+    this.#keep(this.#own, why);
     this.write(text);
     this.#showVersions();
   }

@@ -151,7 +151,7 @@ byId('guide').append(...GUIDE.flatMap(([name, text]) => [html('dt', {}, name), h
 
 // Unlike `hashchange`, this event also reports a step between two runs with the same address.
 addEventListener('popstate', () => void opener.openLink(location.hash.slice(1)));
-void opener.openLink(location.hash.slice(1) || byId('first').textContent);
+void opener.start(location.hash.slice(1) || byId('first').textContent);
 // Not every browser reports a link to the current address, but the reader may have moved on since it was opened.
 addEventListener('click', ({ target, ctrlKey, metaKey }) => {
   const link = target instanceof Element ? target.closest('a') : null;

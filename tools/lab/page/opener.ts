@@ -77,8 +77,23 @@ export class Opener {
     this.#begin(experimentOfExercise(exercise, acts), atMs);
   }
 
+  /** Opens the first link. After a reload, it offers the previous run if the link lacks a part of that run. */
+  async start(link: string): Promise<void> {
+    await this.openLink(link);
+    const { reloaded } = this.#visits;
+    if (reloaded === null) return;
+    const { experiment, atMs } = reloaded;
+    const { acts, script } = this.#control.experiment;
+    if (experiment.acts.length <= acts.length && experiment.script === script) return;
+    showNotice('The reload has opened the address anew.', {
+      name: 'Return to your run',
+      run: () => this.#beginPaused(experiment, atMs),
+    });
+  }
+
   async openLink(received: string): Promise<void> {
     const code = repairedLink(received);
+    closeWindows();
     const place = this.#visits.arrive();
     if (place !== null) {
       this.#return(place);
@@ -104,7 +119,6 @@ export class Opener {
 
   /** Shows what the user has left. A run continues paused. */
   #return(place: Place): void {
-    closeWindows();
     if (place.kind === 'essay') {
       this.#control.play(false);
       this.essay.returnTo(place.scrollY);
@@ -199,7 +213,6 @@ export class Opener {
   }
 
   #openEssay(chapter: string | null): void {
-    closeWindows();
     this.#control.play(false);
     this.essay.open(chapter);
   }

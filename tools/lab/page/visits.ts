@@ -19,6 +19,8 @@ const idOfEntry = (): string | null => (typeof history.state === 'string' ? hist
 export const setAddress = (code: string): void => history.replaceState(history.state, '', `#${code}`);
 
 export class Visits {
+  /** The run that the page showed before a reload. */
+  readonly reloaded: LinkTarget | null = null;
   readonly #places = new Map<string, Place>();
   readonly #placeNow: (scrollY: number) => Place | null;
   #id: string | null = null;
@@ -34,6 +36,7 @@ export class Visits {
     for (const [id, place] of kept)
       if (id !== idOfEntry() || load?.type === 'back_forward' || place.kind === 'essay')
         this.#places.set(id, place);
+      else this.reloaded = place;
     // The browser may scroll to the next link before it reports that link.
     const noteScroll = (): void => {
       if (idOfEntry() === this.#id) this.#scrollY = scrollY;

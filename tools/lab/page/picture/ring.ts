@@ -29,12 +29,24 @@ function layoutOf(places: number): Layout {
   return layout;
 }
 
+/** Number of characters of a key and its value that fit between two of five nodes. */
+const DATA_ROOM = 10;
+const SHORTEST_KEY = 5;
+
+const cut = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+
+function dataText(key: string, value: string): string {
+  const name = cut(key, Math.max(SHORTEST_KEY, DATA_ROOM - value.length));
+  return `${name} = ${cut(value, DATA_ROOM - name.length)}`;
+}
+
 /** Returns the lines beside a node: its votes, its value, its faults. */
 function belowOf(
   { role, voteCount, voters, value, trouble }: LiveNode,
   { key }: LiveView,
 ): readonly string[] {
-  const data = key === null || value === null ? '' : `${key.slice(0, 12)} = ${value}`;
+  const data = key === null || value === null ? '' : dataText(key, value);
   const votes = votesText(role, voteCount, Math.floor(voters.length / 2) + 1);
   return [votes || data, trouble].filter(line => line !== '');
 }
