@@ -28,7 +28,7 @@ export class ScriptTrace {
     this.#isLesson = isLesson(script.statements);
     this.#file = new TraceFile(path);
     const { head } = commentsOf(script.source);
-    if (head !== '') this.#file.add(CLUSTER, { ev: 'caption', text: head, isIntroduction: true });
+    this.#caption(head, { isIntroduction: true });
   }
 
   end({ ok, expectations, failure }: ScriptReport): void {
@@ -39,9 +39,9 @@ export class ScriptTrace {
     this.#file.close();
   }
 
-  #caption(text: string): void {
+  #caption(text: string, marks: { readonly isIntroduction?: true } = {}): void {
     if (text === '') return;
-    this.#file.add(CLUSTER, { ev: 'caption', text, ...(this.#isLesson && { isLesson: true }) });
+    this.#file.add(CLUSTER, { ev: 'caption', text, ...marks, ...(this.#isLesson && { isLesson: true }) });
     this.#file.flush();
   }
 }

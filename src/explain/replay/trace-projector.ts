@@ -35,6 +35,7 @@ export class TraceProjector {
   >();
   #caption = '';
   #isInTour = false;
+  #isInLesson = false;
   #past = new Past(0);
   #startMs: number | null = null;
   #atMs = 0;
@@ -71,6 +72,7 @@ export class TraceProjector {
       if (this.verdict?.ok !== false || ok === false) this.verdict = { ok, text: event.text };
       return;
     }
+    if (event.cluster?.kind === 'caption') this.#isInLesson = event.cluster.isLesson;
     if (event.cluster?.kind === 'caption' && event.cluster.isIntroduction) {
       this.introduction = event.text;
       return;
@@ -154,6 +156,8 @@ export class TraceProjector {
     // A scene of the tour tells neither how it is prepared, nor what it waits for.
     if (this.#isInTour && ['wait-until', 'expect', 'filter'].includes(detail.action)) return null;
     const isIdle = ['wait-until', 'let', 'seed'].includes(detail.action) && detail.failure === null;
+    // In a lesson, these lines would push the events out of sight.
+    if (this.#isInLesson && (isIdle || (detail.action === 'expect' && detail.failure === null))) return null;
     return [isIdle ? 'wait' : reported.kind, -1, commandText(detail)];
   }
 

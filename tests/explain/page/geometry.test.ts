@@ -195,7 +195,7 @@ if (!hasBrowser()) {
 
   test('a lesson goes from caption to caption, draws compaction, and its address finds each step', async () => {
     const script =
-      'nodes 3\nconfig snapshot_entries 10\nkill follower\nsay "One."\nrepeat 20\nincr a\nend\nwait 200ms\nsay "Two."\nsay "Three."\n';
+      'nodes 3\nconfig snapshot_entries 10\nkill follower\nsay "One."\nrepeat 20\nincr a\nend\nwait 200ms\nlet at = commit\nexpect leader\nsay "Two."\nsay "Three."\n';
     const file = pageOfScript(script);
     const page = await open(file, PHONE);
     const packed = page.locator('#logs .packed');
@@ -203,6 +203,7 @@ if (!hasBrowser()) {
     await page.click('#on');
     assert.is(await page.textContent('#caption'), 'Two.');
     assert.ok((await packed.count()) > 0);
+    assert.not.match((await page.textContent('#story')) ?? '', /let at|expect leader/);
     await page.reload();
     assert.is(await page.textContent('#caption'), 'Two.');
     await page.close();

@@ -80,7 +80,7 @@ function turnBefore(moments: Moments, at: number): string {
 const recording = JSON.parse(byId('film').textContent) as Recording;
 const moments = new Moments(recording);
 const ring = new Ring();
-const logs = new Logs('All logs: one cell per entry, with its term');
+const logs = new Logs('Logs: digit = term, dashed = uncommitted, dot = in the snapshot');
 const player = new Player(moments, show);
 const eventList = new EventList(moments, at => player.goTo(at));
 const logLines = JSON.parse(byId('log-lines').textContent) as readonly LogLine[];
