@@ -98,13 +98,12 @@ export function electionLabelRows(
   const { glyph, word, style } = lookAt(node, moment);
   const recorded = moment.stage.parts.get(node.node);
   const part = recorded?.kind === 'unreached' && node.state !== 'up' ? undefined : recorded;
-  const wording = part === undefined ? null : wordingOf(part, moment.record.quorum, theme.glyphs);
+  const wording = part === undefined ? null : wordingOf(part, moment.stage.quorum, theme.glyphs);
   const partIn = (room: number): Row => {
     const text = wording?.texts.find(one => one.length <= room);
     return text === undefined ? [] : [span(text, wording?.style)];
   };
-  // A lesson stops time after the replayed events, so the current value would give their outcome away.
-  const value = isLesson(state) ? null : valueSpan(view, node.node, width);
+  const value = valueSpan(view, node.node, width);
   const hasOwnRow = height > (value === null ? 1 : 2);
   const term = termAt(state, node.node, moment);
   // A part implies the role, so the term can take the place of the role's word.

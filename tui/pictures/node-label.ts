@@ -9,8 +9,9 @@ import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status
 import type { VisiblePart } from '../../src/explain/view/activity-views.js';
 import { nodeFaults } from '../../src/explain/view/faults.js';
 import type { Size } from '../layout/frame-size.js';
+import { playedElection } from '../state/election-replay.js';
 import { followedCopies, steppedRecord } from '../state/following.js';
-import { isGuided } from '../state/guided.js';
+import { isGuided, isLesson } from '../state/guided.js';
 import { isRecorded } from '../state/overview.js';
 import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.js';
 import { activityOf } from '../state/samples.js';
@@ -41,6 +42,8 @@ export function ringKey(state: State): ReplicatedKey | null {
   const { tour } = state;
   const replicas = shownReplicas(state);
   if (replicas === null || steppedRecord(state)?.subject.kind === 'election') return null;
+  // A lesson stops time after the replayed events, so the current value would give their outcome away.
+  if (isLesson(state) && playedElection(state) !== null) return null;
   if (tour !== null && tour.visible?.includes('values') !== true) return null;
   const followedKey = tour?.key ?? state.followedKey;
   return (

@@ -34,6 +34,8 @@ export interface ElectionStage {
   readonly parts: ReadonlyMap<number, Part>;
   /** The role and the term of each node at this stage. A node that has never reported them is absent. */
   readonly nodes: ReadonlyMap<number, NodeRole>;
+  /** The votes that a candidate needs at this stage. */
+  readonly quorum: number;
   /** The node that the stage is mainly about. */
   readonly focus: number;
   /** Whether the stage changes only a number or a name in a neighbouring sentence, and so needs little time. */
@@ -64,11 +66,12 @@ class RoundStages {
   readonly #nodes: Map<number, NodeRole>;
 
   constructor(
-    { campaigns: round, nodes, otherFailures }: Episode & { kind: 'round' },
+    { campaigns: round, nodes, voters, otherFailures }: Episode & { kind: 'round' },
     record: RecordedElection,
   ) {
     this.#round = round;
-    this.#record = record;
+    // The members may have changed since the round.
+    this.#record = voters === null ? record : { ...record, voters, quorum: Math.floor(voters / 2) + 1 };
     this.#nodes = byNode(nodes);
     const [best] = round.toSorted((one, other) => other.vote.votes.length - one.vote.votes.length);
     const main = round.find(({ hasWon }) => hasWon) ?? best;
@@ -87,7 +90,8 @@ class RoundStages {
   #add(facts: readonly Fact[], { travelling = [], arrived = [], isBrief = false }: Drawn = {}): void {
     const text = textOf(facts, this.#record);
     const [parts, nodes] = [new Map(this.#parts), new Map(this.#nodes)];
-    this.stages.push({ facts, text, travelling, arrived, parts, nodes, focus: this.#focus, isBrief });
+    const { quorum } = this.#record;
+    this.stages.push({ facts, text, travelling, arrived, parts, nodes, quorum, focus: this.#focus, isBrief });
   }
 
   /** The stages group the answers by their kind and not by time, so a later stage may bring an older term of a node. */
@@ -263,6 +267,7 @@ function momentStage({ fact, nodes }: Episode & { kind: 'moment' }, record: Reco
     arrived: fact.kind === 'snapshot-accepted' ? snapshot(fact.leader, focus) : [],
     parts: new Map(),
     nodes: byNode(nodes),
+    quorum: record.quorum,
     focus,
     isBrief: false,
   };

@@ -60,13 +60,15 @@ async function run(file: ScriptFile, seed: number): Promise<Run> {
     const recorder = machine.runtime.narrator?.elections;
     let fromMs = nowMs();
     recorder?.begin('lesson');
-    const timer = setInterval(() => {
+    const read = (): void => {
       if (recorder !== undefined) records.push({ record: recorder.read(), fromMs, toMs: nowMs() });
       recorder?.begin('lesson');
       fromMs = nowMs();
-    }, RECORDING_MS);
+    };
+    const timer = setInterval(read, RECORDING_MS);
     await runOnCluster(handle, file, { seed, sleep: machine.time.sleep });
     clearInterval(timer);
+    read();
   }).finally(() => truth.stop());
   const events = readFileSync(traceFile, 'utf8')
     .split('\n')
@@ -241,6 +243,30 @@ end
       judge(scriptOfText('random', text, { config: LOCAL_CONFIG }), seed));
   }
 }
+
+test('a round keeps its voters if a node joins before the replay', async () => {
+  const text = 'nodes 3\ntransfer follower\nadd 3\nexpect node 3 is follower within 1s\nwait 1s\n';
+  const { records } = await run(scriptOfText('grows', text, { config: LOCAL_CONFIG }), 1);
+  const record = records[0]?.record;
+  if (record === undefined) throw new Error('nothing was recorded');
+  const won = electionStages(record).find(stage => stage.text.includes('so it leads in term 2'));
+  assert.equal([record.voters, won?.quorum], [4, 2]);
+  assert.match(won?.text ?? '', '(2 of 3)');
+});
+
+test('a node that leaves loses its vote, and only the new node joins as a learner', async () => {
+  const text = 'nodes 3\nremove 2\nadd 3\nexpect node 3 is follower within 5s\n';
+  const { records } = await run(scriptOfText('members', text, { config: LOCAL_CONFIG }), 1);
+  const told = records.flatMap(({ record }) => electionStages(record).flatMap(({ facts }) => facts));
+  assert.equal(
+    told.filter(({ kind }) => ['demoted', 'learner-added', 'promoted'].includes(kind)),
+    [
+      { kind: 'demoted', nodes: [2] },
+      { kind: 'learner-added', nodes: [3] },
+      { kind: 'promoted', nodes: [3] },
+    ],
+  );
+});
 
 test('the lab', async () => {
   const truth = new Truth();

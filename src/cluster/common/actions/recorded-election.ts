@@ -58,6 +58,8 @@ export type Episode =
   | {
       readonly kind: 'round';
       readonly nodes: readonly NodeRole[];
+      /** The number of voters before the round; null: no node has reported its members. */
+      readonly voters: number | null;
       readonly campaigns: Round;
       readonly otherFailures: number;
     }

@@ -35,6 +35,7 @@ interface Begun {
   readonly campaign: OpenCampaign;
   /** The roles just before the campaign. */
   readonly nodes: readonly NodeRole[];
+  readonly voters: number | null;
   /** Whether the node has left the pre-vote behind. */
   isCandidate: boolean;
   isOver: boolean;
@@ -67,7 +68,7 @@ function withMessage(
 
 /**
  * Returns the failed round that teaches most: one with candidates, or else a pre-vote that somebody has received. Among those, it takes
- * the last one with most votes. A round that still runs may lack messages, so it comes last.
+ * the last one with most votes, and prefers one in which a voter has given a reason. A round that still runs may lack messages, so it comes last.
  */
 function furthestOf(rounds: readonly (readonly Begun[])[]): readonly Begun[] | undefined {
   const rankOf = (round: readonly Begun[]): readonly number[] => [
@@ -77,6 +78,9 @@ function furthestOf(rounds: readonly (readonly Begun[])[]): readonly Begun[] | u
     round.length,
     Math.max(
       ...round.map(({ campaign, isCandidate }) => campaign[isCandidate ? 'vote' : 'preVote'].votes.length),
+    ),
+    Number(
+      round.some(({ campaign }) => campaign.preVote.refusals.length + campaign.vote.refusals.length > 0),
     ),
   ];
   const compare = (one: readonly number[], other: readonly number[]): number =>
@@ -115,7 +119,8 @@ export class Episodes {
     const shown = new Map<Begun | undefined, Episode>();
     const show = (round: readonly Begun[], otherFailures: number): void => {
       const campaigns: Round = structuredClone(round.map(({ campaign }) => campaign));
-      shown.set(round[0], { kind: 'round', nodes: round[0]?.nodes ?? [], campaigns, otherFailures });
+      const { nodes = [], voters = null } = round[0] ?? {};
+      shown.set(round[0], { kind: 'round', nodes, voters, campaigns, otherFailures });
     };
     let failed: Begun[][] = [];
     for (const round of [...rounds, null]) {
@@ -199,7 +204,8 @@ export class Episodes {
       announcements: [],
       followers: [],
     };
-    const begun = { campaign, nodes: this.#roles(), isCandidate, isOver: false };
+    const voters = this.#history.members?.voters.length || null;
+    const begun = { campaign, nodes: this.#roles(), voters, isCandidate, isOver: false };
     this.#items.push(begun);
     earlier.push(begun);
     this.#campaigns.set(node, earlier);
