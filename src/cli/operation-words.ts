@@ -49,13 +49,16 @@ const PREFIXES: ReadonlyMap<string, number> = new Map([
   ['start', 1],
   ['redis', 1],
 ]);
+/** Matches `--server`, `-host`, `-P` and `-p7001`, but no number and few random tokens. */
+const OPTION_FORM = /^(?!-inf(?:inity)?$)-(?:-[a-zA-Z][\w-]*|[a-z][a-z-]*\d*|[A-Z]\d*)$/;
 const AS_DATA = 'If it is a key or a value, put -- before it';
 
 /** A word of the operation that resembles an option. */
 interface Suspect {
   readonly at: number;
   readonly name: string;
-  readonly meant: string;
+  /** Null if it resembles no known option. */
+  readonly meant: string | null;
 }
 
 export const takesOperation = (command: Command): boolean => ['client', 'chaos'].includes(command.name());
@@ -77,7 +80,7 @@ export async function withOptionsFirst(
     const option = command.options.find(({ long }) => long === name);
     if (option === undefined && !QUESTIONS.has(word)) {
       const meant = optionMeant(command, name, name === word ? rest[0] : word.slice(name.length + 1));
-      if (meant !== null) suspects.push({ at: operands.length, name, meant });
+      if (meant !== null || OPTION_FORM.test(name)) suspects.push({ at: operands.length, name, meant });
       operands.push(word);
     } else if (option?.required !== true || name !== word) options.push(word);
     else if (rest.length === 0) throw new InvalidOperation(`option '${option.flags}' argument missing`);
@@ -86,29 +89,33 @@ export async function withOptionsFirst(
   operands.push(...rest);
   const nameAt = existsSync(operands[0] ?? '') ? 1 : 0;
   for (const suspect of suspects) {
-    if (OF_REDIS_CLI.has(suspect.name) || !(await isData(operands.slice(nameAt), suspect.at - nameAt)))
-      throw new InvalidOperation(`unknown option ${suspect.name} (${guess(command, suspect)}). ${AS_DATA}`);
+    const isOfRedisCli = suspect.meant !== null && OF_REDIS_CLI.has(suspect.name);
+    if (isOfRedisCli || !(await isData(operands.slice(nameAt), suspect.at - nameAt)))
+      throw new InvalidOperation(`unknown option ${suspect.name}${guess(command, suspect)}. ${AS_DATA}`);
   }
   if (operands.length > nameAt + 1) refuseQuestion(command, options);
   return [...options, '--', ...operands];
 }
 
-const guess = (command: Command, { meant }: Suspect): string =>
-  command.name() === 'chaos' && DATABASE_OPTIONS.includes(meant)
-    ? `did you mean raftkv client ${meant}?`
-    : `did you mean ${meant}?`;
+function guess(command: Command, { meant }: Suspect): string {
+  if (meant === null) return '';
+  const isOfClient = command.name() === 'chaos' && DATABASE_OPTIONS.includes(meant);
+  return ` (did you mean ${isOfClient ? 'raftkv client ' : ''}${meant}?)`;
+}
 
 /** A word is data only if the operation would be incomplete without it, as in `get --row`. Otherwise the command might change the wrong store. */
 async function isData(operation: readonly string[], at: number): Promise<boolean> {
   const name = operation[0]?.toLowerCase() ?? '';
   const skipped = PREFIXES.get(name);
   if (skipped !== undefined) return at >= skipped && isData(operation.slice(skipped), at - skipped);
+  // SET rejects every word after its value that is not one of its own options.
+  if (name === 'set' && at === 2) return true;
   // This module is loaded late, because it imports the whole store.
   const { commandNamed } = await import('../store/kv/commands/all-commands.js');
   return operation.length === Math.abs(OWN_ARITIES.get(name) ?? commandNamed(name)?.arity ?? 0);
 }
 
-/** Returns null if the word resembles no option. An abbreviation or an option of redis-cli counts only with a value that fits. */
+/** Returns null if the word resembles no known option. An abbreviation or an option of redis-cli counts only with a value that fits. */
 function optionMeant(command: Command, name: string, value: string | undefined): string | null {
   const fits = (meant: string): boolean =>
     value !== undefined && (!TAKE_NUMBERS.includes(meant) || /^\d*$/.test(value));

@@ -52,8 +52,7 @@ const LINES_BY_OUTCOME = {
     ...['-5', '-inf', '-', '---', '-n', '-Vx3k9', '-hx', '--force', '-----BEGIN'].map(
       value => `put k ${value}`,
     ),
-    // A short form of an option lacks a value that fits the option.
-    ...['--data', '--data x', '--data=x', '--conn', '-n hello', '-p dir'].map(words => `rpush l a ${words}`),
+    ...['-5', '-.5', '-1e3', '-inf', '-INF', '-infinity', '-', '-Vx3k9'].map(word => `rpush l a ${word} b`),
     'hdel cart item -- --databse 2',
     'rpush jobs x -- -n 2',
   ],
@@ -69,6 +68,16 @@ const LINES_BY_OUTCOME = {
     'rpush args -p 80',
     'as ann redis rpush l -p 80',
     'put -n 2',
+    // The word is an option of another program.
+    ...[
+      '--server db1:7001',
+      '--uri=db1',
+      '-host db1',
+      '-c other.txt',
+      '-P 7001',
+      '-p7001',
+      '--dry-run',
+    ].flatMap(atEachPlace),
     // The operation is complete without the word.
     'sadd s a --jsonl',
     'mset a 1 b --jsno',
