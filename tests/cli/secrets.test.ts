@@ -109,7 +109,7 @@ const RUNS: Readonly<Record<string, readonly Run[]>> = {
     [{ RAFTKV_LINK_SECRET: WRONG }, hosts, '--host', '127.0.0.1', '--memory'],
     [{ RAFTKV_LINK_SECRET_FILE: users }, hosts, '--host', '127.0.0.9', '--memory'],
     [
-      { RAFTKV_ETCD_PASSWORD_FILE: password },
+      { RAFTKV_ETCD_PASSWORD_FILE: password, RAFTKV_PASSWORD: PASSWORD },
       ...[
         '--engine',
         'etcd',

@@ -13,7 +13,7 @@ export const warnOfOption = (message: string): void =>
   process.emitWarning(message, { code: 'RAFTKV_UNKNOWN_OPTION' });
 
 /** A cluster that ignores one of these options loses its data, or serves everyone. */
-const VITAL: readonly unknown[] = ['dataDirectory', 'users', 'passwordFile', 'usersFile'];
+const VITAL: readonly unknown[] = ['dataDirectory', 'users', 'passwordFile', 'usersFile', 'tlsClients'];
 
 /**
  * Only warns, because a program that passes a further key must keep working.

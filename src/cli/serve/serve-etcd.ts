@@ -47,6 +47,12 @@ export const serveEtcd = async (
   const [host = 'localhost'] = config.servers;
   const port = flags.port === 'auto' ? 0 : (flags.port ?? config.portStart);
   const users = loadUsers(config, process.env, log);
+  const hasLogin = (etcd.password ?? etcd.tls?.cert) !== undefined;
+  if (hasLogin && users.length === 0 && config.tlsClients !== 'certified') {
+    throw new InvalidOperation(
+      'the gateway would lend its login at etcd to every local user: give it a password with RAFTKV_PASSWORD or password_file',
+    );
+  }
   let gateway: EtcdGateway | null = null;
   const metrics = await openMetrics(() => gateway, config, flags);
   try {

@@ -10,6 +10,7 @@ import {
   warnOfOption,
   warnOfUnknown,
 } from '../../base/config/given-options.js';
+import { InvalidValue } from '../../base/text/invalid-value.js';
 import { DEFAULT_RESTART_POLICY } from '../supervisor/restart-policy.js';
 import type { ClusterOptions } from './cluster-options.js';
 
@@ -58,6 +59,9 @@ export function warnOfUnknownOptions(place: string, options: ClusterOptions, mor
   for (const [name, choices] of Object.entries(CONFIG_CHOICES)) {
     const value = options.config?.[name as keyof ClusterConfig];
     const problem = value === undefined ? null : choiceProblem(`config.${name}`, value, choices);
-    if (problem !== null) warnOfOption(problem);
+    if (problem === null) continue;
+    // Any other value would admit clients without a certificate.
+    if (name === 'tlsClients') throw new InvalidValue(problem);
+    warnOfOption(problem);
   }
 }

@@ -35,6 +35,10 @@ for (const [given, said] of [
     ['--engine', 'etcd', ...ENDPOINTS, '--etcd-cert', 'x'],
     /^--etcd-cert and --etcd-key must be used together$/,
   ],
+  [
+    ['--engine', 'etcd', ...ENDPOINTS, '--etcd-cert', 'package.json', '--etcd-key', 'package.json'],
+    /^the gateway would lend its login at etcd to every local user/,
+  ],
   [['--engine', 'etcd', ...ENDPOINTS, '--etcd-port', '2379'], /^--etcd-port needs --spawn$/],
   [['--etcd-port', '2379'], /^--etcd-port needs --spawn$/],
   [ENDPOINTS, /^--endpoints needs --engine etcd$/],

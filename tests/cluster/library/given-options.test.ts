@@ -17,6 +17,8 @@ const failureOf = (options: object): Promise<string> =>
 test('a cluster does not start without the data directory or the password that its caller has meant', async () => {
   for (const options of [{ dataDir: 'x' }, { user: [] }, { config: { password: 'x' } }])
     assert.match(await failureOf(options), /has no option .*; did you mean/);
+  assert.match(await failureOf({ config: { tlsClient: 'certified' } }), 'has no option tlsClient');
+  assert.match(await failureOf({ config: { tlsClients: true } }), 'expected any or certified');
 });
 
 test('a cluster does not start below format level 14', async () => {
