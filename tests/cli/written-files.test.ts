@@ -71,6 +71,17 @@ for (const [line, file] of [
   });
 }
 
+test('try replaces no foreign calls.jsonl, and serve no foreign ready file', async () => {
+  mkdirSync(at('tried'));
+  writeFileSync(at('tried/calls.jsonl'), 'mine\n');
+  assert.match(raftkv('try --report tried -- true').said, 'is not a list of calls');
+  const server = await startServer(['config.txt', '--memory', '--ready-file', 'tried/calls.jsonl'], {
+    folder,
+  });
+  await server.end('SIGTERM');
+  assert.is(readFileSync(at('tried/calls.jsonl'), 'utf8'), 'mine\n');
+});
+
 test('--shrink gives its script another name after an edit', () => {
   const shrink = (): string => raftkv('run bad.chaos --simulated --shrink').said;
   for (const time of ['first', 'second']) assert.match(shrink(), 'wrote bad.shrunk.chaos', time);

@@ -30,12 +30,14 @@ const KINDS = {
   },
   trace: { name: 'a trace', beginning: /^\{"t":\d+,"node":-?\d+,"ev":"/ },
   history: { name: 'a history', beginning: /^\{"client":/ },
+  calls: { name: 'a list of calls of `raftkv try`', beginning: /^\{.*"atMs":\d/ },
   plan: { name: 'a plan', beginning: /^\{\s*"version":\s*\d+,\s*"mutant":/ },
   schedule: { name: 'a script of `raftkv try`', beginning: /^# raftkv try / },
   failure: { name: 'a script of --shrink', beginning: /^# raftkv run / },
   summary: { name: 'a summary', beginning: /^\{[\s\S]*"(ok|seed)":/ },
   junit: { name: 'a JUnit file of `raftkv try`', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv try"/ },
   recording: { name: 'a recorded script', beginning: /^nodes \d+\s+seed \d+/ },
+  ready: { name: 'a `ready` line', beginning: /^ready: / },
   screen: { name: 'a recorded screen', beginning: /^\{"version":\s*2,/ },
 } as const;
 
@@ -49,6 +51,7 @@ const REPORT: readonly (readonly [string, OutputKind])[] = [
   ['summary.json', 'summary'],
   ['history.jsonl', 'history'],
   ['junit.xml', 'junit'],
+  ['calls.jsonl', 'calls'],
 ];
 
 const START_BYTES = 16 * 1024;

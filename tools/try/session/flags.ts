@@ -16,8 +16,8 @@ export const ACCEPT_MINUTES = 15;
 export const ACCEPTED_FILE = 'raftkv-accepted.txt';
 
 /** Findings quote values, so only the owner may read the reports and scripts about a real store. */
-export const readersOf = ({ target, from }: TargetFlags & SourceFlags): Readers =>
-  (target ?? from) === undefined ? 'umask' : 'owner';
+export const readersOf = ({ target, from, rdb }: TargetFlags & SourceFlags & SpawnFlags): Readers =>
+  (target ?? from ?? rdb) === undefined ? 'umask' : 'owner';
 
 export interface TryFlags extends TargetFlags, SpawnFlags, SourceFlags {
   /** Whether the target is emptied before each run. */

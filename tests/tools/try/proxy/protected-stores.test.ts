@@ -1,6 +1,6 @@
 /** Tests every store that serves the data of a server with a password: a stranger gets nothing, and the program gets the data. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
@@ -79,6 +79,13 @@ for (const options of [{ target: URL }, { from: URL }, { from: URL, spawn: 'redi
     }
   });
 }
+
+withRedis('a report about a dump is private', () => {
+  // An empty dump whose checksum is turned off.
+  writeFileSync(join(scratch.folder, 'real.rdb'), `REDIS0009\xff${'\0'.repeat(8)}`, 'latin1');
+  const said = tryWith(['--spawn', 'redis-server', '--rdb', 'real.rdb', '--report', 'rdb'], CLIENTS);
+  assert.is(statSync(join(scratch.folder, 'rdb', 'report.html')).mode & 0o077, 0, said);
+});
 
 withRedis('try tells a program without a login where the password is', () => {
   assert.match(tryWith(['--target', URL], 'redis-cli -p $REDIS_PORT set a 1'), /NOAUTH.*REDIS_PASSWORD/);
