@@ -161,7 +161,7 @@ async function run(args: Arguments): Promise<number> {
         isAttached: args.connect !== null,
         isReadOnly: args.readonly,
         hasGateway: args.gateway,
-        ...(args.trace === null ? {} : { isTraced: true }),
+        ...(args.trace === null || args.data !== null ? {} : { isTraced: true }),
       },
     };
   } catch (error) {

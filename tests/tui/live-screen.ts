@@ -32,7 +32,9 @@ export class LiveScreen {
 
   /** @param traceFile if given, the tour plays on `cluster`, and writes its captions to this file */
   constructor(cluster: Cluster, columns: number, rows: number, traceFile: string | null = null) {
-    this.#store = new StateStore({ ...stateWith([], { columns, rows }), view: 'overview' });
+    const state = stateWith([], { columns, rows });
+    const facts = { ...state.facts, isTraced: traceFile !== null };
+    this.#store = new StateStore({ ...state, facts, view: 'overview' });
     this.#commands = new RunningCommands({
       opening: () => Promise.resolve(cluster),
       report: report => {

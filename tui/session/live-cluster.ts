@@ -98,7 +98,7 @@ export class LiveCluster {
       home: handle,
       visit: (guest, facts) => this.#visit(guest, facts),
       leave: () => this.#leave(),
-      isTraced: options.traceFile !== null,
+      isTraced: store.state.facts.isTraced === true,
       hasGateway: store.state.facts.hasGateway !== false,
       showText: (title, lines) => happen({ kind: 'text', title, lines }, 'input'),
       execute,
@@ -227,7 +227,8 @@ export class LiveCluster {
 
   #show(changed: Partial<ActivityViews>): void {
     if (changed.lesson !== undefined && this.#guest === null) this.#captions?.showLesson(changed.lesson);
-    if (changed.tour !== undefined) this.#captions?.show(changed.tour);
+    if (changed.tour !== undefined && this.#context.store.state.facts.isTraced === true)
+      this.#captions?.show(changed.tour);
     if (this.#guest !== null && changed.check !== undefined) {
       // The load continues on the user's own cluster.
       this.#guest = { ...this.#guest, home: { ...this.#guest.home, check: changed.check } };

@@ -212,7 +212,7 @@ export interface SessionFacts {
   readonly isAttached: boolean;
   /** Whether this program may not change anything. */
   readonly isReadOnly: boolean;
-  /** Set if the cluster is traced. The tour is then played on it, and not on its own cluster. */
+  /** Set if the cluster is traced and in memory. The tour is then played on it, and not on its own cluster. */
   readonly isTraced?: boolean;
   /** False if the nodes accept no connections. */
   readonly hasGateway?: boolean;
