@@ -164,11 +164,12 @@ export class ServerSurvey {
     return `is a replica and takes no writes${host === undefined ? '' : `: its master is ${host}:${port}`}`;
   }
 
-  /** A warning for a replica that may lack data of its master, or null. */
-  get staleness(): string | null {
-    return this.facts.master_link_status === 'down' && !this.isRaftkv
-      ? 'this replica has no connection to its master, so its data may be old or incomplete'
-      : null;
+  /** Returns the state of a replica's link to its master, or null for any other server. Only HELLO calls the role `replica`, and omits the link. */
+  get masterLink(): 'up' | 'down' | 'hidden' | null {
+    const { role, master_link_status: status } = this.facts;
+    if (this.isRaftkv) return null;
+    if (status === undefined) return role === 'replica' ? 'hidden' : null;
+    return status === 'down' ? 'down' : 'up';
   }
 
   /** Like the function `ask`, but a command that this version must have counts as forbidden if the server does not know it. */

@@ -49,7 +49,7 @@ function textOf(missing: MissingData): string {
         'Give the user the right ~*, stop all writes to the source, and run the same command again'
       );
     case 'hidden-functions':
-      return `has function libraries, but hides them: ${missing.why}. When that is fixed, run the same command again. ${KEYS_ONLY}`;
+      return `hides its function libraries: ${missing.why}. When that is fixed, run the same command again. ${KEYS_ONLY}`;
     case 'functions':
       return `has function libraries, which ${missing.target} does not support: ${missing.libraries.join(', ')}. ${KEYS_ONLY}`;
     case 'replica':

@@ -200,9 +200,7 @@ const defaultFile = (from: string, to: string): string => {
 
 const functionsText = ({ libraries, librariesLeft }: MigrationResult): string => {
   const copied = libraries.length === 0 ? '' : `\nfunction libraries in both stores: ${libraries.join(', ')}`;
-  return librariesLeft === null
-    ? copied
-    : `${copied}\nwarning: function libraries were not copied: ${librariesLeft}`;
+  return librariesLeft === null ? copied : `${copied}\nfunction libraries were not copied: ${librariesLeft}`;
 };
 
 const keptText = (kept: number): string =>

@@ -14,7 +14,7 @@ import { type Libraries, LibrariesHidden, type StoreEnd } from './store-end.js';
 export interface CopiedLibraries {
   /** Names of the libraries that both stores now have. */
   readonly libraries: readonly string[];
-  /** Reason why no libraries were copied: the user has left them out, or the source hides whether it has any. Null if all were copied. */
+  /** Reason why no libraries were copied. Null if all were copied. */
   readonly librariesLeft: string | null;
 }
 
@@ -48,16 +48,14 @@ export async function mustKeepLibraries(options: LibraryOptions): Promise<void> 
   if (options.skipsFunctions !== true) await librariesToCopy(options);
 }
 
-/** Returns `LibrariesHidden` only if the source does not tell whether it has libraries. @throws OperationFailed */
-async function librariesToCopy({ from, to }: Stores): Promise<Libraries | LibrariesHidden> {
+/** @throws OperationFailed */
+async function librariesToCopy({ from, to }: Stores): Promise<Libraries> {
   const wanted = await librariesOf(from);
-  if (!(wanted instanceof LibrariesHidden)) {
-    if (wanted.size > 0 && to.libraries === undefined) throw unsupported({ from, to }, wanted);
-  } else if (wanted.hasSome)
-    throw new DataMissing(from.name, {
-      kind: 'hidden-functions',
-      why: wanted.message.replace(`${from.name}: `, ''),
-    });
+  if (wanted instanceof LibrariesHidden) {
+    const why = wanted.message.replace(`${from.name}: `, '');
+    throw new DataMissing(from.name, { kind: 'hidden-functions', why });
+  }
+  if (wanted.size > 0 && to.libraries === undefined) throw unsupported({ from, to }, wanted);
   return wanted;
 }
 
@@ -68,7 +66,6 @@ export async function copyLibraries(
 ): Promise<CopiedLibraries> {
   if (skipsFunctions === true) return { libraries: [], librariesLeft: '--skip-functions leaves them out' };
   const wanted = await librariesToCopy({ from, to });
-  if (wanted instanceof LibrariesHidden) return { libraries: [], librariesLeft: wanted.message };
   if (to.libraries === undefined || wanted.size === 0) return { libraries: [], librariesLeft: null };
   const [anywhere, everywhere] = [await to.libraries('any'), await to.libraries('all')];
   for (const [name, text] of anywhere) {

@@ -242,14 +242,9 @@ class RedisEnd implements StoreEnd {
 
   /** Asks anew, because the link may have ended during the copy. */
   async #mustFollowMaster(): Promise<void> {
-    if (this.#survey.isRaftkv) return;
-    const { facts, staleness } = await ServerSurvey.of(words => this.#connection.execute(words)).catch(
-      this.#fail,
-    );
-    if (staleness !== null) throw new DataMissing(this.name, { kind: 'replica', link: 'down' });
-    // Only HELLO calls the role `replica`, and HELLO does not tell the state of the link.
-    if (facts.role === 'replica' && facts.master_link_status === undefined)
-      throw new DataMissing(this.name, { kind: 'replica', link: 'hidden' });
+    const survey = await ServerSurvey.of(words => this.#connection.execute(words)).catch(this.#fail);
+    const link = survey.masterLink;
+    if (link === 'down' || link === 'hidden') throw new DataMissing(this.name, { kind: 'replica', link });
   }
 
   async select(database: number): Promise<boolean> {
@@ -275,9 +270,10 @@ class RedisEnd implements StoreEnd {
     const { value, gap } = await this.#survey.libraries().catch(this.#fail);
     if (gap === null) return new Map(value);
     // INFO of Redis and Valkey counts the libraries, even for a user who may not list them.
-    const count = Number(this.#survey.facts.number_of_libraries);
-    if (count === 0) return new Map();
-    throw new LibrariesHidden(`${this.name}: ${gap}`, count > 0);
+    // Servers that only imitate Redis 7 have no such line, and no functions.
+    const { number_of_libraries: count, used_memory: memory } = this.#survey.facts;
+    if (count === '0' || (count === undefined && memory !== undefined)) return new Map();
+    throw new LibrariesHidden(`${this.name}: ${gap}`);
   }
 
   readonly #fail = (error: unknown): never => {

@@ -56,15 +56,7 @@ export interface Census {
 export type Libraries = ReadonlyMap<string, string>;
 
 /** Thrown if a store may have libraries, but does not show them to this user. */
-export class LibrariesHidden extends OperationFailed {
-  /** Whether the store counts at least one library. False if the store hides that number too. */
-  readonly hasSome: boolean;
-
-  constructor(message: string, hasSome: boolean) {
-    super(message);
-    this.hasSome = hasSome;
-  }
-}
+export class LibrariesHidden extends OperationFailed {}
 
 /** Thrown if a store has rejected a write because of the size of a value. */
 export class ValueTooLarge extends OperationFailed {}

@@ -75,11 +75,25 @@ const INCOMPLETE: Readonly<
     },
   ],
   'migrate of a source that hides its functions': [
-    /has function libraries, but hides them/,
+    /hides its function libraries/,
     async () => {
       await source.reader.call(...libraryCommand('one', '1'));
       await forbid('-function|list');
       return ['migrate', source.url, target.url];
+    },
+  ],
+  'migrate of a source that hides its functions and their number': [
+    /hides its function libraries.* --skip-functions/,
+    async () => {
+      await forbid('-function|list', '-info');
+      return ['migrate', source.url, target.url];
+    },
+  ],
+  'try --from a replica without its master': [
+    /it is a replica without a connection/,
+    async () => {
+      await followAbsentMaster();
+      return ['try', '--from', source.url, '--program-uses-url', '--', 'touch', 'out'];
     },
   ],
   'migrate of a replica without its master': [

@@ -59,7 +59,7 @@ async function withValueOf(bytes: number): Promise<MemoryStore> {
   return store;
 }
 
-withRedis('hidden functions stop the copy only if the source counts some', async () => {
+withRedis('hidden functions stop the copy unless the source counts none', async () => {
   const [from, to] = [await startRedis(), await startRedis()];
   await from.write([
     ['SET', 'a', '1'],
@@ -75,7 +75,7 @@ withRedis('hidden functions stop the copy only if the source counts some', async
   await from.write([['FUNCTION', 'LOAD', LIBRARY]]);
   const refused = await copy();
   assert.is(refused.code, 1);
-  assert.match(refused.said, /has function libraries, but hides them.*\+function\|list.* --skip-functions$/m);
+  assert.match(refused.said, /hides its function libraries.*\+function\|list.* --skip-functions$/m);
   assert.equal(await to.read([['DBSIZE']]), [0]);
   assert.is((await copy('--skip-functions')).code, 0);
   assert.equal(await to.read([['GET', 'a']]), ['1']);

@@ -132,7 +132,7 @@ for (const { name, version, masters } of casesOf(SERVERS, 2)) {
             });
             // A Redis Cluster has no other database.
             if (masters > 1) await call(target, 'select 3', 'set app:far v');
-            return [...result.warnings, ...(result.librariesLeft === null ? [] : [result.librariesLeft])];
+            return result.warnings;
           },
           'develop/real-redis.md': async (): Promise<readonly string[]> => {
             const options = { server: { host: HOST, port, ...USER }, database: null, match: null };

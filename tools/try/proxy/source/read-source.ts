@@ -12,6 +12,7 @@ import { printHostPort } from '../../../../src/base/addresses/host-port.js';
 import { plain } from '../../../../src/base/client/index.js';
 import { freeBytesOf } from '../../../../src/base/client/server-memory.js';
 import type { ServerSurvey } from '../../../../src/base/client/server-survey.js';
+import { DataMissing } from '../../../../src/base/console/missing-data.js';
 import { bytesOfText } from '../../../../src/base/stored-text.js';
 import { count, grouped } from '../../../../src/base/text/count.js';
 import { messageOf } from '../../../../src/base/text/errors.js';
@@ -99,6 +100,7 @@ class SourceReader {
   async read(name: string): Promise<SourceData> {
     const data = this.#data;
     const { database, match } = this.#options;
+    if (this.#survey.masterLink === 'down') throw new DataMissing('it', { kind: 'replica', link: 'down' });
     // Since Redis 7.2, reads can leave alone which keys count as recently used.
     await data.optional('CLIENT', 'NO-TOUCH', 'ON');
     const before = await readServerState(data);
@@ -120,7 +122,6 @@ class SourceReader {
       libraries.gap && `the copy has no function libraries: ${libraries.gap}`,
       database === null && seen.gap && `the copy may lack other databases: ${seen.gap}`,
       (await this.#survey.mode()).gap,
-      this.#survey.staleness,
       evicted !== null &&
         evicted > (before.evicted ?? evicted) &&
         `${name} evicted ${count(evicted - (before.evicted ?? 0), 'key')} meanwhile, because it is full`,
