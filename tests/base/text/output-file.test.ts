@@ -16,6 +16,8 @@ const SAMPLES: Readonly<Record<OutputKind, string>> = {
   page: '<!doctype html><html lang="en"><head><link rel="icon" href="data:,"><style>:root{--paper: #fff}',
   trace: '{"t":12,"node":-1,"ev":"caption","text":"x"}\n',
   history: '{"client":3,"op":"get"}\n',
+  calls: '{"kind":"opened","atMs":1799122178974,"node":0}',
+  ready: 'ready: 3 nodes on ports 5001 to 5003',
   plan: '{\n  "version": 2,\n  "mutant": null\n}\n',
   schedule: '# raftkv try --script x -- node y\nnodes 3\n',
   failure: '# raftkv run x --node y\nnodes 3\n',
