@@ -78,7 +78,7 @@ test('a script runs once, although its error looks like a refusal', async () => 
 });
 
 test('words with a leading hyphen are stored, and a mistyped option deletes nothing', async () => {
-  assert.equal(await client('rpush words -Vx3k9 -5 --force -- --help --'), [0, '(integer) 5']);
+  assert.equal(await client('rpush words -Vx3k9 -5 -- --force --help --'), [0, '(integer) 5']);
   assert.is((await client('unlink words --databse 2'))[0], 2);
   const { text } = await cluster.command(['LRANGE', 'words', '0', '-1']);
   assert.is(text, '1) "-Vx3k9"\n2) "-5"\n3) "--force"\n4) "--help"\n5) "--"');

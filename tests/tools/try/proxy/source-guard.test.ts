@@ -19,7 +19,7 @@ import { createWatch } from '../../../../tools/try/proxy/source/source-watch.js'
 import { MAY_HAVE_USED_SOURCE } from '../../../../tools/try/session/start-problems.js';
 import { freePorts } from '../../../helpers/free-ports.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { hasProgram, RAFTKV } from '../../../helpers/serve.js';
+import { eventually, hasProgram, RAFTKV } from '../../../helpers/serve.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 
 const test = suite('the guard of --from');
@@ -217,24 +217,26 @@ fenced()('below another seccomp listener, try names that reason and starts no pr
   async () => {
     const programs = mkdtempSync(join(folder, 'programs-'));
     writeFileSync(join(programs, 'perl'), '#!/bin/sh\necho no strict.pm >&2; exit 2\n', { mode: 0o755 });
-    const port = await freePorts(1);
-    const replica = await RedisProcess.start(port, 7, [
-      '--replicaof',
-      '127.0.0.1',
-      String(await freePorts(1)),
-    ]);
+    const port = await freePorts(2);
+    const master = await RedisProcess.start(port + 1, 7, ['--repl-diskless-sync-delay', '0']);
+    const follows = ['--replicaof', '127.0.0.1', String(port + 1), '--repl-diskless-load', 'swapdb'];
+    const replica = await RedisProcess.start(port, 7, follows);
     const failureWith = (...options: readonly string[]): Promise<string> =>
       failureOfTry(['--from', `redis://127.0.0.1:${port}`, ...options, '--', process.execPath, '-e', '0'], {
         ...process.env,
         PATH: programs,
       });
     try {
+      await eventually(
+        'the link',
+        async () => /link_status:up/.exec(String(await replica.call(['INFO']))) ?? undefined,
+      );
       assert.match(await failureWith(), MAY_HAVE_USED_SOURCE);
       await ask(port, 'CONFIG', 'SET', 'replica-read-only', 'no');
       assert.match(await failureWith(), '(no strict.pm); nothing was started');
       assert.match(await failureWith('--program-uses-url'), 'without sending a command');
     } finally {
-      await replica.stop();
+      await Promise.all([replica.stop(), master.stop()]);
     }
   },
 );

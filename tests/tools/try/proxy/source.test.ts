@@ -12,6 +12,7 @@ import type { SourceData, SourceOptions } from '../../../../tools/try/proxy/sour
 import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
+import { eventually } from '../../../helpers/serve.js';
 import { tryOut } from '../../../helpers/try-out.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 import { freePort } from './redis-setup.js';
@@ -197,17 +198,22 @@ withSharedRedis('a private copy', ({ test, costlyTest, version }) => {
     });
   }
 
-  test('can come from a replica', async ({ port }) => {
+  test('can come from a replica', async ({ redis, port }) => {
     const own = await freePort();
     const replica = await RedisProcess.start(own, version);
     try {
-      await replica.call(['set', 'a', '1']);
-      await replica.call(['replicaof', '127.0.0.1', String(await freePort())]);
+      await redis.call(['config', 'set', 'repl-diskless-sync-delay', '0']);
+      await redis.call(['set', 'a', '1']);
+      await replica.call(['config', 'set', 'repl-diskless-load', 'swapdb']);
+      await replica.call(['replicaof', '127.0.0.1', String(port)]);
+      await eventually(
+        'the link',
+        async () => /link_status:up/.exec(String(await replica.call(['info']))) ?? undefined,
+      );
       assert.equal(
         (await read(own)).keys.map(({ key }) => key),
         ['a'],
       );
-      assert.equal((await read(port)).keys, []);
     } finally {
       await replica.stop();
     }
