@@ -224,7 +224,7 @@ test('a long key and its value do not reach the text of the next node', async ()
   await type(page, 'SET shopping-basket twelve-apples');
   await pass(page, 500);
   const boxes = await Promise.all(
-    (await page.locator('#ring text', { hasText: ' = twel' }).all()).map(text => text.boundingBox()),
+    (await page.locator('#ring text', { hasText: ' = tw' }).all()).map(text => text.boundingBox()),
   );
   assert.is(boxes.length, 5);
   for (const one of boxes)

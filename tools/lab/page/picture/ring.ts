@@ -30,7 +30,7 @@ function layoutOf(places: number): Layout {
 }
 
 /** Number of characters of a key and its value that fit between two of five nodes. */
-const DATA_ROOM = 10;
+const DATA_ROOM = 9;
 const SHORTEST_KEY = 5;
 
 const cut = (text: string, length: number): string =>
