@@ -7,7 +7,8 @@ async function fill(shelf) {
   const redis = new Redis(process.env.REDIS_URL).on('error', () => {});
   redis.defineCommand('stock', { numberOfKeys: 1, lua: "return redis.call('sadd', KEYS[1], ARGV[1])" });
   for (const row of [1, 2, 3]) {
-    for (let attempt = 0; attempt < 5; attempt++) {
+    // The attempts outlast a second of LOADING.
+    for (let attempt = 0; attempt < 20; attempt++) {
       const pipeline = redis
         .pipeline()
         .stock('stock', `${shelf}-${row}-left`)

@@ -200,11 +200,11 @@ export async function* judgeTwins(all: Iterable<Twins>): AsyncGenerator<JudgedTw
 /**
  * Returns the pairs that break each rule. A pair varies if most pairs with the same change have other verdicts. Suites and other programs
  * are compared separately, because a failed check is a proof only in the latter. So are runs with less evidence: those without the hook,
- * and those of a library whose tests `try` cannot repeat.
+ * those of a bundle, which hides its client from the hook, and those of a library whose tests `try` cannot repeat.
  */
 export function brokenRules(pairs: readonly JudgedTwins[]) {
   const groupOf = ({ change, variation }: JudgedTwins): string =>
-    `${change} ${isSuite(variation.runner)} ${variation.hasHook} ${UNREPEATABLE.includes(variation.runner)}`;
+    `${change} ${isSuite(variation.runner)} ${variation.hasHook} ${variation.runner === 'bundle'} ${UNREPEATABLE.includes(variation.runner)}`;
   const shown = (verdict: Verdict): Verdict => (verdict === 'listed' ? 'pass' : verdict);
   const idOf = (pair: JudgedTwins): string =>
     `${groupOf(pair)} ${shown(pair.verdicts.correct)} ${shown(pair.verdicts.wrong)}`;
