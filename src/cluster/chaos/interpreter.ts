@@ -28,7 +28,6 @@ import { callOutcomeOf } from './language/commands/calls.js';
 import { ExpectationFailure } from './language/commands/session.js';
 import { membersOf } from './language/commands/shape-links.js';
 import { isScript, type OwnerId } from './language/execution/client-owners.js';
-import { SentTooEarly } from './language/execution/early-call.js';
 import {
   type CommandAnswer,
   ExecutionContext,
@@ -322,7 +321,6 @@ function failureOf(error: unknown): CommandResult {
     error instanceof TimeStandsStill ||
     error instanceof SenderGone ||
     error instanceof NotLogged ||
-    error instanceof SentTooEarly ||
     (error instanceof ExpectationFailure && error.isUndecided);
   const proof = error instanceof ExpectationFailure ? error.proof : undefined;
   return {

@@ -143,16 +143,20 @@ run('a line that expects no leader does not wait until there is one', () => {
   });
 });
 
-run('a Raft that ignores a command before its first election does not fail', () => {
+run('a started call that comes before the first election is executed after it', () =>
+  withNodes(writeRaft(folder, 'silent', 'plain'), async cluster => {
+    await passes(cluster, 'as ann start put a 1', `expect value of a is 1 ${WITHIN}`);
+  }),
+);
+
+run('a Raft that ignores a command before its first election does not fail', async () => {
   const ignores = [
     ['ELECTION = (0.5, 1.0)', 'ELECTION = (2.0, 3.0)'],
     ['self.send(client, "error", in_reply_to=body["msg_id"], code=11, text="there is no leader")', 'pass'],
   ] as const;
-  return withNodes(writeRaft(folder, 'ignoring', 'plain', ignores), async cluster => {
-    const { verdict, failure } = await play(cluster, 'put a 1');
-    assert.is(verdict, 'UNDECIDED');
-    assert.match(failure?.result.text ?? '', 'wait until leader');
-  });
+  const ignoring = writeRaft(folder, 'ignoring', 'plain', ignores);
+  for (const line of ['put a 1', 'get a'])
+    await withNodes(ignoring, async cluster => void (await passes(cluster, line)));
 });
 
 run('a logged state outranks the messages', () => {

@@ -13,7 +13,7 @@ import type { ClusterControl } from '../../../control/cluster-control.js';
 import type { EndedCall } from '../../../control/handle.js';
 import type { KvAction } from '../kv-action.js';
 import type { CallLog } from './call-log.js';
-import { type Answer, askBeforeElection, SentTooEarly } from './early-call.js';
+import { type Answer, askBeforeElection } from './early-call.js';
 import { askConnection, NamedClient } from './named-client.js';
 import { SenderEnd } from './sender-end.js';
 
@@ -245,12 +245,13 @@ export class SessionClients {
         this.#callOnce(id, args, node, caller);
       return this.whileOwned<Answer>(work, open);
     };
-    // An open call is reported as sent, so it never waits.
-    const mayWait = caller.role === 'client' && !isOpen && isPlain && !this.#hasSucceeded;
+    const mayWait = caller.role === 'client' && isPlain && !this.#hasSucceeded;
     let answer: Answer;
     try {
       answer = await (mayWait
-        ? askBeforeElection(this.#shared.control, ask, election => this.whileOwned(election, open))
+        ? askBeforeElection(this.#shared.control, { args, isOpen }, ask, election =>
+            this.whileOwned(election, open),
+          )
         : ask(false));
       if (answer.result === undefined)
         throw new ControlError('refused', `node ${answer.node} refused the connection`);
@@ -259,7 +260,6 @@ export class SessionClients {
       throw error;
     }
     const result = end(answer.result, answer.node ?? node);
-    if (answer.isTooEarly) throw new SentTooEarly();
     this.#hasSucceeded ||= result.ok;
     return result;
   }
