@@ -32,6 +32,8 @@ export interface HookHold {
 /** What the hooks read when a process starts. */
 export interface HookPlan {
   readonly holds: readonly HookHold[];
+  /** Whether the program or its server runs until `try` ends it. Each process then notes its timers. */
+  readonly isService: boolean;
   /** Null: test runners are left alone. `files`: the test files that must run, or null for all. */
   readonly suite: { readonly files: readonly string[] | null } | null;
 }
@@ -116,11 +118,13 @@ export interface NotedTimer {
   readonly isOwn: boolean;
 }
 
-/** The timers that a process of Node.js has set at this time. Of several with one duration and owner, the note has the newest. */
+/** The timers that a process has set at this time. Of several with one duration and owner, the note has the newest. */
 export interface TimersNote {
   readonly process: string;
   readonly atMs: number;
   readonly timers: readonly NotedTimer[];
+  /** Set for Python, whose hook sees only waits of a second or more, and not their early end. */
+  readonly isPartial?: true;
 }
 
 /** The process has sent an HTTP response. */

@@ -12,7 +12,6 @@ import {
   type NotedWait,
   type PromiseLine,
   sourceTextOf,
-  type TimersNote,
 } from './hook-notes.js';
 
 /** A call as the program made it. The record lacks it if the client never sent it. */
@@ -51,8 +50,6 @@ export interface HookReport {
   readonly endings?: readonly string[];
   /** Whether a process still runs, but has nothing left that could end its wait for a call. */
   readonly isStuck?: boolean;
-  /** One note when a process loads its client, one for each later second, and one at its exit. */
-  readonly timers?: readonly TimersNote[];
   readonly floating?: readonly FloatingPromise[];
   /** The calls of the program whose errors a line of a test has received, whatever the test then did with them. */
   readonly passedToTest?: readonly SeenCall[];
@@ -188,7 +185,6 @@ export function hookReportIn(
       hasCalledExit: exits.length > 0 && exits.every(note => !note.isIdleAtExit),
       endings: notes.flatMap(note => ('ending' in note ? (sourceOf(note.ending) ?? []) : [])),
       isStuck: notes.findLast(note => 'isStuck' in note)?.isStuck === true,
-      timers: notes.filter(note => 'timers' in note),
       failedWith: failure === undefined ? null : seenCall(failure),
       uncaught: uncaughtIn(notes, isOfTest),
     },

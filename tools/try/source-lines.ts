@@ -27,13 +27,14 @@ export class SourceLines {
   notedCalls = 0;
   /** The first run with calls decides, so that a call has the same place in each run. */
   #wrapperDepth: ReturnType<typeof wrapperDepths> | undefined;
-  #plan: HookPlan = { holds: [], suite: null };
+  #plan: HookPlan;
 
   readonly #files: SourceFiles;
 
   /** @param files learns what the hooks report about the files of the program */
-  constructor(files = new SourceFiles()) {
+  constructor(files = new SourceFiles(), isService = false) {
     this.#files = files;
+    this.#plan = { holds: [], isService, suite: null };
     process.once('exit', this.#remove);
     const shipped = dirname(shippedFile('tools/try/hooks/hook.cjs'));
     for (const name of readdirSync(shipped).filter(each => /\.(cjs|py)$/.test(each)))
@@ -66,7 +67,7 @@ export class SourceLines {
   }
 
   /** Adds the notes since the last call of this method to the calls of the run that has just ended. */
-  annotate(events: readonly RecordedEvent[]): Pick<ObservedRun, 'events' | 'hookReport'> {
+  annotate(events: readonly RecordedEvent[]): Pick<ObservedRun, 'events' | 'hookReport' | 'timerNotes'> {
     const path = join(this.folder, 'calls');
     const text = readFileSync(path, 'utf8');
     if (text !== '') writeFileSync(path, '');
@@ -75,7 +76,11 @@ export class SourceLines {
     this.#files.learn(notes);
     const { isTest } = this.#files;
     if (this.notedCalls > 0) this.#wrapperDepth ??= wrapperDepths(notes, isTest);
-    return { events: withNotes(events, notes, isTest, this.#wrapperDepth), ...hookReportIn(notes, isTest) };
+    return {
+      events: withNotes(events, notes, isTest, this.#wrapperDepth),
+      timerNotes: notes.filter(note => 'timers' in note),
+      ...hookReportIn(notes, isTest),
+    };
   }
 
   close(): void {

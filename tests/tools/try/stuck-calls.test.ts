@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -42,7 +42,7 @@ test('the hook notes the timers that are set at the exit, with their owners', as
     process.exit(0)`;
   const env = { ...process.env, ...hooks.preloadedIn({}) };
   await once(spawn(process.execPath, ['-e', code], { cwd: import.meta.dirname, env }), 'exit');
-  const { atMs = 0, timers = [] } = hooks.annotate([]).hookReport?.timers?.at(-1) ?? {};
+  const { atMs = 0, timers = [] } = hooks.annotate([]).timerNotes?.at(-1) ?? {};
   hooks.close();
   assert.equal(
     timers.map(({ ms, isOwn, dueAtMs }) => [ms, isOwn, dueAtMs > atMs]),
@@ -51,6 +51,40 @@ test('the hook notes the timers that are set at the exit, with their owners', as
       [60_000, true, true],
     ],
   );
+});
+
+async function waitsOfService(program: string, option: string, code: string) {
+  const hooks = new SourceLines(undefined, true);
+  const env = { ...process.env, ...hooks.preloadedIn({}) };
+  const [exitCode] = await once(spawn(program, [option, code], { env }), 'exit');
+  const { timerNotes, hookReport } = hooks.annotate([]);
+  hooks.close();
+  const { timers = [], isPartial = false } = timerNotes?.at(-1) ?? {};
+  return { exitCode, hookReport, isPartial, waitsMs: timers.map(({ ms }) => ms).sort((a, b) => a - b) };
+}
+
+test('a service notes its timers also without a known client', async () => {
+  const noted = await waitsOfService(process.execPath, '-e', 'setTimeout(() => {}, 300000).unref()');
+  assert.equal(noted, { exitCode: 0, hookReport: undefined, isPartial: false, waitsMs: [300_000] });
+});
+
+const hasPython = spawnSync('python3', ['-c', '']).status === 0;
+
+(hasPython ? test : test.skip)('a service in Python notes each kind of long wait', async () => {
+  const code = `import asyncio, signal, threading, time
+class Worker: pause = time.sleep
+Worker().pause(0.01)
+condition = threading.Condition()
+with condition:
+    threading.Thread(target=lambda: [condition.acquire(), condition.notify(), condition.release()]).start()
+    condition.wait(200)
+asyncio.new_event_loop().call_later(300, print)
+signal.signal(signal.SIGALRM, lambda *_: exit(0))
+signal.alarm(1)
+time.sleep(400)`;
+  const { waitsMs, ...rest } = await waitsOfService('python3', '-c', code);
+  assert.equal(rest, { exitCode: 0, hookReport: undefined, isPartial: true });
+  assert.equal(waitsMs, [200_000, 300_000, 400_000]);
 });
 
 test.run();

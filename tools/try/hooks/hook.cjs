@@ -36,6 +36,8 @@ require('./errors.cjs').watchProcess();
 enableSourceMaps();
 noteTestLibrary(process.argv[1] ?? '', calls.state.write);
 
+// A service may have a client that the hook does not know.
+if (plan.isService && plan.suite === null) watchStuckCalls();
 if (plan.suite !== null) require('./floating-promises.cjs').watchPromises();
 const wrapRunner = plan.suite === null ? null : require('./runners.cjs').watchRunners(plan.suite);
 

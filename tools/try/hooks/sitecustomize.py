@@ -1,11 +1,11 @@
 """Preloaded into each Python process of a program, through PYTHONPATH.
 
-Wraps redis-py, pytest and web frameworks when the program imports them. Then runs the `sitecustomize` that this file hides.
+Wraps redis-py, pytest and web frameworks when the program imports them, and the waits of a service. Then runs the `sitecustomize` that this file hides.
 """
 import os, sys
 
 def _install():
-    import importlib.machinery, importlib.util
+    import importlib.machinery, importlib.util, json
     here = os.path.dirname(os.path.abspath(__file__))
 
     def wrap_client(module):
@@ -27,6 +27,11 @@ def _install():
     wrappers = {'redis.client': wrap_client, 'redis.asyncio.client': wrap_client, '_pytest.config': wrap_runner, 'unittest.runner': wrap_unittest}
     for name in ('http.server', 'wsgiref.handlers', 'werkzeug.wrappers.response', 'django.core.handlers.base', 'starlette.responses', 'aiohttp.web_response'):
         wrappers[name] = wrap_server
+    with open(os.path.join(here, 'plan.json')) as file:
+        if json.load(file)['isService']:
+            import raftkv_timers, threading
+            raftkv_timers.wrap_threading(threading)
+            wrappers['asyncio.base_events'] = raftkv_timers.wrap_event_loop
 
     class Finder:
         def find_spec(self, name, path, target=None):

@@ -82,7 +82,8 @@ export class ProgramRunner {
     this.#options = options;
     this.environment = environment;
     this.usesHooks = flags.sourceLines;
-    this.#sources = flags.sourceLines ? new SourceLines(options.files) : null;
+    const isService = flags.stopAfter !== undefined || flags.serve !== undefined;
+    this.#sources = flags.sourceLines ? new SourceLines(options.files, isService) : null;
     this.#reset = new StoreReset(environment.cluster, environment.empty);
   }
 

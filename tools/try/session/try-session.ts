@@ -24,7 +24,7 @@ import { Search } from '../search/search.js';
 import { SourceFiles } from '../source-files.js';
 import { SuiteSearch } from '../suite/suite-search.js';
 import { hasUsableTests } from '../suite/survey.js';
-import { TimeLimits } from '../time-limits.js';
+import { TimeLimits, USUAL_LIMIT_S } from '../time-limits.js';
 import type { Trial } from '../trial.js';
 import type { Acceptance } from '../verdict/acceptance.js';
 import { exitText } from '../verdict/exit-text.js';
@@ -146,6 +146,7 @@ export class TrySession {
       isStrict: flags.strict === true,
       bails: flags.bail === true,
       hasServer: flags.serve !== undefined,
+      hasLongLimit: (flags.timeLimit ?? 0) >= USUAL_LIMIT_S,
       mayExpire: flags.faults.includes('expire') && flags.target === undefined,
       seed: flags.seed,
       runs: flags.runs,

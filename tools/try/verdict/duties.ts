@@ -112,7 +112,8 @@ export function lapsesIn(failed: FailedRun, duties: readonly Duty[]): readonly L
   const breaks = new Map([...failed.broken].filter(([, { atMs }]) => atMs < stopMs));
   // `isFailed` may take a call that still waits for a dropped one, and counts the usual NOSCRIPT of a first use.
   const isStruck = ({ call }: ProgramOperation): boolean =>
-    failed.isFailed(call) && (call.fault !== null || breaks.has(call.connection));
+    failed.isFailed(call) &&
+    (call.fault !== null || (breaks.has(call.connection) && errorCodeOf(call.reply) !== 'NOSCRIPT'));
   const isServed = (request: ProgramOperation): boolean =>
     request.call.reply === null ? !isStruck(request) : !failed.isFailed(request.call);
   return duties.flatMap(duty => {

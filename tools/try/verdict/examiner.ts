@@ -37,9 +37,9 @@ export class Examiner {
   readonly #runs: CheckRuns;
   readonly #service: RunningService;
 
-  constructor(runs: CheckRuns) {
+  constructor(runs: CheckRuns, hasLongLimit: boolean) {
     this.#runs = runs;
-    this.#service = new RunningService(runs);
+    this.#service = new RunningService(runs, hasLongLimit);
   }
 
   /**

@@ -45,6 +45,8 @@ export interface JudgeOptions extends ListOptions {
   readonly bails?: boolean;
   /** Whether the program is a server with a script that sends it requests. */
   readonly hasServer?: boolean;
+  /** Whether the user has given a time limit that is no shorter than the usual one. Every back-off of the program then fits into it. */
+  readonly hasLongLimit?: boolean;
   /** Whether the user has chosen the fault `expire`, and the store allows it. */
   readonly mayExpire?: boolean;
   /** Whether the user has chosen a fault that can stop an operation between two of its writes. */
@@ -108,7 +110,7 @@ export class Judge {
       if (hasHung(entry.run) && entry.status !== 'undecided') this.#hung ??= entry.run;
       options.onFinding?.(entry);
     });
-    this.#examiner = new Examiner(this.#checks);
+    this.#examiner = new Examiner(this.#checks, options.hasLongLimit === true);
   }
 
   /** Number of runs under faults that have begun. */

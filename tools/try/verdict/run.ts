@@ -6,6 +6,7 @@
  */
 import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
 import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
+import type { TimersNote } from '../hook-notes.js';
 import type { HookReport } from '../hook-report.js';
 import type { FaultSchedule } from '../schedule.js';
 import type { Attempt } from '../search/search.js';
@@ -66,6 +67,8 @@ export interface ObservedRun {
   readonly events: readonly RecordedEvent[];
   /** Absent if no hook has seen a client. */
   readonly hookReport?: HookReport;
+  /** Node.js writes a note each second and at its exit. Python writes one at its start and before a long wait. */
+  readonly timerNotes?: readonly TimersNote[];
   /** The lines that set client faults, by the number of the fault. */
   readonly faults: ReadonlyMap<number, string>;
   /** The client faults that were set. */

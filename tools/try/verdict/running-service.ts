@@ -11,6 +11,7 @@ import { EVENT_MS } from '../../../src/contract/calls/client-fault.js';
 import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
 import type { NotedTimer } from '../hook-notes.js';
 import { NODE_LINES } from '../search/plan-faults.js';
+import { USUAL_LIMIT_S } from '../time-limits.js';
 import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
 import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.js';
 import { hasReportedError } from './early-end.js';
@@ -30,6 +31,7 @@ const LONGEST_FAULT_MS = 60_000;
 
 const EXITS_TOO_SOON =
   'the program exited before it had recovered, and may only back off: let it run on, and end it with --stop-after';
+const HAS_UNSEEN_TIMERS = `try cannot see the timers of this program, so it may still back off: set --time-limit to ${USUAL_LIMIT_S} or more, above its longest back-off`;
 const MAY_BE_DROPPED =
   'If the call never returned, upgrade the client: ioredis before 5.3.1 drops it if a proxy closes its next connection too';
 const MAY_RESTART =
@@ -98,9 +100,9 @@ function symptomsIn(failed: FailedRun, duties: readonly Duty[]): readonly Sympto
   }));
 }
 
-/** Returns the last note of the process that should recover. Only the hook of Node.js writes such notes. */
-const lastTimersOf = ({ hookReport }: ObservedRun, { request }: Pick<Symptom, 'request'>) =>
-  hookReport?.timers?.findLast(({ process }) => process === request?.call.origin?.process);
+/** Returns the last note with all timers of the process that should recover. Only the hook of Node.js writes such notes. */
+const lastTimersOf = ({ timerNotes }: ObservedRun, { request }: Pick<Symptom, 'request'>) =>
+  timerNotes?.findLast(({ process, isPartial }) => !isPartial && process === request?.call.origin?.process);
 
 /** Returns the timers that were set when the process of the symptom ended. Null if no hook has seen them after the failure. */
 function timersAfter(run: ObservedRun, symptom: Symptom): readonly NotedTimer[] | null {
@@ -110,11 +112,9 @@ function timersAfter(run: ObservedRun, symptom: Symptom): readonly NotedTimer[] 
 
 /** Returns the timers that are due after the end of the run, and whose duration no run without faults has. Each may be a back-off. */
 function backOffsIn(run: ObservedRun, baselines: readonly ObservedRun[]): readonly NotedTimer[] {
-  const usual = baselines
-    .flatMap(({ hookReport }) => hookReport?.timers ?? [])
-    .flatMap(({ timers }) => timers);
+  const usual = baselines.flatMap(({ timerNotes = [] }) => timerNotes).flatMap(({ timers }) => timers);
   const known = new Set(usual.map(({ ms }) => ms));
-  const latest = new Map(run.hookReport?.timers?.map(({ process, timers }) => [process, timers]));
+  const latest = new Map(run.timerNotes?.map(({ process, timers }) => [process, timers]));
   return [...latest.values()].flat().filter(({ ms, dueAtMs }) => !known.has(ms) && dueAtMs > stopMsOf(run));
 }
 
@@ -145,8 +145,18 @@ function ruleOnExit(failed: FailedRun, symptom: Symptom): Ruling | null {
   return mayBackOff || (timersAfter(run, symptom)?.some(mayRestart) ?? true) ? undecided : proof;
 }
 
-/** Judges a program that has run on. Returns null if it still tries. @param usual the runs without faults, also the long one */
-function ruleOnWait(failed: FailedRun, symptom: Symptom, usual: readonly ObservedRun[]): Ruling | null {
+/**
+ * Judges a program that has run on. Returns null if it still tries.
+ *
+ * @param usual the runs without faults, also the long one
+ * @param mayHideBackOff whether the program may be in a back-off that no note shows
+ */
+function ruleOnWait(
+  failed: FailedRun,
+  symptom: Symptom,
+  usual: readonly ObservedRun[],
+  mayHideBackOff: boolean,
+): Ruling | null {
   const { run } = failed;
   if (run.end.how !== 'ended') return ruleOnExit(failed, symptom);
   const waitedMs = stopMsOf(run) - symptom.sinceMs;
@@ -155,6 +165,7 @@ function ruleOnWait(failed: FailedRun, symptom: Symptom, usual: readonly Observe
     ...symptom.finding,
     text: `${symptom.finding.text}. try has waited for ${Math.floor(waitedMs / 1000)} s`,
   };
+  if (mayHideBackOff) return inconclusive(finding, 'time-limit', HAS_UNSEEN_TIMERS);
   // A shorter timer has had its chance.
   const backOff = backOffsIn(run, usual).find(({ ms }) => ms > waitedMs / 2);
   if (backOff === undefined) return neverRecovered(finding);
@@ -167,13 +178,15 @@ type Checked = Ruling & Pick<FaultRun, 'run'>;
 
 export class RunningService {
   readonly #runs: CheckRuns;
+  readonly #hasLongLimit: boolean;
   /** The time that the program has needed to recover, for each symptom and its cause. A shorter silence is no reason to wait again. */
   readonly #recoveryMs = new Map<string, number>();
   /** The longest run without faults that has run on. A duty that it lacks at its end is work that the program finishes. */
   #control: ObservedRun | undefined;
 
-  constructor(runs: CheckRuns) {
+  constructor(runs: CheckRuns, hasLongLimit: boolean) {
     this.#runs = runs;
+    this.#hasLongLimit = hasLongLimit;
   }
 
   /** Returns whether the program has stayed dead. */
@@ -251,11 +264,23 @@ export class RunningService {
     const ruling =
       symptom === undefined
         ? null
-        : ruleOnWait(new FailedRun(run, this.#runs.known({})), symptom, this.#usual);
+        : ruleOnWait(
+            new FailedRun(run, this.#runs.known({})),
+            symptom,
+            this.#usual,
+            this.#mayHideBackOff(run, symptom),
+          );
     if (ruling === null || !isProof(ruling))
       for (const each of suspects)
         this.#recoveryMs.set(causeIdOf(faultRun.run, each), faultRun.run.beganAtMs + lastedMs - each.sinceMs);
     return ruling && { ...ruling, run };
+  }
+
+  #mayHideBackOff({ timerNotes = [] }: ObservedRun, { lapse, request }: Symptom): boolean {
+    if (lapse === undefined || this.#hasLongLimit) return false;
+    const { origin } = (request ?? lapse.example).call;
+    // If no hook knows the client, the notes may be those of the script that sends requests to a server.
+    return timerNotes.length === 0 || (origin === undefined && this.#runs.hasServer);
   }
 
   /** Repeats the run, and lets the program run on until no symptom is left. */

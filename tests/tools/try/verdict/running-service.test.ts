@@ -7,6 +7,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NotedTimer } from '../../../../tools/try/hook-notes.js';
 import { linesOf } from '../../../../tools/try/schedule.js';
+import { dutiesOf, lapsesIn } from '../../../../tools/try/verdict/duties.js';
+import { FailedRun } from '../../../../tools/try/verdict/failed-calls.js';
 import { Judge } from '../../../../tools/try/verdict/judge.js';
 import type { ObservedRun, RunOn } from '../../../../tools/try/verdict/run.js';
 import { BEGAN_AT_MS, Recording } from './findings/recording.js';
@@ -22,6 +24,8 @@ interface Setting {
   readonly exitsAfterMs?: (hasFault: boolean) => number;
   /** What the hook sees at the end of a run. Default: there is no hook. */
   readonly timers?: (hasFault: boolean) => readonly Omit<NotedTimer, 'dueAtMs'>[];
+  readonly isPartial?: true;
+  readonly hasLongLimit?: boolean;
 }
 
 const USUAL_MS = 10_000;
@@ -31,15 +35,26 @@ const LOADING = 'cause loading at next brpop';
 const ORIGIN = { process: '1', id: '1', after: [], joinsBatch: false };
 
 /** Returns the verdict with its findings, and the seconds of all runs after the first. */
-function judged(service: Service, { faults = [LOADING], how = 'ended', timers, exitsAfterMs }: Setting = {}) {
+function judged(service: Service, setting: Setting = {}) {
+  const {
+    faults = [LOADING],
+    how = 'ended',
+    timers,
+    isPartial,
+    exitsAfterMs,
+    hasLongLimit = false,
+  } = setting;
   const runFor = (lines: readonly string[], elapsedMs: number): ObservedRun => {
     const run = observe(() => [service(lines.length > 0, elapsedMs), { how, elapsedMs }], lines);
     if (timers === undefined) return run;
     const atMs = BEGAN_AT_MS + elapsedMs;
     const noted = timers(lines.length > 0).map(timer => ({ ...timer, dueAtMs: atMs + 1 }));
-    const seen = { rejected: [], unsettled: [], uncaught: [], failedWith: null };
     const events = run.events.map(event => (event.kind === 'call' ? { ...event, origin: ORIGIN } : event));
-    return { ...run, events, hookReport: { ...seen, timers: [{ process: '1', atMs, timers: noted }] } };
+    return {
+      ...run,
+      events,
+      timerNotes: [{ process: '1', atMs, timers: noted, ...(isPartial && { isPartial }) }],
+    };
   };
   const execute = (lines: readonly string[], runOn?: RunOn): ObservedRun => {
     const limitMs = USUAL_MS + (runOn === undefined ? 0 : (runOn.forMs ?? LIMIT_MS));
@@ -50,7 +65,7 @@ function judged(service: Service, { faults = [LOADING], how = 'ended', timers, e
       if (ms >= limitMs || runOn?.until(run) === true) return run;
     }
   };
-  const judge = new Judge({ accepted: [], isStrict: false });
+  const judge = new Judge({ accepted: [], isStrict: false, hasLongLimit });
   judge.addBaseline(execute([]));
   const runs = judge.search(planOf(faults));
   const seconds: number[] = [];
@@ -82,8 +97,16 @@ const worker =
     return recording;
   };
 
-test('a worker that stays silent for a whole time limit fails', () => {
-  assert.equal(judged(worker(NEVER)), { verdict: 'fail worker-stopped', seconds: [10, 10, 130, 130] });
+test('a worker that stays silent for a whole time limit fails if a hook sees its long waits', () => {
+  assert.equal(judged(worker(NEVER), { timers: () => [], isPartial: true }), {
+    verdict: 'fail worker-stopped',
+    seconds: [10, 10, 130, 130],
+  });
+});
+
+test('without a hook, a silent worker fails only under a long limit of the user', () => {
+  assert.is(judged(worker(600_000)).verdict, 'undecided worker-stopped');
+  assert.is(judged(worker(NEVER), { hasLongLimit: true }).verdict, 'fail worker-stopped');
 });
 
 test('a worker without any timer needs no long wait', () => {
@@ -152,6 +175,10 @@ test('a worker that exits by itself fails only if none of its timers may restart
     judged(worker(NEVER), { how: 'exited', ...(timers && { timers }) }).verdict;
   assert.is(verdictWith(), 'undecided worker-stopped');
   assert.is(
+    judged(worker(NEVER), { how: 'exited', timers: () => [], isPartial: true }).verdict,
+    'undecided worker-stopped',
+  );
+  assert.is(
     verdictWith(hasFault => (hasFault ? [{ ms: 15_000, isOwn: false }] : [])),
     'undecided worker-stopped',
   );
@@ -168,6 +195,20 @@ test('a worker that exits by itself fails only if none of its timers may restart
   );
 });
 
+test('the usual NOSCRIPT of a first use is not the call that has stopped a worker', () => {
+  const waiting = { outcome: 'not-executed', told: null } as const;
+  const started = () =>
+    new Recording()
+      .opened(0, 1)
+      .call(1, 'evalsha abc 0', { outcome: 'refused', told: '(error) NOSCRIPT No matching script' })
+      .call(5, 'brpop jobs 0', waiting);
+  const runOf = (recording: Recording) =>
+    observe(() => [recording, { how: 'ended', elapsedMs: USUAL_MS }], []);
+  const run = runOf(started().closed(6, 1));
+  const [lapse] = lapsesIn(new FailedRun(run, []), dutiesOf([runOf(started())]));
+  assert.is(lapse?.failedCall?.call.args[0], 'brpop');
+});
+
 const subscriber =
   (again: string | null): Service =>
   hasFault => {
@@ -178,7 +219,8 @@ const subscriber =
 
 test('a subscriber must subscribe to each of its channels again, in any order', () => {
   const verdicts = [null, 'subscribe news', 'subscribe alerts news'].map(
-    again => judged(subscriber(again), { faults: ['cause break-others at next get'] }).verdict,
+    again =>
+      judged(subscriber(again), { faults: ['cause break-others at next get'], hasLongLimit: true }).verdict,
   );
   assert.equal(verdicts, ['fail never-resubscribed', 'fail never-resubscribed', 'pass']);
 });
