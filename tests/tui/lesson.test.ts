@@ -119,7 +119,7 @@ test('a fault starts the replay, the next caption waits for it, and no panel giv
       assert.match(first, `│ n${screen.state.status?.leader} dies.`);
       assert.not.match(first, /Session|Elected|kill/);
       screen.press('enter');
-      await screen.shows(/Slow replay/);
+      await screen.shows(/TIME STANDS STILL[\s\S]*Slow replay/);
       screen.press('P');
       const frames = [screen.text()];
       for (; screen.state.election?.state === 'paused'; screen.press('right')) frames.push(screen.text());
@@ -132,6 +132,30 @@ test('a fault starts the replay, the next caption waits for it, and no panel giv
       await waitsAt(screen, 'Elected.');
       screen.press('enter');
       await screen.shows(/own.chaos: done/);
+    },
+  ));
+
+test('a replay shows neither a node nor a partition that came after its election', () =>
+  withScript(
+    [
+      'nodes 3',
+      'say "First."',
+      'transfer follower',
+      'wait until converged',
+      'add 3',
+      'wait until node 3 is follower',
+      'partition 0 | 1 | 2 | 3',
+      'say "Split."',
+    ],
+    async screen => {
+      chooseOwn(screen);
+      await waitsAt(screen, 'First.');
+      screen.press('enter');
+      await screen.shows(/fault[\s\S]*Slow replay/);
+      screen.press('P');
+      assert.not.match(screen.text(), /╭|n3 (?:unknown|follower)/);
+      screen.press('enter');
+      assert.match(await waitsAt(screen, 'Split.'), '╭');
     },
   ));
 

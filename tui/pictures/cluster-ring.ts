@@ -8,10 +8,11 @@ import { printable, wrap } from '../../src/base/display/text.js';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
 import { islandsOf } from '../../src/explain/texts/islands.js';
 import { votingOf } from '../../src/explain/texts/voting.js';
+import { electionStages } from '../../src/explain/view/election-stages.js';
 import type { Size } from '../layout/frame-size.js';
 import { hasSingleFlights } from '../state/flights.js';
 import { steppedRecord } from '../state/following.js';
-import { isGuided } from '../state/guided.js';
+import { isGuided, isLesson } from '../state/guided.js';
 import { isRecorded } from '../state/overview.js';
 import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.js';
 import type { State } from '../state/state.js';
@@ -78,6 +79,15 @@ function seatsOnIslands(
   return null;
 }
 
+/** Whether a replayed message has passed between two islands. A lesson has then split the network after the replayed events. */
+function crossesIslands({ election }: ReplayMoment, islands: ReturnType<typeof islandsOf>): boolean {
+  const islandOf = (node: number): number => islands.findIndex(({ nodes }) => nodes.includes(node));
+  const stages = election === null ? [] : electionStages(election.record);
+  return stages
+    .flatMap(({ travelling, arrived }) => [...travelling, ...arrived])
+    .some(({ from, to, fate }) => fate === 'arrived' && islandOf(from) !== islandOf(to));
+}
+
 function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | null {
   const isSilent = state.phase.kind === 'silent';
   const waitedMs = state.waitingSinceMs === null ? 0 : status.atMs - state.waitingSinceMs;
@@ -87,12 +97,17 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   const stage = moment?.election?.stage;
   const nodes = status.nodes
     .filter(({ node, state }) => state !== 'removed' || stage?.nodes.get(node)?.isUp === true)
-    .map(({ node }) => node);
+    .map(({ node }) => node)
+    // In a lesson, a node may have joined after this stage.
+    .filter(
+      node => !isLesson(state) || stage === undefined || stage.nodes.size === 0 || stage.nodes.has(node),
+    );
   // Only a candidate sends to all nodes, so the other stages leave the nodes in their places.
   const centre = isSilent ? null : stage !== undefined && stage.parts.size > 0 ? stage.focus : status.leader;
   const inRing = (): Seating | null =>
     seatsInRing({ nodes, leader: centre }, size, labels, moment !== null && !isGuided(state));
-  if (islands.length <= 1) return inRing();
+  if (islands.length <= 1 || (isLesson(state) && moment !== null && crossesIslands(moment, islands)))
+    return inRing();
   const frames = islandFrames(islands, size);
   // With more than two rows, the lines of the leader pass behind other nodes. In the tour, whole labels matter more.
   const maxRows = isGuided(state) ? 3 : 2;

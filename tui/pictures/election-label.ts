@@ -74,9 +74,9 @@ function wordingOf(part: Part, quorum: number, glyphs: Glyphs): Wording {
   }
 }
 
-function lookAt(node: NodeStatus, { stage }: ElectionMoment): Look {
+function lookAt(state: State, node: NodeStatus, { stage }: ElectionMoment): Look {
   const recorded = stage.nodes.get(node.node);
-  if (node.state === 'paused') return lookOf('paused');
+  if (isLesson(state) ? recorded?.isPaused === true : node.state === 'paused') return lookOf('paused');
   if (recorded === undefined) return lookOf(node.state === 'up' ? 'unknown' : activityOf(node));
   if (!recorded.isUp) return lookOf('down');
   return recorded.isLearner && recorded.role === 'follower' ? LEARNER : lookOf(recorded.role);
@@ -95,7 +95,7 @@ export function electionLabelRows(
   { width, height }: Size,
 ): readonly Row[] {
   const { state, theme } = view;
-  const { glyph, word, style } = lookAt(node, moment);
+  const { glyph, word, style } = lookAt(state, node, moment);
   const recorded = moment.stage.parts.get(node.node);
   const part = recorded?.kind === 'unreached' && node.state !== 'up' ? undefined : recorded;
   const wording = part === undefined ? null : wordingOf(part, moment.stage.quorum, theme.glyphs);

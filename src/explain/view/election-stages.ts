@@ -152,7 +152,8 @@ class RoundStages {
     }
     for (const { term, deposed } of this.#round) {
       for (const fact of deposed) {
-        for (const node of fact.nodes) this.#setRole(node, 'follower', term);
+        const ownTerm = fact.reason.why === 'newer-term' ? term : fact.term;
+        for (const node of fact.nodes) this.#setRole(node, 'follower', ownTerm);
         this.#add([fact]);
       }
     }

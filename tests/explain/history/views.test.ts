@@ -50,7 +50,7 @@ interface Run {
 /** The kinds of fact that a view has told, and the roles that it has shown. */
 const seen = new Set<string>();
 
-async function run(file: ScriptFile, seed: number): Promise<Run> {
+async function run(file: ScriptFile, seed: number, recordingMs = RECORDING_MS): Promise<Run> {
   const traceFile = join(folder, 'trace.jsonl');
   rmSync(traceFile, { force: true });
   const truth = new Truth();
@@ -65,7 +65,7 @@ async function run(file: ScriptFile, seed: number): Promise<Run> {
       recorder?.begin('lesson');
       fromMs = nowMs();
     };
-    const timer = setInterval(read, RECORDING_MS);
+    const timer = setInterval(read, recordingMs);
     await runOnCluster(handle, file, { seed, sleep: machine.time.sleep });
     clearInterval(timer);
     read();
@@ -266,6 +266,24 @@ test('a node that leaves loses its vote, and only the new node joins as a learne
       { kind: 'promoted', nodes: [3] },
     ],
   );
+});
+
+test('a leader that was paused during the election has no part in it after it has resumed', async () => {
+  const text = 'nodes 3\npause leader\nwait 2s\nresume all\nwait until converged\n';
+  const { records } = await run(scriptOfText('pause', text, { config: LOCAL_CONFIG }), 1, 60_000);
+  const stages = records.flatMap(({ record }) => electionStages(record));
+  const last = stages.pop();
+  assert.match(last?.text ?? '', 'no longer leads');
+  const old = last?.focus ?? -1;
+  assert.not.ok(last?.nodes.get(old)?.isPaused);
+  assert.ok(stages.length > 0);
+  for (const { nodes, facts, text } of stages) {
+    assert.ok(nodes.get(old)?.isPaused, text);
+    assert.not.ok(
+      facts.some(fact => 'nodes' in fact && fact.nodes.includes(old)),
+      text,
+    );
+  }
 });
 
 test('the lab', async () => {

@@ -21,6 +21,8 @@ export interface NodeRole {
   readonly term: number;
   readonly isUp: boolean;
   readonly isLearner: boolean;
+  /** Only the record of a lesson knows this. */
+  readonly isPaused?: true;
 }
 
 /** One request for votes or pre-votes to all voters. */
@@ -42,7 +44,7 @@ export interface Campaign {
   readonly term: number;
   readonly preVote: Ballot;
   readonly vote: Ballot;
-  /** The leaders that have stepped down because of the candidate's term. */
+  /** The leaders that have stepped down during the round: because of the candidate's term, or for a reason of their own. */
   readonly deposed: readonly Decided<'stepped-down'>[];
   readonly hasWon: boolean;
   /** The first message of the winner to each node. Empty if the candidate has not won. */

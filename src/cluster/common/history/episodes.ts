@@ -95,6 +95,7 @@ export class Episodes {
   /** The campaigns of each node, oldest first. */
   readonly #campaigns = new Map<number, Begun[]>();
   #winner: Campaign | undefined;
+  #paused: readonly number[] = [];
 
   constructor(history: History) {
     this.#history = history;
@@ -103,6 +104,20 @@ export class Episodes {
   /** The newest campaign that has won. */
   get winner(): Campaign | undefined {
     return this.#winner;
+  }
+
+  /** Ends the round of the winner. A node that hears of it later, for example after a partition, has had no part in the election. */
+  closeRound(): void {
+    const term = this.#winner?.term ?? -1;
+    for (const [node, own] of this.#campaigns)
+      this.#campaigns.set(
+        node,
+        own.filter(({ campaign, isOver }) => !isOver || campaign.term > term),
+      );
+  }
+
+  notePaused(nodes: readonly number[]): void {
+    this.#paused = nodes;
   }
 
   /** Returns the rounds with a winner, the furthest of the failed rounds between them, and the other moments. */
@@ -139,6 +154,7 @@ export class Episodes {
 
   /** Passes the report on to the history. Reports and messages must come in the order of time. */
   take(node: number, report: RaftReport): void {
+    this.#paused = this.#paused.filter(other => other !== node);
     if (report.kind === 'became') this.#became(node, report);
     const facts = this.#history.take(node, report);
     const own = this.#campaigns.get(node)?.at(-1);
@@ -177,7 +193,8 @@ export class Episodes {
   #roles(): readonly NodeRole[] {
     const { standings, members } = this.#history;
     return [...standings].map(([node, { role, term, isUp }]) => {
-      return { node, role, term, isUp, isLearner: members?.learners.includes(node) === true };
+      const isLearner = members?.learners.includes(node) === true;
+      return { node, role, term, isUp, isLearner, ...(this.#paused.includes(node) && { isPaused: true }) };
     });
   }
 
@@ -217,7 +234,7 @@ export class Episodes {
     this.#winner = campaign;
     for (const later of this.#items.splice(this.#items.indexOf(begun) + 1)) {
       const fact = 'kind' in later && later.fact.kind === 'stepped-down' ? later.fact : null;
-      if (fact?.reason.why === 'newer-term' && fact.reason.term === campaign.term)
+      if (fact !== null && (fact.reason.why !== 'newer-term' || fact.reason.term === campaign.term))
         campaign.deposed = [...campaign.deposed, fact];
       // A pre-vote that has begun after that of the winner has not delayed the election.
       else if ('kind' in later || later.isCandidate) this.#items.push(later);

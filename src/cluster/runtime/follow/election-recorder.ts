@@ -75,7 +75,8 @@ export class ElectionRecorder {
   /** Until a node is a candidate, the messages of leaders need no look. */
   #hasCandidate = false;
   #startMs = 0;
-  #wonAtMs: number | null = null;
+  /** When the recorder first saw this winner. */
+  #won: { readonly winner: Campaign; readonly atMs: number } | null = null;
   /** Null while nothing is recorded. */
   #stopListening: (() => void) | null = null;
   #cancelPoll = (): void => {};
@@ -108,7 +109,7 @@ export class ElectionRecorder {
     this.#kind = kind;
     this.#episodes = new Episodes(this.#history);
     this.#startMs = passedMs();
-    this.#wonAtMs = null;
+    this.#won = null;
     this.#hasCandidate = false;
     this.#stopListening = tap.listen((from, to, message, fate) => this.#hear(from, to, message, fate));
     this.#pollLater();
@@ -158,9 +159,21 @@ export class ElectionRecorder {
     const sinceMs = sharedMs();
     this.#cancelPoll = later(() => {
       this.#addUntil(sinceMs);
+      if (this.#kind === 'lesson') this.#followLesson();
       if (this.#isDone()) this.end();
       else this.#pollLater();
     }, POLL_MS);
+  }
+
+  /** A lesson may repair its fault before the replay, so the record must keep the times before and after the repair apart. */
+  #followLesson(): void {
+    const { passedMs, sharedMs, timeouts, status } = this.#parts;
+    const paused = status().nodes.flatMap(({ node, state }) => (state === 'paused' ? [node] : []));
+    this.#waiting.push({ atMs: sharedMs(), add: () => this.#episodes.notePaused(paused) });
+    const { winner } = this.#episodes;
+    if (winner === undefined) return;
+    if (this.#won?.winner !== winner) this.#won = { winner, atMs: passedMs() };
+    if (passedMs() - this.#won.atMs >= timeouts.electionTimeoutMinMs) this.#episodes.closeRound();
   }
 
   #isDone(): boolean {
@@ -170,13 +183,13 @@ export class ElectionRecorder {
     if (this.#kind === 'lesson') return waitedMs >= LESSON_LIMIT_MS;
     const { winner } = this.#episodes;
     if (winner !== undefined) {
-      this.#wonAtMs ??= nowMs;
+      this.#won ??= { winner, atMs: nowMs };
       const { vote, followers } = winner;
       const isSettled = (voter: number): boolean =>
         vote.answers.some(({ from, fate }) => from === voter && fate !== 'in-flight') &&
         followers.includes(voter);
       const areAllSettled = vote.requests.every(({ to, fate }) => fate === 'lost' || isSettled(to));
-      return areAllSettled || nowMs - this.#wonAtMs >= timeouts.electionTimeoutMinMs;
+      return areAllSettled || nowMs - this.#won.atMs >= timeouts.electionTimeoutMinMs;
     }
     const awaitedMs = AWAITED_TIMEOUTS * timeouts.electionTimeoutMaxMs;
     if (waitedMs < awaitedMs) return false;
