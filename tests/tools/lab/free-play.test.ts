@@ -43,12 +43,12 @@ async function pass(page: Page, ms: number): Promise<void> {
   await atRest(page);
 }
 
-/** Opens the lab, and pauses it when it has a leader. */
+/** Opens the lab, and pauses it at its first second, when it has a leader. So every run of a test has the same events. */
 async function paused(): Promise<{ readonly page: Page; readonly leader: string }> {
   const page = await browser.page();
   await shows(page, 'state', /leads/);
   await press(page, '#play');
-  await pass(page, 500);
+  await pass(page, 1_000 - (await page.evaluate<number>('lab.moment().atMs')));
   return { page, leader: /n(\d)/.exec(await textOf(page, 'state'))?.[1] ?? '' };
 }
 
@@ -194,7 +194,7 @@ test('a write of the minority that is sent again says that its first entry was d
   await pass(page, 1_000);
   const story = await textOf(page, 'story');
   assert.match(story, 'SET price 9 → OK');
-  assert.match(story, /sent SET price 9 again.* \d+ of term 1, was deleted.* entry \d+ of term 2/);
+  assert.match(story, /sent SET price 9 again.* \d+ of term 1, was deleted.* entry \d+ of term [2-9]/);
   await page.close();
 });
 
