@@ -14,7 +14,7 @@ import { clustersOf, textWidth } from '../dist/src/base/display/clusters.js';
 const CELL = { width: 8, height: 17 };
 const MARGIN = 12;
 /** Changes within this time are shown as one frame. */
-const FRAME_SECONDS = 0.2;
+const FRAME_SECONDS = 0.3;
 /** Time for which the last frame stays before the animation starts again. */
 const REST_SECONDS = 3;
 const GROUND = '#15181e';
