@@ -14,7 +14,7 @@ import { clustersOf, textWidth } from '../dist/src/base/display/clusters.js';
 const CELL = { width: 8, height: 17 };
 const MARGIN = 12;
 /** Changes within this time are shown as one frame. */
-const FRAME_SECONDS = 0.3;
+const FRAME_SECONDS = 0.4;
 /** Time for which the last frame stays before the animation starts again. */
 const REST_SECONDS = 3;
 const GROUND = '#15181e';
@@ -264,4 +264,4 @@ const svg = svgOf(events, {
   label,
 });
 writeFileSync(out, svg);
-process.stdout.write(`${out}: ${Math.ceil(svg.length / 1000)} kB\n`);
+process.stdout.write(`${out}: ${Math.ceil(Buffer.byteLength(svg) / 1000)} kB\n`);
