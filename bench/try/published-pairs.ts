@@ -93,7 +93,14 @@ const PAIRS: readonly Pair[] = [
     command: /^MULTI/,
     others: ['hang'],
   },
-  { name: 'node-redis-handshake', program: 'retried-calls.cjs', fault: /outage|select/, causes: ['hang'] },
+  {
+    name: 'node-redis-handshake',
+    program: 'retried-calls.cjs',
+    fault: /outage|select/,
+    causes: ['hang'],
+    // Both releases keep half a reply, as in node-redis-cut.
+    others: ['check-failed', 'error-swallowed'],
+  },
   {
     name: 'bee-queue-loop',
     program: 'two-jobs.cjs',
