@@ -10,9 +10,8 @@
 
 import type { Script } from '../../src/cluster/chaos/script/script.js';
 import { EVENT_MS } from '../../src/contract/calls/client-fault.js';
-import type { ObservedRun } from './verdict/run.js';
+import { type ObservedRun, USUAL_LIMIT_S } from './verdict/run.js';
 
-export const USUAL_LIMIT_S = 120;
 /** Nothing says how long the first run should take, and a suite may be long. */
 export const FIRST_LIMIT_MINUTES = 30;
 /** A program that needs most of the usual limit without faults gets this multiple of its time. */

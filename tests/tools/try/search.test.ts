@@ -70,6 +70,15 @@ test('one text, one list and one message are cut, and each blocking command gets
   ]);
 });
 
+test('a program that only listens loses its connection after its last subscription', () => {
+  const recording = new Recording().call(0, 'subscribe news').call(5, 'psubscribe alerts:*');
+  const breaks = (): readonly string[] =>
+    linesFor(['connect'], recording).filter(line => line.includes('after'));
+  assert.equal(breaks(), ['clients break after reply of next psubscribe']);
+  recording.call(10, 'publish news x', { connection: 2 });
+  assert.equal(breaks(), []);
+});
+
 test('a read also loses a reply that has data, because a program may take the error for a miss', () => {
   const recording = new Recording();
   for (const [at, told] of ['(nil)', '"7"', '(nil)', '(nil)', '(nil)'].entries())

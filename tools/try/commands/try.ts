@@ -20,8 +20,8 @@ import {
   USUAL_FAULTS,
 } from '../search/fault-kinds.js';
 import { ACCEPT_MINUTES, ACCEPTED_FILE, type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../session/flags.js';
-import { USUAL_LIMIT_S } from '../time-limits.js';
 import { type Acceptance, acceptanceOf } from '../verdict/acceptance.js';
+import { USUAL_LIMIT_S } from '../verdict/run.js';
 import { runTry } from './run-try.js';
 import {
   checkSourceFlags,

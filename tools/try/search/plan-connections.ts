@@ -13,6 +13,7 @@ import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
 
 const BREAK = { kind: 'lose-command', closes: true } as const;
+const BREAK_AFTER = { kind: 'break', at: 'after' } as const;
 const UNBLOCKED = { kind: 'error', code: 'UNBLOCKED' } as const;
 const HALF_REPLY = { kind: 'break', at: 'amid' } as const;
 
@@ -46,13 +47,19 @@ export function planIdleBreak(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site
   const [at] = [...calls.keys()].slice(0, -1).sort((a, b) => pauseAfter(b) - pauseAfter(a));
   const [call, site] = calls[at ?? -1] ?? [];
   if (site === undefined) return [];
-  const steps = planStrike(
-    'connect',
-    site,
-    strike('idle', RANK.usual, { kind: 'break', at: 'after' }, call),
-    run,
-  );
+  const steps = planStrike('connect', site, strike('idle', RANK.usual, BREAK_AFTER, call), run);
   return steps.map(step => ({ ...step, aim: 'life idle', isAlone: true }));
+}
+
+/** Breaks the last subscription once it is in place. A program that only listens has no later call that could carry this fault. */
+export function planSubscriberBreak(
+  run: SeenRun,
+  sites: ReadonlyMap<ProgramCall, Site>,
+): readonly PlannedFault[] {
+  const [call, site] = [...sites].findLast(([each]) => isPubSub(each)) ?? [];
+  if (call === undefined || site === undefined || !/^[ps]?subscribe$/.test(call.main.name)) return [];
+  const steps = planStrike('connect', site, strike('listening', RANK.promising, BREAK_AFTER, call), run);
+  return steps.map(step => ({ ...step, aim: 'life listening', isAlone: true }));
 }
 
 /**

@@ -14,7 +14,7 @@ import { groupBy } from './grouping.js';
 import { Ledger } from './ledger.js';
 import { ownCallTest } from './own-calls.js';
 import { planCallers } from './plan-callers.js';
-import { planConnections, planCuts, planIdleBreak } from './plan-connections.js';
+import { planConnections, planCuts, planIdleBreak, planSubscriberBreak } from './plan-connections.js';
 import { planExpiries } from './plan-expiries.js';
 import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
 import { planFaults, type SeenRun } from './plan-faults.js';
@@ -147,6 +147,7 @@ export class Search {
     this.#planSites(run, sites);
     if (options.suite?.unit !== undefined)
       this.#add([...planCallers(run, sites), ...planIdleBreak(run, sites)]);
+    else this.#add(planSubscriberBreak(run, sites));
     const life = planConnections(run, sites, options.suite?.handshake);
     this.#add(life.filter(({ kind }) => kind !== 'connect' || options.keepsHandshakes !== true));
     this.#add(planCuts(run, sites));

@@ -24,7 +24,7 @@ import { Search } from '../search/search.js';
 import { SourceFiles } from '../source-files.js';
 import { SuiteSearch } from '../suite/suite-search.js';
 import { hasUsableTests } from '../suite/survey.js';
-import { TimeLimits, USUAL_LIMIT_S } from '../time-limits.js';
+import { TimeLimits } from '../time-limits.js';
 import type { Trial } from '../trial.js';
 import type { Acceptance } from '../verdict/acceptance.js';
 import { exitText } from '../verdict/exit-text.js';
@@ -38,6 +38,7 @@ import {
   type ObservedRun,
   type RunRequest,
   type Runs,
+  USUAL_LIMIT_S,
 } from '../verdict/run.js';
 import { failsJob } from '../verdict/status.js';
 import { listedIn } from '../verdict/unseen-errors.js';

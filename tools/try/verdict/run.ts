@@ -13,6 +13,9 @@ import type { Attempt } from '../search/search.js';
 import { ProgramRecord } from './findings/record.js';
 import { settleUnknown } from './findings/unknown-outcomes.js';
 
+/** The time limit of a run, unless the user gives another. */
+export const USUAL_LIMIT_S = 120;
+
 /** `script`: the faults of the user's script, which only the executor knows. */
 export type RunFaults = FaultSchedule | 'script';
 

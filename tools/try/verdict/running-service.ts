@@ -11,7 +11,6 @@ import { EVENT_MS } from '../../../src/contract/calls/client-fault.js';
 import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
 import type { NotedTimer } from '../hook-notes.js';
 import { NODE_LINES } from '../search/plan-faults.js';
-import { USUAL_LIMIT_S } from '../time-limits.js';
 import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
 import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.js';
 import { hasReportedError } from './early-end.js';
@@ -22,7 +21,15 @@ import { commandText } from './findings/describe.js';
 import { isNamed, type ProgramOperation, SUBSCRIBE } from './findings/operation.js';
 import { KEEP_WORKING, keepsFailing, SUBSCRIBE_AGAIN } from './recovery.js';
 import { inconclusive, isProof, type Ruling } from './rules.js';
-import { firedFaultsIn, hasFailed, type ObservedRun, type RunOn, type Runs, stopMsOf } from './run.js';
+import {
+  firedFaultsIn,
+  hasFailed,
+  type ObservedRun,
+  type RunOn,
+  type Runs,
+  stopMsOf,
+  USUAL_LIMIT_S,
+} from './run.js';
 
 /** Client libraries pause for up to about 2 s before they reconnect. */
 const RECONNECT_MS = 3_000;
