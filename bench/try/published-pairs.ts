@@ -69,7 +69,14 @@ const PAIRS: readonly Pair[] = [
     fault: /outage|break-others/,
     causes: ['never-resubscribed'],
   },
-  { name: 'bull-reconnect', program: 'job-events.cjs', fault: /outage/, causes: ['worker-stopped', 'hang'] },
+  {
+    name: 'bull-reconnect',
+    program: 'job-events.cjs',
+    fault: /cause outage/,
+    causes: ['worker-stopped', 'hang'],
+    // Both releases use ioredis 4, which drops a blocking call in a long outage.
+    others: ['worker-stopped'],
+  },
   {
     name: 'bullmq-worker',
     program: 'job-worker.cjs',
