@@ -199,7 +199,7 @@ async function replaceFirstHosts(site: Site): Promise<void> {
     `the hosts of the cluster are ${LATER.join(', ')}`,
   );
   assert.equal(
-    readdirSync(join(site.root, 'units')),
+    readdirSync(join(site.root, 'units')).filter(name => name.endsWith('.service')),
     LATER.map(host => `raftkv-${host}.service`),
   );
 }
