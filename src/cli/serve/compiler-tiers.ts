@@ -9,9 +9,15 @@
  */
 import { setFlagsFromString } from 'node:v8';
 
-/** V8 prints an error for a flag that it does not know. The defaults of these versions are 400 and 3,000. */
+/** V8 prints an error for a flag that it does not know. */
 const MEASURED_VERSIONS: readonly string[] = ['24', '26'];
-const FLAGS = '--invocation-count-for-maglev=120 --invocation-count-for-turbofan=30000';
+const FLAGS = [
+  // The defaults are 400 and 3,000 calls.
+  '--invocation-count-for-maglev=120',
+  '--invocation-count-for-turbofan=30000',
+  // By default, a function waits for 500 more calls after each new type that it sees. That would cancel the first flag.
+  '--minimum-invocations-after-ic-update=30',
+].join(' ');
 
 export const tierFlagsOf = (nodeVersion: string): string | null =>
   MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '') ? FLAGS : null;
