@@ -64,6 +64,7 @@ export class Gateway {
   readonly #services: GatewayServices;
   readonly #metrics = new GatewayMetrics();
   readonly #controlledNodes: number | null;
+  readonly #onClosing: () => void;
   #hasReportedDescriptors = false;
   #reportedFullAtMs = Number.NEGATIVE_INFINITY;
   #lastClientNumber = 0;
@@ -75,6 +76,7 @@ export class Gateway {
   constructor(options: GatewayOptions, engine: Engine, admin: GatewayAdmin | null = null) {
     this.#settings = settingsOf(options);
     this.#controlledNodes = options.controlledNodes ?? null;
+    this.#onClosing = options.onClosing ?? (() => {});
     const report = options.notify ?? (() => {});
     this.#listener = new Listener({
       tls: options.tls ?? null,
@@ -385,6 +387,7 @@ export class Gateway {
       onClose: () => this.#connections.delete(id),
     });
     this.#connections.set(id, connection);
+    for (const step of ['end', 'finish', 'error', 'close']) socket.on(step, this.#onClosing);
     if (this.#isHeld) connection.hold(true);
     if (this.#services.calls.isOn) this.#services.calls.connection('opened', state);
     return state;

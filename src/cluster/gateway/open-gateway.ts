@@ -12,7 +12,7 @@ import { LocalClients } from './local-clients.js';
 
 export const openGateway: OpenNodeGateway = async context => {
   const { engine, spec, addresses, admin, others, reportCalls, backups, report } = context;
-  const { dataLimit, sharing, dataBytes } = context;
+  const { dataLimit, sharing, dataBytes, onClosing } = context;
   const own = spec.addresses.find(({ node }) => node === spec.node);
   const { announceHost, maxClients, followerWrites, clusterEnabled, reads } = spec.config;
   const tls = spec.certificates === undefined ? null : new SharedCertificates(spec.certificates);
@@ -42,6 +42,7 @@ export const openGateway: OpenNodeGateway = async context => {
       dataLimit,
       sharing,
       dataBytes,
+      onClosing,
       notify: report,
     },
     engine,

@@ -85,7 +85,7 @@ export class ClientService {
 
   /** Opens the node's port. */
   async open(openNodeGateway: OpenNodeGateway): Promise<NodeGateway> {
-    const { place, addresses, clusterLimit, sharing, machine } = this.#parts;
+    const { place, addresses, clusterLimit, sharing, machine, driver, loop } = this.#parts;
     this.gateway = await openNodeGateway({
       engine: this.engines.open(),
       spec: place.spec,
@@ -97,6 +97,10 @@ export class ClientService {
       dataLimit: clusterLimit,
       sharing,
       dataBytes: () => machine.byteSize,
+      onClosing: () => {
+        // Other nodes in this thread could not answer meanwhile, and a follower would count time in which it reads no socket.
+        if (!place.isShared && driver.role === 'leader') loop.turnIfLate();
+      },
       report: text => place.emit({ kind: 'event', detail: { code: 'gateway-problem', message: text } }),
     });
     return this.gateway;

@@ -82,6 +82,8 @@ export interface GatewayContext {
   readonly sharing: Sharing;
   /** Current size of all keys and values in bytes. */
   readonly dataBytes: () => number;
+  /** Lets the node send its heartbeats while thousands of connections close at once. */
+  readonly onClosing: () => void;
   /** Reports a message to the operator of the server. */
   readonly report: (text: string) => void;
 }

@@ -141,6 +141,14 @@ export class NodeLoop {
     this.#timers.next(this.#takeTurn);
   }
 
+  /**
+   * Runs a turn right after the current callback if a tick is overdue. Call this from callbacks that come by the thousand, because no timer
+   * fires between them.
+   */
+  turnIfLate(): void {
+    if (this.#clock.monotonicMs() > this.#tickDueMs() + this.#tickMs) this.#timers.next(this.#takeTurn);
+  }
+
   /** Schedules a turn because a message from another node has arrived. */
   heard(): void {
     this.#hasHeard = true;

@@ -131,6 +131,8 @@ export interface GatewayOptions {
   readonly sharing?: Sharing;
   /** Returns the size of all keys and values. Default: 0, unknown. */
   readonly dataBytes?: () => number;
+  /** Called at each step of closing a connection. */
+  readonly onClosing?: () => void;
   /** Called with messages for the operator, such as wrong passwords. Default: the messages are dropped. */
   readonly notify?: (text: string) => void;
 }
