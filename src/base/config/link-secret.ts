@@ -3,41 +3,45 @@
  *
  * @module
  */
+import { addSecret } from '../text/secrets.js';
 import type { ClusterConfig } from './cluster-config.js';
-import { readAcceptedSecrets, readPassword } from './users.js';
+import { ConfigError } from './config-error.js';
+import { isComment, linesOf, readAcceptedSecrets, readPassword } from './users.js';
 
 const LINK_SECRET_VARIABLE = 'RAFTKV_LINK_SECRET';
+
+const IS_COMMENT =
+  'expected the link secret, found a comment; leave only the secret in this file. ' +
+  'If hosts of 0.14.0 run with this line, it is their secret: change it first with accept: (docs/upgrades.md)';
+
+type LinkConfig = Pick<ClusterConfig, 'linkSecretFile'>;
+
+/** Empty if the secret comes from no file. */
+const fileOf = (config: LinkConfig, environment: NodeJS.ProcessEnv): string =>
+  environment[LINK_SECRET_VARIABLE] ? '' : environment.RAFTKV_LINK_SECRET_FILE || config.linkSecretFile;
 
 /**
  * Returns `RAFTKV_LINK_SECRET`, or else the first line of the file named by `RAFTKV_LINK_SECRET_FILE` or by `link_secret_file` in the config. Returns
  * null if there is no secret.
  *
- * A comment on the first line is the secret too, because hosts of 0.14.0 use that line.
+ * A comment is refused. Skipping it would split a rolling upgrade, because hosts of 0.14.0 use that line.
  *
  * @throws ConfigError
  */
-export function loadLinkSecret(
-  config: Pick<ClusterConfig, 'linkSecretFile'>,
-  environment: NodeJS.ProcessEnv,
-  warn: (text: string) => void = () => undefined,
-): string | null {
-  const given = environment[LINK_SECRET_VARIABLE];
-  if (given !== undefined && given !== '') return given;
-  const file = environment.RAFTKV_LINK_SECRET_FILE || config.linkSecretFile;
-  const secret = readPassword(file);
-  if (secret?.trimStart().startsWith('#') === true) {
-    warn(
-      `${file}:1: this line looks like a comment, but it is the link secret; if it is a comment, delete it on all hosts and restart them together`,
-    );
-  }
-  return secret;
+export function loadLinkSecret(config: LinkConfig, environment: NodeJS.ProcessEnv): string | null {
+  const file = fileOf(config, environment);
+  if (file === '') return environment[LINK_SECRET_VARIABLE] || null;
+  const [first = '', ...below] = linesOf(file);
+  if (isComment(first.trimEnd(), below)) throw new ConfigError('bad-config', file, 1, IS_COMMENT);
+  return addSecret(first.trimEnd());
 }
 
+/** Returns the secret of a server that is running already, which may be a comment in 0.14.0. @throws ConfigError */
+export const runningLinkSecret = (config: LinkConfig, environment: NodeJS.ProcessEnv): string | null =>
+  environment[LINK_SECRET_VARIABLE] || readPassword(fileOf(config, environment));
+
 /** Returns the other secrets that this host accepts while the secret is being changed: the lines `accept: SECRET` of its file. @throws ConfigError */
-export function loadAcceptedLinkSecrets(
-  config: Pick<ClusterConfig, 'linkSecretFile'>,
+export const loadAcceptedLinkSecrets = (
+  config: LinkConfig,
   environment: NodeJS.ProcessEnv,
-): readonly string[] {
-  if (environment[LINK_SECRET_VARIABLE]) return [];
-  return readAcceptedSecrets(environment.RAFTKV_LINK_SECRET_FILE || config.linkSecretFile);
-}
+): readonly string[] => readAcceptedSecrets(fileOf(config, environment));

@@ -51,11 +51,12 @@ function meantBy(written: string): MeantSecret {
 function passwordIndexOf(lines: readonly string[]): number {
   const first = (lines[0] ?? '').trimEnd();
   // A password can begin with `#`, but then it rarely contains spaces, is a plain word, or begins a block of such lines.
-  const isComment =
+  const isSkipped =
     /^\s*#(.*\s|[a-z#=*_:-]*$)/i.test(first) || (first.startsWith('#') && lines[1]?.startsWith('#') === true);
-  const below = lines.findIndex(line => /^\s*[^\s#]/.test(line) && !ACCEPT.test(line));
-  return isComment ? Math.max(0, below) : 0;
+  return isSkipped ? Math.max(0, lines.findIndex(isPlainSecret)) : 0;
 }
+
+const isPlainSecret = (line: string): boolean => /^\s*[^\s#]/.test(line) && !ACCEPT.test(line);
 
 const ACCEPT = /^\s*accept:\s*/;
 /** A template leaves such quotes for a variable without a value. */
@@ -65,20 +66,30 @@ const COMMENT =
   /^#(?:.*\s|[#=*_-]*(?:todo|fixme|tb[ad]|x{3,}|later|none|unset|empty|disabled|comment|placeholder|password|(?:change|fill|replace|set)[_-]?(?:me|in))?[:.!?]*$)/i;
 
 /**
+ * Returns whether a text in the place of a secret is a comment, which others could guess.
+ *
+ * @param below the later lines of a file with one secret. If one of them can be the secret, any `#word` above it counts as a comment
+ */
+export const isComment = (written: string, below: readonly string[]): boolean =>
+  written.trimStart().startsWith('#') &&
+  (COMMENT.test(meantBy(written).text.trim()) || below.some(isPlainSecret));
+
+/**
  * Interprets a password that a server will accept, in whichever file it stands.
  *
  * @throws ConfigError if the text only stands in the place of a password
  */
-function checkedPassword(written: string, file: string, line: number, warn: Warn): MeantSecret {
+function checkedPassword(
+  written: string,
+  file: string,
+  line: number,
+  warn: Warn,
+  below: readonly string[] = [],
+): MeantSecret {
   const password = meantBy(written);
-  const beginsAsComment = written.trimStart().startsWith('#');
   if (EMPTY.test(written)) throw new ConfigError('bad-config', file, line, IS_EMPTY);
-  if (beginsAsComment && COMMENT.test(password.text.trim())) {
-    const problem = 'expected a password, found a comment; write a password that begins with # in quotes';
-    throw new ConfigError('bad-config', file, line, problem);
-  }
+  if (isComment(written, below)) throw new ConfigError('bad-config', file, line, IS_COMMENT);
   addSecret(password.text);
-  if (beginsAsComment) warn(`${file}:${line}: ${LIKE_COMMENT}`);
   if (TYPOGRAPHIC_QUOTE.test(password.text)) warn(`${file}:${line}: ${TYPOGRAPHIC}`);
   return password;
 }
@@ -152,7 +163,13 @@ function adminOfFile(file: string, source: GivenAdmin['source'], warn: Warn): Gi
   if (file === '') return null;
   const lines = linesOf(file);
   const index = passwordIndexOf(lines);
-  const meant = checkedPassword((lines[index] ?? '').trimEnd(), file, index + 1, warn);
+  const meant = checkedPassword(
+    (lines[index] ?? '').trimEnd(),
+    file,
+    index + 1,
+    warn,
+    lines.slice(index + 1),
+  );
   // The versions that took a line as written read only the first one.
   const password = index === 0 ? meant : asWritten(meant.text);
   if (password.former !== null) warn(warningOf(`${file}:1`, password));
@@ -203,7 +220,7 @@ const acceptedIn = (lines: readonly string[]): readonly { readonly text: string;
   });
 
 /** @throws ConfigError if the first line is empty */
-function linesOf(file: string): readonly string[] {
+export function linesOf(file: string): readonly string[] {
   const lines = readSecret(file).split('\n');
   if ((lines[0] ?? '').trimEnd() === '')
     throw new ConfigError('bad-config', file, 1, 'expected a password, found nothing');
@@ -218,8 +235,8 @@ export function readMeantPassword(file: string): string | null {
 }
 
 const IS_EMPTY = 'expected a password, found an empty one';
-const LIKE_COMMENT =
-  'this line looks like a comment, but the text from # on is a password; write a password that begins with # in quotes';
+const IS_COMMENT =
+  'expected a password, found a comment; delete a comment, or write a password that begins with # in quotes';
 const TYPOGRAPHIC = 'the typographic quotes are part of the password';
 /** Matches the output of `sha256sum`, and other ways to name the algorithm than `sha256:`. */
 const PLAIN_DIGEST = /^(sha-?256\s*[:=]?\s*)?[0-9a-f]{64}$/i;

@@ -17,7 +17,7 @@ import {
   listenHost,
 } from '../../base/addresses/listen-addresses.js';
 import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.js';
-import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
+import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../base/config/link-secret.js';
 import { loadConfig } from '../../base/config/load-config.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { readProc } from '../../base/system/proc-files.js';
@@ -172,7 +172,7 @@ function runningLinks(config: ClusterConfig, pid: number): LinkSecurity {
   const variables = [...text.matchAll(/(?:^|\0)(RAFTKV_LINK_\w+)=([^\0]*)/g)];
   const environment = Object.fromEntries(variables.map(([, name = '', value]) => [name, value]));
   return linkSecurity(
-    loadLinkSecret(config, environment),
+    runningLinkSecret(config, environment),
     linkTlsOf(config),
     [],
     loadAcceptedLinkSecrets(config, environment),

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../../src/base/config/link-secret.js';
+import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../../src/base/config/link-secret.js';
 import { shippedFile } from '../../../src/base/config/load-config.js';
 import { loadUsers } from '../../../src/base/config/users.js';
 import { Users } from '../../../src/cluster/gateway/config/users.js';
@@ -43,7 +43,8 @@ test('after each step, exactly the intended secrets are valid', () => {
         const passwords = [old, next, '# admin', '#v2', 'given-up', ''].filter(each =>
           users.logIn('default', each),
         );
-        return [...passwords, loadLinkSecret(config, {}), ...loadAcceptedLinkSecrets(config, {})];
+        // Version 0.14.0 takes the comment as the secret, and the recipe must lead away from it.
+        return [...passwords, runningLinkSecret(config, {}), ...loadAcceptedLinkSecrets(config, {})];
       });
       assert.deepEqual(valid, [
         [old, next, '# old', 'new'],

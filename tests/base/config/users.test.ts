@@ -12,7 +12,7 @@ import * as assert from 'uvu/assert';
 import { clientAccess } from '../../../src/base/config/client-access.js';
 import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
 import { ConfigError } from '../../../src/base/config/config-error.js';
-import { loadLinkSecret } from '../../../src/base/config/link-secret.js';
+import { loadLinkSecret, runningLinkSecret } from '../../../src/base/config/link-secret.js';
 import { loadConfig } from '../../../src/base/config/load-config.js';
 import { loadUsers } from '../../../src/base/config/users.js';
 import { Users } from '../../../src/cluster/gateway/config/users.js';
@@ -244,21 +244,26 @@ test('a comment above the password is passed over, by servers as by clients', ()
   assert.is(clientAccess({ ...DEFAULT_CONFIG, passwordFile: alone }, {}).password, '#7fQ!');
 });
 
-test('a comment that serves as the password or as the link secret gets a warning', () => {
-  const warningsOf = (text: string): string => {
-    const warnings: string[] = [];
-    loadUsers({ passwordFile: fileOf('commented', text), usersFile: '' }, {}, line => warnings.push(line));
-    return warnings.join();
-  };
-  for (const text of ['#7fQ!\n', '#TODO1\nreal\n'])
-    assert.match(warningsOf(text), /commented:1: this line looks like a comment/, text);
-  for (const text of ['# of the admin\nreal\n', '"#real"\n', '# of the admin\n"#real"\n'])
-    assert.not.match(warningsOf(text), /looks like a comment/, text);
-  const warnings: string[] = [];
-  const linkSecretFile = fileOf('link', '# the secret of the links\nreal\n');
-  const secret = loadLinkSecret({ linkSecretFile }, {}, line => warnings.push(line));
-  assert.is(secret, '# the secret of the links', 'hosts of earlier versions still link');
-  assert.match(warnings.join(), /link:1: this line looks like a comment/);
+test('a #word above another password is refused, and works alone or in quotes', () => {
+  const load = (text: string) => loadUsers({ passwordFile: fileOf('commented', text), usersFile: '' });
+  for (const text of ['#TODO1\nreal\n', '  #v2\r\n\r\n"#real"\r\n'])
+    assert.throws(() => load(text), /commented:1: expected a password, found a comment/, text);
+  for (const text of ['#7fQ!\n\n', '#7fQ!\naccept: other\n', '"#7fQ!"\ngiven-up\n'])
+    assert.ok(new Users(load(text)).logIn('default', '#7fQ!'), text);
+});
+
+test('a comment is refused as the link secret, but deploy can read it from a running server', () => {
+  for (const first of ['# the secret of the links', '#TODO', '####', '#links', '  #v2']) {
+    const linkSecretFile = fileOf('link', `${first}\r\nreal\n`);
+    const refusal = /link:1: expected the link secret, found a comment.* accept:/;
+    assert.throws(() => loadLinkSecret({ linkSecretFile }, {}), refusal, first);
+    assert.throws(() => loadLinkSecret(DEFAULT_CONFIG, { RAFTKV_LINK_SECRET_FILE: linkSecretFile }), refusal);
+    assert.is(loadLinkSecret({ linkSecretFile }, { RAFTKV_LINK_SECRET: 'given' }), 'given');
+    assert.is(runningLinkSecret({ linkSecretFile }, {}), first);
+  }
+  const load = (text: string) => loadLinkSecret({ linkSecretFile: fileOf('link', text) }, {});
+  assert.throws(() => load('# fill in the secret\n'), /found a comment/);
+  for (const text of ['#7fQ!\n', '#7fQ!\n# since May\naccept: other\n']) assert.is(load(text), '#7fQ!');
 });
 
 /** The places of a password: the setting, the file's text, and the line. */
