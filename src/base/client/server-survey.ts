@@ -140,8 +140,7 @@ export class ServerSurvey {
     if (stated === 'standalone' || stated === 'cluster' || stated === 'sentinel')
       return { value: stated, gap: null };
     const slots = await this.ask('CLUSTER', 'SLOTS');
-    if (slots.kind === 'forbidden')
-      return { value: 'standalone', gap: `${slots.why}, so other masters of a Redis Cluster may be missing` };
+    if (slots.kind === 'forbidden') return { value: 'standalone', gap: slots.why };
     return {
       value: slots.kind === 'yes' && listOf(slots.reply).length > 0 ? 'cluster' : 'standalone',
       gap: null,

@@ -13,6 +13,7 @@ export type MissingData =
   /** The target has no databases with these numbers, or its address names one database. */
   | { readonly kind: 'databases'; readonly target: string; readonly databases: readonly number[] }
   | { readonly kind: 'hidden-databases'; readonly why: string }
+  | { readonly kind: 'hidden-masters'; readonly why: string }
   | { readonly kind: 'hidden-keys'; readonly counted: number; readonly listed: number }
   | { readonly kind: 'hidden-functions'; readonly why: string }
   | { readonly kind: 'functions'; readonly target: string; readonly libraries: readonly string[] }
@@ -43,6 +44,8 @@ function textOf(missing: MissingData): string {
     }
     case 'hidden-databases':
       return `does not tell which databases have keys: ${missing.why}. Let the user call INFO (the right +info), or add a database to the address, such as /0`;
+    case 'hidden-masters':
+      return `does not tell whether it belongs to a Redis Cluster, whose other masters would be missing: ${missing.why}. Give the user that right, and run the same command again`;
     case 'hidden-keys':
       return (
         `counts ${plainCount(missing.counted, 'key')} without a TTL, but has listed only ${missing.listed}: the others are missing in the target. ` +

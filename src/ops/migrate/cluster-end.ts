@@ -41,7 +41,6 @@ export class ClusterEnd implements StoreEnd {
   readonly hasFieldDeadlines: boolean;
   readonly lacksExpireTime: boolean;
   readonly clockAheadMs: number;
-  readonly gaps: readonly string[];
   readonly #masters: readonly Master[];
 
   /** @throws OperationFailed if no master serves some of the slots */
@@ -60,7 +59,6 @@ export class ClusterEnd implements StoreEnd {
     this.hasFieldDeadlines = masters.some(({ store }) => store.hasFieldDeadlines === true);
     this.lacksExpireTime = masters.some(({ store }) => store.lacksExpireTime === true);
     this.clockAheadMs = Math.max(...masters.map(({ store }) => store.clockAheadMs ?? 0));
-    this.gaps = [...new Set(masters.flatMap(({ store }) => store.gaps ?? []))];
     this.#masters = masters;
   }
 

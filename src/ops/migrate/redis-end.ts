@@ -142,7 +142,6 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
       store.hasFieldDeadlines =
         (await survey.ask('HPEXPIRETIME', NO_HASH, 'FIELDS', '1', 'f').catch(ifMoved)).kind !== 'no';
       store.lacksExpireTime = (await survey.ask('PEXPIRETIME', NO_HASH).catch(ifMoved)).kind === 'no';
-      store.gaps = [(await survey.mode()).gap].filter(gap => gap !== null);
       return store;
     } catch (error) {
       connection.close();
@@ -177,7 +176,6 @@ class RedisEnd implements StoreEnd {
   hasFieldDeadlines = false;
   lacksExpireTime = false;
   clockAheadMs = 0;
-  gaps: readonly string[] = [];
   readonly #survey: ServerSurvey;
   /** Whether the address names a database. The other databases are then out of reach. */
   readonly #isOneDatabase: boolean;
@@ -234,6 +232,8 @@ class RedisEnd implements StoreEnd {
 
   async databases(): Promise<readonly number[]> {
     await this.#mustFollowMaster();
+    const mode = await this.#survey.mode().catch(this.#fail);
+    if (mode.gap !== null) throw new DataMissing(this.name, { kind: 'hidden-masters', why: mode.gap });
     if (this.#isOneDatabase) return [];
     const { value, gap } = await this.#survey.databases(this.#database).catch(this.#fail);
     if (gap !== null) throw new DataMissing(this.name, { kind: 'hidden-databases', why: gap });

@@ -36,7 +36,7 @@ export async function mustBeComplete(
   isSelected: (key: string) => boolean = () => true,
 ): Promise<string[]> {
   const { from } = stores;
-  const warnings = new Set(from.gaps);
+  const warnings = new Set<string>();
   for (const database of await databasesOf(from)) {
     await inDatabase([from], database, async () => {
       // Count the keys before listing them. If a writer has added a key, the listing then finds it, and the error can name it.

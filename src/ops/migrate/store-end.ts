@@ -33,8 +33,6 @@ export interface StoreEnd {
   read(commands: readonly CommandWords[]): Promise<readonly PlainReply[]>;
   /** Executes commands that may be repeated, in order. @throws OperationFailed if one of them may not have been executed */
   write(commands: readonly CommandWords[]): Promise<void>;
-  /** What the store may keep back from this user, one warning each. */
-  readonly gaps?: readonly string[];
   /** Returns the databases that have keys. Absent if the store has only one. @throws DataMissing if the store may lack or hide data */
   databases?(): Promise<readonly number[]>;
   /** Selects the database of the following commands. Returns false if there is no such database. Absent if the store has only one. */

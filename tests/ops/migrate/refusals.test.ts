@@ -81,6 +81,26 @@ withRedis('hidden functions stop the copy unless the source counts none', async 
   assert.equal(await to.read([['GET', 'a']]), ['1']);
 });
 
+withRedis(
+  'a source that may be one master of a Redis Cluster is refused, but such a target is not',
+  async () => {
+    const start = () => startRedis('--rename-command', 'HELLO', '');
+    const [from, to] = [await start(), await start()];
+    for (const store of [from, to]) await store.write([['ACL', 'SETUSER', 'default', '-info', '-cluster']]);
+    await from.write([['SET', 'a', '1']]);
+    const copy = (path = '') => new Terminal(folder).run(['migrate', from.name + path, to.name]);
+    for (const path of ['', '/0']) {
+      const { code, said } = await copy(path);
+      assert.is(code, 1, said);
+      assert.match(said, /does not tell whether it belongs to a Redis Cluster.*\+cluster\|slots/);
+    }
+    assert.equal(await to.read([['DBSIZE']]), [0]);
+    await from.write([['ACL', 'SETUSER', 'default', '+cluster|slots']]);
+    assert.is((await copy()).code, 0);
+    assert.equal(await to.read([['GET', 'a']]), ['1']);
+  },
+);
+
 withRedis('a target without functions is refused before a key is written', async () => {
   const [from, to] = [await startRedis(), new MemoryStore('to')];
   await from.write([

@@ -118,10 +118,11 @@ class SourceReader {
     for (const [number, keys] of listed) await this.#readDatabase(number, keys, countListed());
     const libraries = await this.#survey.libraries();
     const { evicted } = await readServerState(data);
+    const mode = await this.#survey.mode();
     const notes = [
       libraries.gap && `the copy has no function libraries: ${libraries.gap}`,
       database === null && seen.gap && `the copy may lack other databases: ${seen.gap}`,
-      (await this.#survey.mode()).gap,
+      mode.gap && `the copy may lack other masters of a Redis Cluster: ${mode.gap}`,
       evicted !== null &&
         evicted > (before.evicted ?? evicted) &&
         `${name} evicted ${count(evicted - (before.evicted ?? 0), 'key')} meanwhile, because it is full`,
