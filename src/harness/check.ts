@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type OptionNames, warnOfUnknown } from '../base/config/given-options.js';
+import { type OptionNames, rejectUnknown } from '../base/config/given-options.js';
 import { isProbeCall, type Operation } from './history/history.js';
 import { withAnswerRead } from './linearizability/answers.js';
 import { compileKey } from './linearizability/compile.js';
@@ -94,7 +94,7 @@ interface BadPart extends Part {
  * @throws ModelError if no model supports an operation
  */
 export function checkLinearizable(history: readonly Operation[], options: CheckOptions = {}): CheckResult {
-  warnOfUnknown('checkLinearizable', options, CHECK_OPTIONS);
+  rejectUnknown('checkLinearizable', options, CHECK_OPTIONS);
   const limits: SearchLimits = {
     maxSteps: options.maxSteps ?? DEFAULT_LIMITS.maxSteps,
     maxMemo: options.maxMemo ?? DEFAULT_LIMITS.maxMemo,

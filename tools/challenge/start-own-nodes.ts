@@ -5,12 +5,12 @@
  */
 
 import { MessageChannel } from 'node:worker_threads';
-import { type OptionNames, warnOfUnknown } from '../../src/base/config/given-options.js';
+import { type OptionNames, rejectUnknown } from '../../src/base/config/given-options.js';
 import { InvalidValue } from '../../src/base/text/invalid-value.js';
 import { RpcClient } from '../../src/cluster/common/rpc/rpc.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { type ClusterOptions, resolveOptions } from '../../src/cluster/library/cluster-options.js';
-import { warnOfUnknownOptions } from '../../src/cluster/library/option-names.js';
+import { rejectUnknownOptions } from '../../src/cluster/library/option-names.js';
 import { openCluster } from '../../src/cluster/library/start-cluster.js';
 import { WORKLOAD_NAMES } from '../../src/harness/workloads/node-workload-names.js';
 import { findLab } from './course/lab.js';
@@ -124,7 +124,7 @@ export interface OwnNodes {
  *   `bad-program`, `bad-options`, `no-toolchain`, `does-not-compile`, `node-ended` if no node is ready, `directory-locked`
  */
 export async function startOwnNodes(options: OwnNodesOptions): Promise<OwnNodes> {
-  warnOfUnknownOptions('startOwnNodes', options, OWN_OPTIONS);
+  rejectUnknownOptions('startOwnNodes', options, OWN_OPTIONS);
   const resolved = resolveOptions(options);
   const { length: servers } = resolved.config.servers;
   if (servers > 1) {
@@ -181,7 +181,7 @@ async function startProgram(
     clients,
     mistakes: () => calls.call('mistakes', []),
     async judge(workload) {
-      warnOfUnknown('judge', workload, WORKLOAD_OPTIONS);
+      rejectUnknown('judge', workload, WORKLOAD_OPTIONS);
       if (!WORKLOAD_NAMES.includes(workload.workload))
         throw new InvalidValue(
           `workload: expected one of ${WORKLOAD_NAMES.join(', ')}, found ${workload.workload}`,

@@ -1,15 +1,10 @@
 /**
- * The names of the options that start a cluster, for warnings about other names.
+ * The names of the options that start a cluster, so that other names are rejected.
  *
  * @module
  */
 import { type ClusterConfig, CONFIG_CHOICES, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import {
-  choiceProblem,
-  type OptionNames,
-  warnOfOption,
-  warnOfUnknown,
-} from '../../base/config/given-options.js';
+import { choiceProblem, type OptionNames, rejectUnknown } from '../../base/config/given-options.js';
 import { InvalidValue } from '../../base/text/invalid-value.js';
 import { DEFAULT_RESTART_POLICY } from '../supervisor/restart-policy.js';
 import type { ClusterOptions } from './cluster-options.js';
@@ -51,17 +46,14 @@ const CONFIG_OPTIONS: OptionNames<ClusterConfig> = {
   listen: true,
 };
 
-/** @param more further options of the function with the name `place` */
-export function warnOfUnknownOptions(place: string, options: ClusterOptions, more: object = {}): void {
-  warnOfUnknown(place, options, { ...CLUSTER_OPTIONS, ...more });
-  warnOfUnknown(`config of ${place}`, options.config, CONFIG_OPTIONS);
-  warnOfUnknown(`restartPolicy of ${place}`, options.restartPolicy, DEFAULT_RESTART_POLICY);
+/** @param more further options of the function with the name `place` @throws InvalidValue */
+export function rejectUnknownOptions(place: string, options: ClusterOptions, more: object = {}): void {
+  rejectUnknown(place, options, { ...CLUSTER_OPTIONS, ...more });
+  rejectUnknown(`config of ${place}`, options.config, CONFIG_OPTIONS);
+  rejectUnknown(`restartPolicy of ${place}`, options.restartPolicy, DEFAULT_RESTART_POLICY);
   for (const [name, choices] of Object.entries(CONFIG_CHOICES)) {
     const value = options.config?.[name as keyof ClusterConfig];
     const problem = value === undefined ? null : choiceProblem(`config.${name}`, value, choices);
-    if (problem === null) continue;
-    // Any other value would admit clients without a certificate.
-    if (name === 'tlsClients') throw new InvalidValue(problem);
-    warnOfOption(problem);
+    if (problem !== null) throw new InvalidValue(problem);
   }
 }

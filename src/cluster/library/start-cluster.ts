@@ -34,7 +34,7 @@ import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
 import { awaitLoaded, awaitServing, awaitVote } from './await-loaded.js';
 import { Cluster } from './cluster.js';
 import { type ClusterOptions, notify, resolveOptions } from './cluster-options.js';
-import { warnOfUnknownOptions } from './option-names.js';
+import { rejectUnknownOptions } from './option-names.js';
 import { RuntimeProcess } from './runtime-process.js';
 
 type OpenOptions = Pick<
@@ -59,7 +59,7 @@ type OpenOptions = Pick<
  *   most numbers in the options have no check of their range
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  warnOfUnknownOptions('startCluster', options);
+  rejectUnknownOptions('startCluster', options);
   return startClusterIn(inNewThread, options);
 }
 

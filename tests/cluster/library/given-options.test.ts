@@ -1,4 +1,4 @@
-/** @module Tests that the library ignores no option in silence, and that a failed start leaves the data directory usable. */
+/** @module Tests that the library ignores no option, and that a failed start leaves the data directory usable. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -17,7 +17,14 @@ const failureOf = (options: object): Promise<string> =>
 test('a cluster does not start without the data directory or the password that its caller has meant', async () => {
   for (const options of [{ dataDir: 'x' }, { user: [] }, { config: { password: 'x' } }])
     assert.match(await failureOf(options), /has no option .*; did you mean/);
-  assert.match(await failureOf({ config: { tlsClient: 'certified' } }), 'has no option tlsClient');
+  for (const options of [
+    { password: 'x' },
+    { dir: 'x' },
+    { config: { tlsCert: 'x', tlsKey: 'x' } },
+    { config: { tlsClient: 'certified' } },
+  ])
+    assert.match(await failureOf(options), /^RangeError: .*startCluster has no option (password|dir|tls)/);
+  assert.is(await failureOf({ password: undefined }), 'started');
   assert.match(await failureOf({ config: { tlsClients: true } }), 'expected any or certified');
 });
 
@@ -26,50 +33,54 @@ test('a cluster does not start below format level 14', async () => {
   assert.is(await failureOf({ config: { maxLevel: 14 } }), 'started');
 });
 
-test('each unknown option gets a warning with the nearest name', async () => {
-  const warnings: string[] = [];
-  const listen = ({ message }: Error) => warnings.push(message.replace(/.* option /, ''));
-  process.on('warning', listen);
-  const cluster = await start({
-    config: { heartbeat_ms: 5, clusterEnabled: false },
-    restartPolicy: { dealyMs: 1 },
-    seed: 1,
-  });
+const hintOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(String, String).then(text => text.replace(/.* option /, ''));
+
+test('each unknown option is rejected with the nearest name', async () => {
+  assert.is(
+    await hintOf(failureOf({ config: { heartbeat_ms: 5 } })),
+    'heartbeat_ms; did you mean heartbeatMs?',
+  );
+  assert.is(await hintOf(failureOf({ restartPolicy: { dealyMs: 1 } })), 'dealyMs; did you mean delayMs?');
+  assert.match(await failureOf({ config: { clusterEnabled: false } }), 'expected yes or no, found false');
+  assert.match(await failureOf({ config: 'config.txt' }), /expected an object with .*, found a string$/);
+  assert.throws(() => checkLinearizable([], { maxStep: 1 } as never), /maxStep; did you mean maxSteps/);
+  const cluster = await start({});
   try {
-    await cluster.setLink(null, null, { delay: 1 } as never);
-    await cluster.clients.loseReply({ comand: 'GET' } as never);
-    await cluster.waitForLeader({ timeout: 1 } as never);
-    checkLinearizable([], { maxStep: 1 } as never);
+    const calls = [
+      cluster.setLink(null, null, { delay: 1 } as never),
+      cluster.setSpeed(1, { realClock: true } as never),
+      cluster.removeNode(0, { forse: true } as never),
+      cluster.clients.loseReply({ comand: 'GET' } as never),
+      cluster.clients.disconnect({ nmae: 'a' } as never),
+      cluster.waitFor(() => true, { timeout: 1 } as never),
+    ];
+    assert.equal(await Promise.all(calls.map(hintOf)), [
+      'delay; did you mean delayMs?',
+      'realClock; did you mean realClocks?',
+      'forse; did you mean force?',
+      'comand; did you mean command?',
+      'nmae; did you mean name?',
+      'timeout; did you mean timeoutMs?',
+    ]);
     assert.match(await cluster.setDisk(0, 'full' as never).then(String, String), /kind: expected ok or full/);
   } finally {
     await cluster.stop();
-    process.off('warning', listen);
   }
-  assert.equal(warnings, [
-    'heartbeat_ms; did you mean heartbeatMs?',
-    'dealyMs; did you mean delayMs?',
-    'config.clusterEnabled: expected yes or no, found false',
-    'delay; did you mean delayMs?',
-    'comand; did you mean command?',
-    'timeout; did you mean timeoutMs?',
-    'maxStep; did you mean maxSteps?',
-  ]);
 });
 
-test('the faults of startRedis warn of unknown options too', async () => {
-  const warnings: string[] = [];
-  const listen = ({ message }: Error) => warnings.push(message.replace(/.* option /, ''));
+test('the faults of startRedis reject unknown options too', async () => {
   const server = await startRedis();
-  process.on('warning', listen);
   try {
-    await server.loseReply('GET', { time: 2 } as never);
+    assert.is(await hintOf(server.loseReply('GET', { time: 2 } as never)), 'time; did you mean times?');
     await server.refuseNext('SET', { code: 'CLUSTERDOWN', times: 2 });
-    await server.hold('INCR', { until: 'DEL', within: 5 } as never);
+    assert.is(
+      await hintOf(server.hold('INCR', { until: 'DEL', within: 5 } as never)),
+      'within; did you mean withinMs?',
+    );
   } finally {
     await server.stop();
-    process.off('warning', listen);
   }
-  assert.equal(warnings, ['time; did you mean times?', 'within; did you mean withinMs?']);
 });
 
 test('an unknown value is rejected', async () => {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type OptionNames, warnOfUnknown } from '../../../base/config/given-options.js';
+import { type OptionNames, rejectUnknown } from '../../../base/config/given-options.js';
 import type {
   ClientEffect,
   ClientPattern,
@@ -162,8 +162,8 @@ export class ClusterClients implements ClientControl {
    *
    * @throws ControlError `bad-node`
    */
-  disconnect(which: ClientSelection = {}): Promise<number> {
-    warnOfUnknown('disconnect', which, OF_CLIENTS);
+  async disconnect(which: ClientSelection = {}): Promise<number> {
+    rejectUnknown('disconnect', which, OF_CLIENTS);
     return this.#control.disconnect(this.#patternOf(which));
   }
 
@@ -217,7 +217,7 @@ export class ClusterClients implements ClientControl {
 
   /** @param isWhole true if the fault affects the whole connection instead of single commands */
   async #set(effect: ClientEffect, which: CommandSelection, isWhole = false): Promise<number> {
-    warnOfUnknown('a client fault', which, OF_COMMANDS);
+    rejectUnknown('a client fault', which, OF_COMMANDS);
     const { nth = 1, next = nth === 1 ? (which.nth ?? null) : 1, probability = 1, forMs = null } = which;
     const clients = this.#patternOf(which);
     const commands = isWhole ? null : this.#commandsOf(which);

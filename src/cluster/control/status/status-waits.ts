@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type OptionNames, warnOfUnknown } from '../../../base/config/given-options.js';
+import { type OptionNames, rejectUnknown } from '../../../base/config/given-options.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import { ControlError } from '../../common/rpc/control-error.js';
 import { clearTimeout, LONGEST_TIMER_MS, setTimeout } from '../../common/time/real-time.js';
@@ -44,9 +44,9 @@ export class StatusWaits {
    */
   until(condition: StatusCondition, options: WaitOptions): Promise<ClusterStatus> {
     const { timeoutMs = TIME_LIMIT_MS, what = 'a condition' } = options;
-    warnOfUnknown('a wait', options, WAIT_OPTIONS);
     if (this.#ended !== null) return Promise.reject(this.#ended);
     return new Promise((resolve, reject) => {
+      rejectUnknown('a wait', options, WAIT_OPTIONS);
       const settle = (): void => {
         clearTimeout(timer);
         unsubscribe();

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { warnOfUnknown } from '../../../../src/base/config/given-options.js';
+import { rejectUnknown } from '../../../../src/base/config/given-options.js';
 import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
 import type { ErrorCode } from '../../../../src/contract/calls/client-fault.js';
 import type { Finding } from '../../../../src/contract/calls/finding.js';
@@ -171,7 +171,7 @@ export class RedisServer {
     if (typeof options?.until !== 'string')
       throw new ControlError('bad-value', 'until: expected a Redis command');
     const { until, key = null, untilKey = key, nth = 1, withinMs = 10_000 } = options;
-    warnOfUnknown('hold', options, { until, key, untilKey, nth, withinMs });
+    rejectUnknown('hold', options, { until, key, untilKey, nth, withinMs });
     await this.#thread.call('hold', { command, key, nth, until, untilKey, withinMs });
   }
 
@@ -278,14 +278,14 @@ export class RedisServer {
     return this.stop();
   }
 
-  #inject(
+  async #inject(
     kind: Injection['kind'],
     command: string,
     options: FaultOptions,
     code: ErrorCode = 'CLUSTERDOWN',
   ): Promise<void> {
     const { times = 1, key = null, silent = false } = options;
-    warnOfUnknown('a fault', options, { times, key, silent, ...(kind === 'refuse' ? { code } : {}) });
+    rejectUnknown('a fault', options, { times, key, silent, ...(kind === 'refuse' ? { code } : {}) });
     return this.#thread.call('inject', { kind, command, times, key, silent, code });
   }
 }
