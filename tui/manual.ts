@@ -261,7 +261,7 @@ After a minute without a key, an event or a client's command, the screen shows \
 
 Each scene starts five new nodes, whose election timeouts are long enough to watch. Your own cluster keeps running. The tour stops its nodes until you press Enter, but keys still expire. A fault of your own ends the scene. If an election decides a scene, the Nodes panel replays it, and waits at the deciding vote or refusal.
 
-With \`--trace\`, the tour uses your own cluster, and restores its link faults afterwards. So does \`--exec :tour\`. Without the full screen, the tour never uses a cluster of \`--connect\` or \`--data\`.
+With \`--trace\`, the tour uses your own cluster, and restores its link faults afterwards. So does \`--exec :tour\`. The tour never uses a cluster of \`--connect\` or \`--data\`.
 
 ### Write a lesson
 
