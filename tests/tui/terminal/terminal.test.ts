@@ -366,4 +366,18 @@ check('where a cluster of ours runs already, it is offered instead', async () =>
   }
 });
 
+check('the tour leaves a traced cluster with stored data alone', async () => {
+  const terminal = openTerminal();
+  try {
+    const stored = `--data ${join(folder, 'stored')} --trace ${join(folder, 'stored.jsonl')}`;
+    await launch(terminal, `${configFile(3, PORT + 34)} ${stored}`);
+    await terminal.waitFor('a leader', hasLeader);
+    await terminal.runInPrompt('scene election');
+    const screen = await terminal.waitFor('the first step', text => text.includes('Press Enter to continue'));
+    assert.match(screen, '5/5 up', 'the scene has five nodes of its own');
+  } finally {
+    discard(terminal);
+  }
+});
+
 test.run();
