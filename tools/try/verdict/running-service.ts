@@ -286,8 +286,8 @@ export class RunningService {
   #mayHideBackOff({ timerNotes = [] }: ObservedRun, { lapse, request }: Symptom): boolean {
     if (lapse === undefined || this.#hasLongLimit) return false;
     const { origin } = (request ?? lapse.example).call;
-    // If no hook knows the client, the notes may be those of the script that sends requests to a server.
-    return timerNotes.length === 0 || (origin === undefined && this.#runs.hasServer);
+    // If no hook knows the client, the notes may be those of a launcher, or of the script that sends requests to a server.
+    return timerNotes.length === 0 || origin === undefined;
   }
 
   /** Repeats the run, and lets the program run on until no symptom is left. */

@@ -25,6 +25,8 @@ interface Setting {
   /** What the hook sees at the end of a run. Default: there is no hook. */
   readonly timers?: (hasFault: boolean) => readonly Omit<NotedTimer, 'dueAtMs'>[];
   readonly isPartial?: true;
+  /** The hook runs only in a launcher, such as `npm start`, and sees no call. */
+  readonly isLaunched?: true;
   readonly hasLongLimit?: boolean;
 }
 
@@ -41,6 +43,7 @@ function judged(service: Service, setting: Setting = {}) {
     how = 'ended',
     timers,
     isPartial,
+    isLaunched,
     exitsAfterMs,
     hasLongLimit = false,
   } = setting;
@@ -52,7 +55,7 @@ function judged(service: Service, setting: Setting = {}) {
     const events = run.events.map(event => (event.kind === 'call' ? { ...event, origin: ORIGIN } : event));
     return {
       ...run,
-      events,
+      ...(isLaunched ? {} : { events }),
       timerNotes: [{ process: '1', atMs, timers: noted, ...(isPartial && { isPartial }) }],
     };
   };
@@ -107,6 +110,13 @@ test('a worker that stays silent for a whole time limit fails if a hook sees its
 test('without a hook, a silent worker fails only under a long limit of the user', () => {
   assert.is(judged(worker(600_000)).verdict, 'undecided worker-stopped');
   assert.is(judged(worker(NEVER), { hasLongLimit: true }).verdict, 'fail worker-stopped');
+});
+
+test('the timers of a launcher say nothing about a worker without a hook', () => {
+  assert.is(
+    judged(worker(600_000), { timers: () => [], isLaunched: true }).verdict,
+    'undecided worker-stopped',
+  );
 });
 
 test('a worker without any timer needs no long wait', () => {
