@@ -149,14 +149,43 @@ run('a started call that comes before the first election is executed after it', 
   }),
 );
 
+const SLOW_ELECTION = ['ELECTION = (0.5, 1.0)', 'ELECTION = (2.0, 3.0)'] as const;
+const REFUSAL = 'self.send(client, "error", in_reply_to=body["msg_id"], code=11, text="there is no leader")';
+
 run('a Raft that ignores a command before its first election does not fail', async () => {
-  const ignores = [
-    ['ELECTION = (0.5, 1.0)', 'ELECTION = (2.0, 3.0)'],
-    ['self.send(client, "error", in_reply_to=body["msg_id"], code=11, text="there is no leader")', 'pass'],
-  ] as const;
-  const ignoring = writeRaft(folder, 'ignoring', 'plain', ignores);
+  const ignoring = writeRaft(folder, 'ignoring', 'plain', [SLOW_ELECTION, [REFUSAL, 'pass']]);
   for (const line of ['put a 1', 'get a'])
     await withNodes(ignoring, async cluster => void (await passes(cluster, line)));
+});
+
+run('an ignored command is repeated under a fault, also if the election comes after its timeout', () => {
+  const late = ['ELECTION = (0.5, 1.0)', 'ELECTION = (6.0, 8.0)'] as const;
+  return withNodes(
+    writeRaft(folder, 'late', 'plain', [late, [REFUSAL, 'pass']]),
+    async cluster => void (await passes(cluster, 'kill 2', 'put a 1')),
+  );
+});
+
+run('a Raft that executes an early write after its repetition is not accused', () => {
+  const request = '    def request(self, client, body):\n';
+  const releases = `    early = []
+${request}        while self.leader and body["key"] == "release" and self.early:
+            self.request(*self.early.pop())
+`;
+  const changes = [
+    SLOW_ELECTION,
+    [REFUSAL, 'self.early.append((client, body))'],
+    [request, releases],
+  ] as const;
+  return withNodes(writeRaft(folder, 'queueing', 'plain', changes), async cluster => {
+    const { verdict, failure } = await play(
+      cluster,
+      ...['via 0 put a 1', 'put a 2', 'via 0 get release', 'get a', 'expect linearizable'],
+      'expect value of a is 2',
+    );
+    assert.is(verdict, 'UNDECIDED', failure?.result.text);
+    assert.match(failure?.result.text ?? '', /seen: a is 1, .* `wait until leader`/);
+  });
 });
 
 run('a logged state outranks the messages', () => {

@@ -62,15 +62,12 @@ export const checkCondition = async (
     case 'available':
     case 'unavailable':
       return availability(condition, context);
-    case 'value':
-      return value(
-        {
-          ...condition,
-          key: context.bytesOf(condition.key),
-          value: condition.value === null ? null : context.bytesOf(condition.value),
-        },
-        context,
-      );
+    case 'value': {
+      const key = context.bytesOf(condition.key);
+      const wanted = condition.value === null ? null : context.bytesOf(condition.value);
+      const observation = await value({ ...condition, key, value: wanted }, context);
+      return key === caller.clients.doubtedKey ? withDoubt(observation, caller) : observation;
+    }
     case 'linearizable':
     case 'nothing-lost':
       return checkHistory(condition.kind, context, caller);
@@ -81,9 +78,17 @@ export const checkCondition = async (
     case 'reply':
     case 'messages':
     case 'variable':
-      return checkReply(condition, context, caller.clients);
+      return withDoubt(checkReply(condition, context, caller.clients), caller);
   }
 };
+
+/** The program is not to blame for a value that the repetition of an early write may explain. */
+const withDoubt = (observation: Observation, { clients: { doubtedKey } }: Caller): Observation =>
+  observation.holds || doubtedKey === null
+    ? observation
+    : undecided(
+        `${observation.seen}, but the first write of ${quoteBytes(doubtedKey)} was sent twice, and may have taken effect late: begin the script with \`wait until leader\``,
+      );
 
 type Of<K extends Condition['kind']> = Extract<Condition, { readonly kind: K }>;
 

@@ -19,33 +19,34 @@ const REFUSED = /^CLUSTERDOWN n\d+ answered /;
 /** Every command but a plain write begins with a read, and has had no effect without its result. */
 const UNREAD = /^CLUSTERDOWN n\d+ did not answer read /;
 
-/** A second execution of this command changes nothing. */
+/** A second execution of this command changes nothing, unless another write comes between the two. */
 const isPlainWrite = (args: readonly string[]): boolean => args.length === 3 && /^set$/i.test(args[0] ?? '');
 
 /**
  * Sends a command, and sends it again after the first election if a node has refused or ignored it before. An open call is reported as
- * sent, so it always leaves at once, and does not outlast a fault that it has met.
+ * sent, so it always leaves at once, and does not outlast a fault that it has met. Any other call keeps the script from healing its fault.
  *
+ * @param ask gets the answer to the first try, if there was one
  * @param waitFor returns the answer of a call that its owner has abandoned meanwhile
  */
 export async function askBeforeElection(
   control: ClusterControl,
   { args, isOpen }: { readonly args: readonly string[]; readonly isOpen: boolean },
-  ask: (isRepeated: boolean) => Promise<Answer>,
+  ask: (first?: Answer) => Promise<Answer>,
   waitFor: (election: Promise<undefined>) => Promise<Answer | undefined>,
 ): Promise<Answer> {
   const election = control.awaitFirstElection?.()?.then(() => undefined);
-  if (election === undefined) return ask(false);
+  if (election === undefined) return ask();
   const isRaft = (): boolean => control.status().leaderSource !== 'unknown';
   const hasFault = (): boolean => activeFaultsOf(control.status()).size > 0;
-  if (isRaft() && !isOpen) return (await waitFor(election)) ?? ask(false);
-  const answer = await ask(false);
+  if (isRaft() && !isOpen) return (await waitFor(election)) ?? ask();
+  const answer = await ask();
   const { reply, unknown = false } = answer.result ?? {};
   const error = reply?.type === 'error' ? reply.value : '';
   const isRefused = REFUSED.test(error);
-  if (isRefused && !isOpen) return (await waitFor(election)) ?? ask(true);
+  if (isRefused && !isOpen) return (await waitFor(election)) ?? ask(answer);
   const isIgnored =
     !isOpen && answer.node !== null && (UNREAD.test(error) || (unknown && isPlainWrite(args)));
-  if (!(isRefused || isIgnored) || hasFault()) return answer;
-  return (await waitFor(election)) ?? (isRaft() ? ask(true) : answer);
+  if (!(isRefused || isIgnored) || (isOpen && hasFault())) return answer;
+  return (await waitFor(election)) ?? (isRaft() ? ask(answer) : answer);
 }

@@ -5,6 +5,7 @@
  */
 
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
+import { commandNamed } from '../../../../store/kv/commands/all-commands.js';
 import type { KvResult } from '../../../common/actions/action.js';
 import { unanswered, unsent } from '../../../common/actions/unanswered.js';
 import type { WriteFate } from '../../../common/actions/write-fate.js';
@@ -97,6 +98,8 @@ const MAX_OPEN_CALLS = 10_000;
 export class SessionClients {
   /** The last change that `start` has begun, until a fault follows it. */
   startedChange: { readonly line: string; readonly hasEnded: () => boolean } | null = null;
+  /** A key whose early write was sent twice, and that has been changed since. The first try may still overwrite that change. */
+  doubtedKey: string | null = null;
   /** What ends with the owner, apart from its clients. */
   readonly end = new SenderEnd();
   readonly #shared: SharedByOwners;
@@ -106,6 +109,7 @@ export class SessionClients {
   readonly #open = new Set<OpenCall>();
   readonly #unfetched = new Map<number, Promise<KvResult>>();
   #hasSucceeded = false;
+  #repeatedKey: string | null = null;
 
   constructor(shared: SharedByOwners) {
     this.#shared = shared;
@@ -222,7 +226,10 @@ export class SessionClients {
       throw new ControlError('refused', `${MAX_OPEN_CALLS} calls are open already`);
     const isPlain = client?.isPlain ?? true;
     const mayBeStale = client?.acceptsStaleReads ?? false;
-    const logEnd = this.#shared.log?.begin({ client: name ?? UNNAMED, node, args, isPlain }, this);
+    if (args[1] === this.#repeatedKey && commandNamed(args[0] ?? '')?.access !== 'read')
+      this.doubtedKey = args[1];
+    const logBegin = () => this.#shared.log?.begin({ client: name ?? UNNAMED, node, args, isPlain }, this);
+    let logEnd = logBegin();
     const onReply = caller.onSend({ client: name, action, node: () => node ?? this.#defaultNode(client) });
     const end = (result: KvResult, atNode: number | null): KvResult => {
       logEnd?.(result, atNode);
@@ -238,8 +245,13 @@ export class SessionClients {
     const { note, typedLine } = caller;
     const close = (reason: string): Promise<unknown> => client?.close(reason) ?? this.#closeAnywhere(id);
     const open = { isAwaited: !isOpen, close };
-    const ask = (isRepeated: boolean): Promise<Answer> => {
-      if (isRepeated) client?.forgetNode();
+    const ask = (first?: Answer): Promise<Answer> => {
+      if (first !== undefined) client?.forgetNode();
+      if (first?.result?.unknown === true) {
+        logEnd?.(first.result, first.node);
+        logEnd = logBegin();
+        this.#repeatedKey = args[1] ?? null;
+      }
       const work =
         client?.call({ args, node, mode: isOpen ? 'open' : 'awaited', note, typedLine }) ??
         this.#callOnce(id, args, node, caller);
@@ -252,7 +264,7 @@ export class SessionClients {
         ? askBeforeElection(this.#shared.control, { args, isOpen }, ask, election =>
             this.whileOwned(election, open),
           )
-        : ask(false));
+        : ask());
       if (answer.result === undefined)
         throw new ControlError('refused', `node ${answer.node} refused the connection`);
     } catch (error) {
