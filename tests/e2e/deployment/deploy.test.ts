@@ -217,13 +217,13 @@ check('units for systemd are valid where systemd can tell', async () => {
   const written = await deploy('--write-systemd', units);
   assert.is(written.code, 0, written.stderr);
   const names = HOSTS.map(host => `raftkv-${host}.service`);
-  assert.equal(readdirSync(units).sort(), names);
+  assert.equal(readdirSync(units).sort(), ['.raftkv-written', ...names]);
 });
 
 // The previous test writes the units, and needs sshd for that.
 (hasProgram('systemd-analyze') ? check : test.skip)('systemd accepts the units', () => {
   const units = join(space.folder, 'units');
-  const names = readdirSync(units);
+  const names = readdirSync(units).filter(name => name.endsWith('.service'));
   const paths = names.map(name => join(units, name));
   const { status, stderr } = spawnSync('systemd-analyze', ['verify', ...paths], { encoding: 'utf8' });
   assert.is(status, 0, stderr);
