@@ -295,6 +295,8 @@ test('Back returns to the same place in the essay and to the same run, and a rel
     await isSameRun();
   }
   await page.reload();
+  await page.waitForSelector('text=Return to your run');
+  await page.reload();
   await page.click('text=Return to your run');
   await isSameRun();
   await page.close();

@@ -48,6 +48,8 @@ export class Opener {
   readonly #control: RunControl;
   readonly #editor: Editor;
   readonly #visits = new Visits(scrollY => this.#placeNow(scrollY));
+  /** The run from before a reload, and the number of moves that the address has. A second reload keeps that run unless the user has moved. */
+  #offer: { readonly place: Place; readonly moves: number } | null = null;
 
   constructor(control: RunControl) {
     this.#control = control;
@@ -85,6 +87,7 @@ export class Opener {
     const { experiment, atMs } = reloaded;
     const { acts, script } = this.#control.experiment;
     if (experiment.acts.length <= acts.length && experiment.script === script) return;
+    this.#offer = { place: { kind: 'run', experiment, atMs }, moves: acts.length };
     showNotice('The reload has opened the address anew.', {
       name: 'Return to your run',
       run: () => this.#beginPaused(experiment, atMs),
@@ -114,6 +117,7 @@ export class Opener {
   #placeNow(scrollY: number): Place | null {
     if (this.essay.isOpen) return { kind: 'essay', scrollY };
     const { experiment, frame } = this.#control;
+    if (this.#offer?.moves === experiment.acts.length) return this.#offer.place;
     return frame === null ? null : { kind: 'run', experiment, atMs: frame.view.atMs };
   }
 
@@ -127,6 +131,7 @@ export class Opener {
   }
 
   #begin(experiment: Experiment, atMs: number, request: Request = { kind: 'open', experiment, atMs }): void {
+    this.#offer = null;
     this.essay.close();
     const story = experiment.plan !== null && 'story' in experiment.plan ? experiment.plan.story : null;
     const subject = exerciseOf(experiment) === undefined ? (experiment.rule ?? story) : null;
