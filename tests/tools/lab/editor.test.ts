@@ -136,6 +136,30 @@ test('a counter that forwards each delta once fails, and passes no run without a
   assert.match(await verdict(), /^Not tested yet: challenge 4 has a partition/);
 });
 
+test('a broadcast that sends all messages with each request, but never retries, fails', async () => {
+  const start = TASKS.find(({ workload }) => workload === 'broadcast')?.start ?? '';
+  await choose('broadcast');
+  await page.fill(FIELD, start);
+  await page.click('text=Cut the cluster in two');
+  await change(
+    'messages.add(message);',
+    "messages.add(message);\n    for (const other of nodes) if (other !== me) send(other, { type: 'all', list: [...messages] });",
+  );
+  await change(
+    '  read() {',
+    '  all({ list }) {\n    for (const one of list) messages.add(one);\n  },\n  read() {',
+  );
+  assert.match(await verdict(), /not-converged/);
+});
+
+test('ids get as many requests as in their challenge, so ids that wrap around fail', async () => {
+  await choose('unique-ids');
+  await change('id: count', 'id: me + (count % 1000)');
+  assert.match(await verdict(), /given-twice/);
+  await change('(count % 1000)', 'count');
+  assert.match(await verdict(), /^PASS/);
+});
+
 test('a task has a partition if its challenge has one', () => {
   for (const { challenge, hasPartition } of TASKS)
     assert.is(

@@ -69,7 +69,7 @@ export const TASKS: readonly Task[] = [
     goal: 'Reply to each "generate" request with an id that no node ever returns again.',
     challenge: '2',
     hasPartition: true,
-    rate: 50,
+    rate: 1_000,
     start: program(
       'Returns a new id for each request. Do all nodes together return each id only once?',
       'let count = 0;\n',

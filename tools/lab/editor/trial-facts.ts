@@ -6,8 +6,8 @@
 export const NODES = 5;
 /** Duration of the load, in virtual time. */
 export const LOAD_MS = 10_000;
-/** Part of the load in which the chosen links are cut. */
-export const CUT_MS: readonly [from: number, to: number] = [2_000, 8_000];
+/** The chosen links are cut from then until the load ends, as in a challenge. A later request would hide that a node never retries. */
+export const CUT_MS = 2_000;
 
 export interface SentMessage {
   readonly atMs: number;

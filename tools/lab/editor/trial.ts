@@ -128,17 +128,13 @@ export class Trial {
       return this.#stopped(`${idOf(failed)} does not start: ${found}`);
     }
     const { workload, rate, cuts } = this.#options;
-    for (const [one, other] of cuts) {
-      for (const [at, drop] of [
-        [CUT_MS[0], 1],
-        [CUT_MS[1], 0],
-      ] as const) {
-        setTimeout(() => {
-          this.#router.setFaults(one, other, { drop });
-          this.#router.setFaults(other, one, { drop });
-        }, at);
+    const setDrop = (drop: number): void => {
+      for (const [one, other] of cuts) {
+        this.#router.setFaults(one, other, { drop });
+        this.#router.setFaults(other, one, { drop });
       }
-    }
+    };
+    setTimeout(() => setDrop(1), CUT_MS);
     const { ok, faults, undecided, figures, calls } = await runWorkload(
       { ...this.#port(), brokenRules: async () => [] },
       {
@@ -146,7 +142,7 @@ export class Trial {
         rate,
         seed: SEED,
         durationMs: LOAD_MS,
-        ...(cuts.length > 0 && { heal: async () => undefined }),
+        ...(cuts.length > 0 && { heal: async () => setDrop(0) }),
       },
     );
     const [crash] = this.#ended;

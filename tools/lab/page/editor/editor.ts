@@ -82,7 +82,7 @@ export class Editor {
           html(
             'p',
             { class: 'soft' },
-            `Click a link to cut it. Clients send requests for ${seconds(LOAD_MS)} simulated seconds, and the chosen links are cut from second ${seconds(CUT_MS[0])} to ${seconds(CUT_MS[1])}.`,
+            `Click a link to cut it. Clients send requests for ${seconds(LOAD_MS)} simulated seconds, and the chosen links are cut from second ${seconds(CUT_MS)} until the last request.`,
           ),
           this.#details,
           html('p', { class: 'soft' }, 'The downloaded file is an ordinary Maelstrom node: ', this.#bench),
