@@ -14,7 +14,7 @@ const MEASURED_VERSIONS: readonly string[] = ['24', '26'];
 const FLAGS = [
   // The defaults are 400 and 3,000 calls.
   '--invocation-count-for-maglev=120',
-  '--invocation-count-for-turbofan=30000',
+  '--invocation-count-for-turbofan=100000',
   // By default, a function waits for 500 more calls after each new type that it sees. That would cancel the first flag.
   '--minimum-invocations-after-ic-update=30',
 ].join(' ');

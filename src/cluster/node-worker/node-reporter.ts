@@ -19,7 +19,7 @@ import type { NodeReport } from '../control/status/node-report.js';
 import type { NodeFlags } from '../router/node-flags.js';
 import type { ClusterLimit } from './cluster-limit.js';
 import type { NodeDisk } from './node-disk.js';
-import type { NodeGateway } from './node-gateway.js';
+import type { NodeGateway, Sharing } from './node-gateway.js';
 import { heldBytesOf, type NodeLimit } from './node-limit.js';
 import type { NodePlace } from './node-place.js';
 
@@ -33,6 +33,8 @@ const WATCHED_REPORT_MS = 500;
 const TIMER_REPORT_MS = 200;
 /** Report interval while a client watches a cluster that is slowed down. In this case, the reports also trigger turns. */
 const SLOWED_REPORT_MS = 100;
+/** Report interval while the processors limit the writes, and no client watches the status. */
+const CROWDED_REPORT_MS = 250;
 /** Minimum interval between two hashes of the state under load. Each hash covers all writes since the previous one. */
 const HASH_INTERVAL_MS = 500;
 
@@ -47,6 +49,7 @@ interface ReporterParts {
   readonly trouble: (isMemoryFull: boolean) => HealthProblem | undefined;
   readonly pace: Pace;
   readonly timerLag: TimerLag;
+  readonly sharing: Sharing;
   /** Returns null until the node's port is open. */
   readonly gateway: () => NodeGateway | null;
   /** Milliseconds of a clock that never goes back. */
@@ -125,7 +128,13 @@ export class NodeReporter {
     if (nowMs - this.#lookedAtMs < this.#intervalMs) return false;
     this.#lookedAtMs = nowMs;
     if (nowMs - this.#reportedAtMs >= this.#quietMs) return true;
+    if (nowMs - this.#reportedAtMs < CROWDED_REPORT_MS && this.#isCrowded()) return false;
     return this.#currentMark() !== this.#mark || !this.#isHashed();
+  }
+
+  #isCrowded(): boolean {
+    const { place, sharing } = this.#parts;
+    return place.load !== undefined && !this.#flags.isWatched && sharing.isOn();
   }
 
   /**
