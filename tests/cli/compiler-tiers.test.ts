@@ -1,13 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tierFlagsOf } from '../../src/cli/serve/compiler-tiers.js';
+import { needsTiers } from '../../src/cli/serve/compiler-tiers.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 
 test('only a measured version of Node.js gets flags', () =>
   assert.equal(
-    ['20.20.2', '22.1.0', '24.16.0', '26.10.0', '28.0.0', '240.0.0'].map(each => tierFlagsOf(each) !== null),
+    ['20.20.2', '22.1.0', '24.16.0', '26.10.0', '28.0.0', '240.0.0'].map(each => needsTiers(each, 5)),
     [false, false, true, true, false, false],
   ));
+
+test('a host with few nodes keeps the defaults of V8', () => assert.not(needsTiers('24.16.0', 3)));
 
 /** Runs `code`, and returns whether it has changed a flag of V8, and what it has printed to standard error. */
 function run(code: string): readonly string[] {
@@ -21,10 +24,26 @@ function run(code: string): readonly string[] {
 const load = (path: string): string => `(await import('${new URL(`../../src/${path}`, import.meta.url)}'))`;
 
 test('this version of Node.js knows its flags', () =>
-  assert.equal(run(`${load('cli/serve/compiler-tiers.js')}.setCompilerTiers()`), [
-    String(tierFlagsOf(process.versions.node) !== null),
+  assert.equal(run(`${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5)`), [
+    String(needsTiers(process.versions.node, 5)),
     '',
   ]));
+
+if (needsTiers(process.versions.node, 5)) {
+  test('TurboFan takes a hot function over, but only when the run has proved long', () => {
+    const program = `${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5, 0);
+      const hot = n => n * 2 + 1;
+      const call = () => { for (let n = 0; n < 100_000; n++) hot(n); };
+      %NeverOptimizeFunction(call);
+      const isTakenOver = () => { call(); return %ActiveTierIsTurbofan(hot); };
+      console.log(Array.from({ length: 20 }, isTakenOver).includes(true));
+      while (!isTakenOver()) await new Promise(resolve => setTimeout(resolve, 20));
+      console.log(true);`;
+    const words = ['--allow-natives-syntax', '--input-type=module', '-e', program];
+    const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', timeout: HANG_MS });
+    assert.equal([stdout, stderr], ['false\ntrue\n', '']);
+  });
+}
 
 test("the library leaves the flags of its caller's process alone", () =>
   assert.equal(run(`await (await ${load('index.js')}.startCluster({ nodes: 1 })).stop()`), ['false', '']));

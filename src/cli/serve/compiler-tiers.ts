@@ -1,6 +1,7 @@
 /**
  * Tells V8 when to optimize the code of the nodes. With V8's defaults, each node's thread compiles the path of a write too late with Maglev,
- * and soon afterwards again with TurboFan, whose threads then take a third of the processors.
+ * and soon afterwards again with TurboFan, whose threads then take a third of the processors. So TurboFan waits until the run proves long.
+ * A higher threshold for TurboFan is no alternative: many functions would never reach it, and a long run would lose a fifth of its speed.
  *
  * The flags hold for the whole process, so only `serve` sets them. The library must leave its caller's process alone, and the checker and the
  * simulator gain from early optimization.
@@ -11,19 +12,35 @@ import { setFlagsFromString } from 'node:v8';
 
 /** V8 prints an error for a flag that it does not know. */
 const MEASURED_VERSIONS: readonly string[] = ['24', '26'];
-const FLAGS = [
-  // The defaults are 400 and 3,000 calls.
+/** With fewer threads, TurboFan has less to compile, and pays off sooner. */
+const MIN_NODE_THREADS = 5;
+
+const COLD_FLAGS = [
+  // The default is 400 calls.
   '--invocation-count-for-maglev=120',
-  '--invocation-count-for-turbofan=100000',
   // By default, a function waits for 500 more calls after each new type that it sees. That would cancel the first flag.
   '--minimum-invocations-after-ic-update=30',
+  '--no-turbofan',
+  // Maglev's code must keep counting its calls, or TurboFan would never take it over.
+  '--force-emit-interrupt-budget-checks',
 ].join(' ');
+const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
 
-export const tierFlagsOf = (nodeVersion: string): string | null =>
-  MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '') ? FLAGS : null;
+/** Processor time of the process after which a run counts as long. Five nodes need it for about 30,000 writes. */
+const COLD_CPU_MS = 12_000;
+const CHECK_MS = 1_000;
+
+export const needsTiers = (nodeVersion: string, nodeThreads: number): boolean =>
+  nodeThreads >= MIN_NODE_THREADS && MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '');
 
 /** Call this before any thread starts. */
-export function setCompilerTiers(): void {
-  const flags = tierFlagsOf(process.versions.node);
-  if (flags !== null) setFlagsFromString(flags);
+export function setCompilerTiers(nodeThreads: number, coldCpuMs = COLD_CPU_MS): void {
+  if (!needsTiers(process.versions.node, nodeThreads)) return;
+  setFlagsFromString(COLD_FLAGS);
+  const check = setInterval(() => {
+    const { user, system } = process.cpuUsage();
+    if (user + system < coldCpuMs * 1000) return;
+    clearInterval(check);
+    setFlagsFromString(WARM_FLAGS);
+  }, CHECK_MS).unref();
 }
