@@ -26,8 +26,8 @@ const COLD_FLAGS = [
 ].join(' ');
 const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
 
-/** Processor time of the process after which a run counts as long. Five nodes need it for about 30,000 writes. */
-const COLD_CPU_MS = 12_000;
+/** Processor time of the process after which a run counts as long. Five nodes need it for about 100,000 writes. */
+const COLD_CPU_MS = 30_000;
 const CHECK_MS = 1_000;
 
 export const needsTiers = (nodeVersion: string, nodeThreads: number): boolean =>
