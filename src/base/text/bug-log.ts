@@ -12,6 +12,12 @@ import { sourceStack } from './source-stack.js';
 
 export type BugSink = (bug: Bug) => void;
 
+interface NextBug {
+  bug: Bug | null;
+  /** Aborted with the bug as its reason. */
+  readonly controller: AbortController;
+}
+
 /** The status carries these texts, so longer ones are cut. */
 const MAX_MESSAGE = 500;
 const MAX_STACK = 4_000;
@@ -22,8 +28,8 @@ const VERDICT = 'raftkvBug';
 
 let count = 0;
 let last: Bug | null = null;
-/** Aborted by the next bug, which is its reason. */
-let next: AbortController | null = null;
+/** What the watches since the last bug wait for. */
+let next: NextBug | null = null;
 let ignoring = 0;
 let sink: BugSink = onceEach(bug => process.emitWarning(bugTextWithStack(bug), { code: 'RAFTKV_BUG' }));
 
@@ -65,8 +71,10 @@ export function addBug(bug: Bug): void {
   count++;
   last = bug;
   next = null;
+  // The sink may read a watch, and a listener of the signal may end the process.
+  if (waiting !== null) waiting.bug = bug;
   sink(bug);
-  waiting?.abort(bug);
+  waiting?.controller.abort(bug);
 }
 
 /** Returns a handler for `.catch` that ignores an expected error, but records a bug. */
@@ -132,15 +140,17 @@ export class BugWatch {
   /** Aborted at the first bug. */
   readonly signal: AbortSignal;
   readonly #countBefore = count;
+  readonly #first: NextBug;
 
   constructor() {
-    next ??= new AbortController();
-    this.signal = next.signal;
+    next ??= { bug: null, controller: new AbortController() };
+    this.#first = next;
+    this.signal = next.controller.signal;
   }
 
   get bugs(): Bugs | null {
-    if (!this.signal.aborted || last === null) return null;
-    return { count: count - this.#countBefore, first: this.signal.reason as Bug, last };
+    const first = this.#first.bug;
+    return first === null || last === null ? null : { count: count - this.#countBefore, first, last };
   }
 
   /** @throws Error that stands for the first bug */

@@ -132,6 +132,18 @@ test(
   }),
 );
 
+test(
+  'a watch has the bug while the bug is reported, because an uncaught error leaves no later time to read it',
+  planted(() => {
+    const watch = new BugWatch();
+    const seen: unknown[] = [];
+    reportBugsTo(() => seen.push(watch.bugs?.first, watch.signal.aborted));
+    const bug = noteBug(mistake(), 'uncaught');
+    reportBugsTo(() => {});
+    assert.deepEqual([...seen, watch.signal.reason], [bug, false, bug]);
+  }),
+);
+
 test('the place of a failed assertion is its caller, and a repeated bug is reported once', () => {
   const stack =
     'x\n    at assert (src/store/raft/types/assert.ts:13:3)\n    at step (src/store/raft/step.ts:7:1)';

@@ -1,7 +1,7 @@
 /** Plants a bug in each part of the package, and checks that each way in reports it with its source file. */
 import * as assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { copyFileSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import { freePorts } from '../../helpers/free-ports.js';
@@ -129,8 +129,12 @@ const scrape = async (): Promise<string> => (await fetch(`http://127.0.0.1:${POR
 
 const NO_BUG = { file: '', after: null };
 
+/** The first lines of a history precede the test's first look at the cluster. A bug at that time would count as an earlier one. */
 const firstCallIn = (history: string): Promise<unknown> =>
-  eventually('the load', async () => statSync(history, { throwIfNoEntry: false })?.size || undefined);
+  eventually(
+    'the load',
+    async () => (existsSync(history) && readFileSync(history, 'utf8').includes('"phase"')) || undefined,
+  );
 
 interface Way {
   readonly name: string;
