@@ -1,8 +1,12 @@
 import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { needsTiers } from '../../src/cli/serve/compiler-tiers.js';
+import { freePorts } from '../helpers/free-ports.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
+import { startServer, workspace } from '../helpers/serve.js';
 
 test('only a measured version of Node.js gets flags', () =>
   assert.equal(
@@ -13,11 +17,12 @@ test('only a measured version of Node.js gets flags', () =>
 test('a host with few nodes keeps the defaults of V8', () => assert.not(needsTiers('24.16.0', 3)));
 
 /** Runs `code`, and returns whether it has changed a flag of V8, and what it has printed to standard error. */
-function run(code: string): readonly string[] {
+function run(code: string, flags: readonly string[] = [], NODE_OPTIONS = ''): readonly string[] {
   const program = `const { cachedDataVersionTag: tag } = await import('node:v8');
     const before = tag(); ${code}; console.log(tag() !== before)`;
-  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+  const { stdout, stderr } = spawnSync(process.execPath, [...flags, '--input-type=module', '-e', program], {
     encoding: 'utf8',
+    env: { ...process.env, NODE_OPTIONS },
   });
   return [stdout.trim(), stderr];
 }
@@ -30,6 +35,34 @@ test('this version of Node.js knows its flags', () =>
   ]));
 
 if (needsTiers(process.versions.node, 5)) {
+  test("the user's choice of compilers stays", () => {
+    const code = `${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5)`;
+    const runs = [run(code, [], '--jitless'), run(code, ['--no-opt']), run(code, ['--no-maglev'])];
+    for (const [hasChanged] of runs) assert.is(hasChanged, 'false');
+    assert.is(run(code, ['--max-old-space-size=500'])[0], 'true');
+  });
+
+  test('serve sets the flags for five node threads, and not for five nodes in one thread', async () => {
+    const { folder, config, remove } = workspace(5, await freePorts(5));
+    const probe = join(folder, 'probe.cjs');
+    writeFileSync(
+      probe,
+      `const tag = require('node:v8').cachedDataVersionTag, before = tag();
+       if (require('node:worker_threads').isMainThread) process.on('exit', () => console.log('changed:', tag() !== before));`,
+    );
+    const hasChanged = async (...words: readonly string[]): Promise<string | undefined> => {
+      const environment = { NODE_OPTIONS: `--require ${JSON.stringify(probe)}` };
+      const server = await startServer([config, '--memory', ...words], { environment });
+      await server.end('SIGTERM');
+      return /^changed: (\w+)/m.exec(server.output())?.[1];
+    };
+    try {
+      assert.equal([await hasChanged(), await hasChanged('--threads', 'one')], ['true', 'false']);
+    } finally {
+      remove();
+    }
+  });
+
   test('TurboFan takes a hot function over, but only when the run has proved long', () => {
     const program = `${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5, 0);
       const hot = n => n * 2 + 1;

@@ -26,6 +26,8 @@ const COLD_FLAGS = [
 ].join(' ');
 const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
 
+const COMPILER_FLAG = /jitless|lite.mode|maglev|turbofan|no.opt\b|optimizing.compilers/;
+
 /** Processor time of the process after which a run counts as long. Five nodes need it for about 100,000 writes. */
 const COLD_CPU_MS = 30_000;
 const CHECK_MS = 1_000;
@@ -33,9 +35,14 @@ const CHECK_MS = 1_000;
 export const needsTiers = (nodeVersion: string, nodeThreads: number): boolean =>
   nodeThreads >= MIN_NODE_THREADS && MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '');
 
+/** The user's own choice of compilers counts. With `--jitless`, TurboFan would even crash the process. */
+const hasUsualCompilers = (): boolean =>
+  Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')) &&
+  !COMPILER_FLAG.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '));
+
 /** Call this before any thread starts. */
 export function setCompilerTiers(nodeThreads: number, coldCpuMs = COLD_CPU_MS): void {
-  if (!needsTiers(process.versions.node, nodeThreads)) return;
+  if (!needsTiers(process.versions.node, nodeThreads) || !hasUsualCompilers()) return;
   setFlagsFromString(COLD_FLAGS);
   const check = setInterval(() => {
     const { user, system } = process.cpuUsage();
