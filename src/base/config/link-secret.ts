@@ -14,6 +14,11 @@ const IS_COMMENT =
   'expected the link secret, found a comment; leave only the secret in this file. ' +
   'If hosts of 0.14.0 run with this line, it is their secret: change it first with accept: (docs/upgrades.md)';
 
+const LIKE_COMMENT = 'this line looks like a comment, but it is the link secret';
+
+/** Hosts of 0.14.0 have links with such a file, so a host must not ignore this error. */
+export class CommentAsSecret extends ConfigError {}
+
 type LinkConfig = Pick<ClusterConfig, 'linkSecretFile'>;
 
 /** Empty if the secret comes from no file. */
@@ -28,11 +33,16 @@ const fileOf = (config: LinkConfig, environment: NodeJS.ProcessEnv): string =>
  *
  * @throws ConfigError
  */
-export function loadLinkSecret(config: LinkConfig, environment: NodeJS.ProcessEnv): string | null {
+export function loadLinkSecret(
+  config: LinkConfig,
+  environment: NodeJS.ProcessEnv,
+  warn: (text: string) => void = () => undefined,
+): string | null {
   const file = fileOf(config, environment);
   if (file === '') return environment[LINK_SECRET_VARIABLE] || null;
   const [first = '', ...below] = linesOf(file);
-  if (isComment(first.trimEnd(), below)) throw new ConfigError('bad-config', file, 1, IS_COMMENT);
+  if (isComment(first.trimEnd(), below)) throw new CommentAsSecret('bad-config', file, 1, IS_COMMENT);
+  if (first.trimStart().startsWith('#')) warn(`${file}:1: ${LIKE_COMMENT}`);
   return addSecret(first.trimEnd());
 }
 

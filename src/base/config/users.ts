@@ -90,6 +90,7 @@ function checkedPassword(
   if (EMPTY.test(written)) throw new ConfigError('bad-config', file, line, IS_EMPTY);
   if (isComment(written, below)) throw new ConfigError('bad-config', file, line, IS_COMMENT);
   addSecret(password.text);
+  if (written.trimStart().startsWith('#')) warn(`${file}:${line}: ${LIKE_COMMENT}`);
   if (TYPOGRAPHIC_QUOTE.test(password.text)) warn(`${file}:${line}: ${TYPOGRAPHIC}`);
   return password;
 }
@@ -237,6 +238,8 @@ export function readMeantPassword(file: string): string | null {
 const IS_EMPTY = 'expected a password, found an empty one';
 const IS_COMMENT =
   'expected a password, found a comment; delete a comment, or write a password that begins with # in quotes';
+const LIKE_COMMENT =
+  'this line looks like a comment, but the text from # on is a password; write a password that begins with # in quotes';
 const TYPOGRAPHIC = 'the typographic quotes are part of the password';
 /** Matches the output of `sha256sum`, and other ways to name the algorithm than `sha256:`. */
 const PLAIN_DIGEST = /^(sha-?256\s*[:=]?\s*)?[0-9a-f]{64}$/i;

@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
+import { CommentAsSecret, loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
 import { loadConfig } from '../../base/config/load-config.js';
 import { formerClusterOf, heardOfCluster, START_EMPTY } from '../data/empty-directory.js';
 import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.js';
@@ -26,7 +26,7 @@ export function linkSettingsOf(spec: RuntimeSpec, { configFile, secret }: Growth
   };
 }
 
-/** Returns the link settings of this start, or null if the host cannot have links. */
+/** Returns the link settings of this start, or null if the host cannot have links. @throws CommentAsSecret */
 export function linksAtStart(spec: RuntimeSpec): HostsSpec | null {
   const { growth, config } = spec;
   if (growth === undefined) return null;
@@ -39,7 +39,8 @@ export function linksAtStart(spec: RuntimeSpec): HostsSpec | null {
       ...(fromEnvironment === undefined ? {} : { secret: fromEnvironment }),
     };
     return linkSettingsOf(spec, settings);
-  } catch {
+  } catch (error) {
+    if (error instanceof CommentAsSecret) throw error;
     // A single host has never needed these files. `hosts add` reports them.
     return null;
   }

@@ -252,6 +252,19 @@ test('a #word above another password is refused, and works alone or in quotes', 
     assert.ok(new Users(load(text)).logIn('default', '#7fQ!'), text);
 });
 
+test('a lone #word that serves as the password or as the link secret gets a warning', () => {
+  const warnings: string[] = [];
+  const warn = (line: string): unknown => warnings.push(line);
+  loadUsers({ passwordFile: fileOf('quoted', '"#7fQ!"\n'), usersFile: '' }, {}, warn);
+  loadUsers({ passwordFile: fileOf('bare', '#TODO1\n'), usersFile: '' }, {}, warn);
+  loadUsers({ passwordFile: '', usersFile: fileOf('users', 'bob admin #temp\n') }, {}, warn);
+  loadLinkSecret({ linkSecretFile: fileOf('link', '#secret-for-the-links\n') }, {}, warn);
+  assert.equal(
+    warnings.flatMap(line => /(\w+):1: this line looks like a comment/.exec(line)?.[1] ?? []),
+    ['bare', 'users', 'link'],
+  );
+});
+
 test('a comment is refused as the link secret, but deploy can read it from a running server', () => {
   for (const first of ['# the secret of the links', '#TODO', '####', '#links', '  #v2']) {
     const linkSecretFile = fileOf('link', `${first}\r\nreal\n`);

@@ -141,6 +141,16 @@ test(
 );
 
 test(
+  'a single host with a comment as its secret founds no cluster, because it may have had members in 0.14.0',
+  onMemoryNetwork(async ({ folder }) => {
+    const { configFile, linkSecretFile } = writeSettings(folder);
+    writeFileSync(linkSecretFile, `# of the links\n${SECRET}\n`);
+    for (const growth of [{}, { configFile }])
+      await assert.rejects(linksToMembers(specOf(folder, growth, { linkSecretFile })), /found a comment/);
+  }),
+);
+
+test(
   'a single host listens for members if it has its name, a secret or start-empty',
   onMemoryNetwork(async network => {
     const { folder, listened, dialled } = network;
