@@ -23,6 +23,8 @@ const COLD_FLAGS = [
   '--no-turbofan',
   // Maglev's code must keep counting its calls, or TurboFan would never take it over.
   '--force-emit-interrupt-budget-checks',
+  // Node.js 24 would shrink the heaps in a pause after 8 s, which slows the next writes down. This is the default of Node.js 26.
+  '--gc-memory-reducer-start-delay-ms=30000',
 ].join(' ');
 const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
 
