@@ -40,8 +40,8 @@ test('a ratio compares the figures of the same start, and the goal applies to th
     row('warm', 'etcd', [1_000, 1_000, 2_000]),
   ]);
   assert.equal(ratios.table().split('\n').slice(2), [
-    '| throughput of cold writes: raftkv, one process ÷ etcd | 0.90 (0.50–1.10) |  | ≥ 1.10 ✗ |',
-    '| throughput of warm writes: raftkv, one process ÷ etcd | 2.60 (1.00–3.00) |  | ≥ 1.90 ✓ |',
+    '| throughput of cold writes: raftkv, one process ÷ etcd | 0.90 (0.50–1.10) |  | ≥ 1.50 ✗ |',
+    '| throughput of warm writes: raftkv, one process ÷ etcd | 2.60 (1.00–3.00) |  | ≥ 3 ✗ |',
   ]);
 });
 
