@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommentAsSecret, loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
 import { loadConfig } from '../../base/config/load-config.js';
+import { noteBug } from '../../base/text/bug-log.js';
 import { formerClusterOf, heardOfCluster, START_EMPTY } from '../data/empty-directory.js';
 import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.js';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
@@ -41,6 +42,7 @@ export function linksAtStart(spec: RuntimeSpec): HostsSpec | null {
     return linkSettingsOf(spec, settings);
   } catch (error) {
     if (error instanceof CommentAsSecret) throw error;
+    noteBug(error);
     // A single host has never needed these files. `hosts add` reports them.
     return null;
   }

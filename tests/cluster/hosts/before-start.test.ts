@@ -6,14 +6,16 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
+import { BugWatch } from '../../../src/base/text/bug-log.js';
 import { encodeClusterFile } from '../../../src/cluster/data/cluster-file.js';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { RealFiles } from '../../../src/cluster/data/directory-files.js';
 import { confirmNewAddress } from '../../../src/cluster/hosts/new-address.js';
-import { linkSettingsOf, linksToMembers } from '../../../src/cluster/hosts/single-host.js';
+import { linkSettingsOf, linksAtStart, linksToMembers } from '../../../src/cluster/hosts/single-host.js';
 import type { GrowthSpec } from '../../../src/cluster/runtime/hosts-spec.js';
 import type { RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.js';
 import type { HostList } from '../../../src/store/kv/host-list.js';
+import { planted } from '../../helpers/planted.js';
 import { stub } from '../../helpers/stubs.js';
 import { configOf, nodeList, plainList, storedFiles, withoutHost } from './list-fixtures.js';
 import { A, B, C, D, OtherHost, onMemoryNetwork } from './memory-hosts.js';
@@ -147,6 +149,15 @@ test(
     writeFileSync(linkSecretFile, `# of the links\n${SECRET}\n`);
     for (const growth of [{}, { configFile }])
       await assert.rejects(linksToMembers(specOf(folder, growth, { linkSecretFile })), /found a comment/);
+  }),
+);
+
+test(
+  'a single host records a bug in the reading of its link settings',
+  planted(() => {
+    const watch = new BugWatch();
+    linksAtStart(stub<RuntimeSpec>({ growth: { isExpected: false, configFile: null } }));
+    assert.match(watch.bugs?.first.message ?? '', /^TypeError/);
   }),
 );
 
