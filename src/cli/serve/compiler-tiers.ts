@@ -1,7 +1,7 @@
 /**
  * Tells V8 when to optimize the code of the nodes. With V8's defaults, each node's thread compiles the path of a write too late with Maglev,
  * and soon afterwards again with TurboFan, whose threads then take a third of the processors. So TurboFan waits until the run proves long.
- * A higher threshold for TurboFan is no alternative: many functions would never reach it, and a long run would lose a fifth of its speed.
+ * A higher threshold for TurboFan is no alternative: many functions would never reach it, and a long run would lose a tenth of its speed.
  *
  * The flags hold for the whole process, so only `serve` sets them. The library must leave its caller's process alone, and the checker and the
  * simulator gain from early optimization.
@@ -23,7 +23,7 @@ const COLD_FLAGS = [
   '--no-turbofan',
   // Maglev's code must keep counting its calls, or TurboFan would never take it over.
   '--force-emit-interrupt-budget-checks',
-  // Node.js 24 would shrink the heaps in a pause after 8 s, which slows the next writes down. This is the default of Node.js 26.
+  // Node.js 24 would shrink the heaps in a pause after 8 s, which slows the next writes down. Node.js 26 waits 30 s by default.
   '--gc-memory-reducer-start-delay-ms=30000',
 ].join(' ');
 const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
