@@ -110,7 +110,7 @@ export function neverReloaded(failed: FailedRun): Finding | null {
       !isCheckedEachTime(failed.run, request),
   );
   if (last === undefined) return null;
-  const same = refusalsIn(failed.run, last);
+  const same = refusalsIn(failed.run, last).filter(request => !isLoaded(request));
   const times = same.length === 1 ? '' : ` ${same.length} times`;
   const text = `${commandText(last)} got NOSCRIPT${times}, and the program never loaded the script again`;
   return found(failed, 'never-reloaded', text, RELOAD_SCRIPT, same);

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NotedTimer } from '../../../../tools/try/hook-notes.js';
@@ -253,6 +254,28 @@ test('a script that gets NOSCRIPT again fails, unless the program has another wa
     service => judged(service, { faults: ['cause noscript at next evalsha'], how: 'exited' }).verdict,
   );
   assert.equal(verdicts, ['fail never-reloaded', 'pass', 'pass']);
+});
+
+test('a NOSCRIPT after which the program has sent the script does not count', () => {
+  const missing = { outcome: 'refused', told: '(error) NOSCRIPT No matching script' } as const;
+  const script = 'return';
+  const call = `evalsha ${createHash('sha1').update(script).digest('hex')} 1 visits`;
+  // The client loads the script at its first use. After the fault, it makes this many calls, and exits.
+  const loadsOnce =
+    (calls: number): Service =>
+    hasFault => {
+      const recording = new Recording()
+        .opened(0, 1)
+        .call(1, call, missing)
+        .call(10, `eval ${script} 1 visits`);
+      for (let atMs = 100; atMs <= 100 * calls; atMs += 100)
+        recording.call(atMs, call, hasFault ? { ...missing, fault: 7 } : {});
+      return recording;
+    };
+  const verdicts = [loadsOnce(1), loadsOnce(2)].map(
+    service => judged(service, { faults: ['cause noscript at 2nd evalsha'], how: 'exited' }).verdict,
+  );
+  assert.equal(verdicts, ['pass', 'fail never-reloaded']);
 });
 
 test.run();
