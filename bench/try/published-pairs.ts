@@ -74,8 +74,8 @@ const PAIRS: readonly Pair[] = [
     program: 'job-events.cjs',
     fault: /cause outage/,
     causes: ['worker-stopped', 'hang'],
-    // Both releases use ioredis 4, which drops a blocking call in a long outage.
-    others: ['worker-stopped'],
+    // Both releases use ioredis 4, which drops a blocking call in a long outage. Both also repeat a failed BRPOPLPUSH without a pause.
+    others: ['worker-stopped', 'retry-storm'],
   },
   {
     name: 'bullmq-worker',
