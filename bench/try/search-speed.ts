@@ -23,8 +23,8 @@ import { runTry } from './run-try.js';
 import { SCORES } from './scores.js';
 
 const PROGRAMS = fileURLToPath(new URL('../../../bench/try/programs', import.meta.url));
-const TEN_CALLS = join(PROGRAMS, 'ten-calls.mjs');
 const PLAIN_CALLS = join(PROGRAMS, 'plain-calls.mjs');
+const TEN_CALLS = [PLAIN_CALLS, '10'];
 const DEPLOYMENT_FAULTS = FAULT_KINDS.slice(GENERAL_FAULTS.length).join(',');
 /** A search that takes longer has missed its bug. */
 const LONGEST_SEARCH_MS = 30_000;
@@ -62,7 +62,7 @@ async function ownMs(url: string): Promise<number> {
   const startedAt = performance.now();
   for (let run = 0; run < count; run++) {
     await once(
-      spawn(process.execPath, [PLAIN_CALLS], { env: { ...process.env, REDIS_URL: url }, stdio: 'ignore' }),
+      spawn(process.execPath, TEN_CALLS, { env: { ...process.env, REDIS_URL: url }, stdio: 'ignore' }),
       'exit',
     );
   }
@@ -72,13 +72,17 @@ async function ownMs(url: string): Promise<number> {
 async function measureRuns(url: string): Promise<{ addedMs: number; gain: number }> {
   const options = ['--faults', 'refuse', '--runs', String(RUNS)];
   const before = await ownMs(url);
-  const { result } = await runTry([PLAIN_CALLS], options);
+  const { result } = await runTry(TEN_CALLS, options);
   const aloneMs = (before + (await ownMs(url))) / 2;
   // The run without faults counts too.
   const eachMs = result.elapsedMs / (result.runs + 1);
   say(`a run: ${eachMs.toFixed(0)} ms; the program alone: ${aloneMs.toFixed(0)} ms`);
-  const one = await runTry([TEN_CALLS], options);
-  const two = await runTry([TEN_CALLS], [...options, '--jobs', '2']);
+  // The search makes one run for each call site.
+  const manySites = [PLAIN_CALLS, String(RUNS)];
+  const one = await runTry(manySites, options);
+  const two = await runTry(manySites, [...options, '--jobs', '2']);
+  for (const { runs } of [one.result, two.result])
+    if (runs !== RUNS) throw new Error(`the search made ${runs} runs instead of ${RUNS}`);
   say(`${RUNS} runs: ${one.ms.toFixed(0)} ms; with two jobs: ${two.ms.toFixed(0)} ms`);
   return { addedMs: eachMs - aloneMs, gain: one.ms / two.ms };
 }
