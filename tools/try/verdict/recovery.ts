@@ -135,16 +135,17 @@ export function keepsFailing(failed: FailedRun): Finding | null {
   const firstCall = failed.run.events[(finding?.calls[0]?.line ?? 0) - 1];
   const first = failed.lost.find(({ call }) => call === firstCall);
   if (finding === null || first === undefined) return null;
-  const isLater = ({ call }: ProgramOperation): boolean => call.atMs >= (first.call.toldAtMs ?? Infinity);
+  const toldAtMs = first.call.toldAtMs ?? Infinity;
+  // A call of the same millisecond may have left before the error arrived.
   const isSameError = (other: ProgramOperation): boolean =>
-    other !== first &&
+    other.call.atMs > toldAtMs &&
     errorCodeOf(other.call.reply) === errorCodeOf(first.call.reply) &&
     (finding.kind !== 'never-reloaded' || hashOf(other.call) === hashOf(first.call));
   const usualShapes = new Set(failed.usual.flat().map(({ shape }) => shape));
   const isSubstitute = (other: ProgramOperation): boolean =>
     !usualShapes.has(other.shape) && (first.keys.length === 0 || shareKey(other, first));
-  const hasOtherWay = failed.served.filter(isLater).some(isSubstitute);
-  return failed.lost.filter(isLater).some(isSameError) && !hasOtherWay ? finding : null;
+  const hasOtherWay = failed.served.filter(({ call }) => call.atMs >= toldAtMs).some(isSubstitute);
+  return failed.lost.some(isSameError) && !hasOtherWay ? finding : null;
 }
 
 export const takesWork = (request: ProgramOperation): boolean =>

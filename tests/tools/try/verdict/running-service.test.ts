@@ -278,4 +278,23 @@ test('a NOSCRIPT after which the program has sent the script does not count', ()
   assert.equal(verdicts, ['pass', 'fail never-reloaded']);
 });
 
+test('two calls that get NOSCRIPT together count as one', () => {
+  const missing = { outcome: 'refused', told: '(error) NOSCRIPT No matching script', fault: 7 } as const;
+  const twoCalls =
+    (secondAtMs: number): Service =>
+    hasFault => {
+      const recording = new Recording().opened(0, 1);
+      for (const atMs of [100, secondAtMs])
+        recording.call(atMs, 'evalsha abc 1 visits', {
+          ...(hasFault && missing),
+          tookMs: 0,
+        });
+      return recording;
+    };
+  const verdicts = [twoCalls(100), twoCalls(101)].map(
+    service => judged(service, { faults: ['cause noscript at next evalsha'], how: 'exited' }).verdict,
+  );
+  assert.equal(verdicts, ['pass', 'fail never-reloaded']);
+});
+
 test.run();
