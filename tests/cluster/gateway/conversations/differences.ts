@@ -190,6 +190,14 @@ const DIFFERENCES: readonly Difference[] = [
       textOf(here).includes('not allowed from read-only scripts'),
   },
   {
+    whyHarmless: 'Both stores reject a malformed command that no script may call. Each names another reason.',
+    commands: /^(script|function) /,
+    inScript: true,
+    explains: (redis, here) =>
+      /^ERR (Wrong number of args|Unknown Redis command)/.test(textOf(redis)) &&
+      textOf(here).includes('not allowed from script'),
+  },
+  {
     whyHarmless:
       'Only a malformed command meets this. Redis rejects it while queueing, and this store in the reply of EXEC.',
     commands: /^(xgroup|xinfo|script|function|object) /,
