@@ -74,18 +74,25 @@ export const newInSource = (key: string): MigrationStopped =>
  * @throws MigrationStopped
  */
 export async function compareStores(
-  stores: Stores,
+  stores: Stores & { readonly overwrite: boolean },
   { database, keys }: { readonly database: number; readonly keys: readonly string[] },
   equal: EqualKeys,
   copied: () => Fingerprints,
   onPage: (keys: number) => void,
 ): Promise<void> {
+  let fingerprints: Fingerprints | undefined;
+  const isCopy = (record: StoredRecord): boolean => {
+    fingerprints ??= copied();
+    return fingerprints.covers(record, stores.to.lacksExpireTime !== true);
+  };
   for await (const page of pagesOf(stores.from, keys, 'source')) {
     const theirs = await readPage(stores.to, page.keys, 'target');
     for (const key of page.keys) {
       const [read, written] = [page.records.get(key), theirs.records.get(key)];
       const record = commonRecord(stores, read, written);
       if (theirs.unreadable.has(key)) throw changedInTarget(key);
+      // A source may list a key that has expired. The target then keeps its own key of that name, like any key that the source lacks.
+      if (stores.overwrite && read === undefined && written !== undefined && !isCopy(written)) continue;
       if (record === 'differs') throw differenceAt(stores, copied(), key, read, written);
       equal.hasExpiringFields ||= (read?.fieldDeadlines.size ?? 0) > 0;
       if (record !== 'absent') equal.add(database, record);

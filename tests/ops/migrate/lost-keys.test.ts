@@ -115,6 +115,21 @@ const FLUSH_AFTER_LISTING: Step = async migration => {
   assert.is(await migration.copies(), 1000);
 };
 
+/** etcd lists a hash whose fields have all expired, until a gateway deletes it. The target has a key of that name from another program. */
+const LISTS_EXPIRED_KEY: Step = async migration => {
+  await target(['SET', 'expired', 'of another program'])(migration);
+  const read: StoreEnd['read'] = async commands => {
+    const replies = await migration.source.read(commands);
+    if (commands[0]?.[0] !== 'SCAN') return replies;
+    const [cursor, keys] = replies[0] as readonly [string, readonly string[]];
+    return [[cursor, [...keys, 'expired']]];
+  };
+  assert.match(await migration.run(PLAIN, { read }), '--overwrite');
+  assert.is(await migration.run(OVERWRITE, { read }), 'done');
+  assert.equal(await migration.target.read([['GET', 'expired']]), ['of another program']);
+  assert.is(await migration.copies(), 1000);
+};
+
 /** A run that keeps `count` lost keys and its checkpoint, and copies everything else. */
 const keeps =
   (overwrite: boolean, count: number): Step =>
@@ -177,6 +192,8 @@ const SITUATIONS: Readonly<Record<string, readonly Step[]>> = {
     keeps(PLAIN, 10),
   ],
   'the source is flushed during a rerun': [copies(PLAIN), FLUSH_AFTER_LISTING, keeps(OVERWRITE, 1001)],
+  'the source lists an expired key': [LISTS_EXPIRED_KEY],
+  'the source lists an expired key in a rerun': [copies(PLAIN), LISTS_EXPIRED_KEY],
   'the user keeps the keys': [
     copies(PLAIN),
     FLUSH,
