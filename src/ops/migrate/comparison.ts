@@ -10,7 +10,7 @@ import { endingFields, withoutEndingFields } from './field-deadlines.js';
 import type { Fingerprints } from './fingerprints.js';
 import { MigrationStopped } from './migration-stopped.js';
 import { isFarDeadline, type StoredRecord, shown } from './moving-key.js';
-import { pagesOf, readPage } from './pages.js';
+import { listKeys, pagesOf, readPage } from './pages.js';
 import type { StoreEnd } from './store-end.js';
 import { canonicalOf, isSameRecord } from './stored-record.js';
 
@@ -71,6 +71,7 @@ export const newInSource = (key: string): MigrationStopped =>
  * Reads the selected database of both stores, and compares each key.
  * @param copied returns the fingerprints of what the migration has written
  * @param onPage receives the number of keys of each page
+ * @returns the keys that only the target has. The source lists them, but they have expired there
  * @throws MigrationStopped
  */
 export async function compareStores(
@@ -79,26 +80,30 @@ export async function compareStores(
   equal: EqualKeys,
   copied: () => Fingerprints,
   onPage: (keys: number) => void,
-): Promise<void> {
-  let fingerprints: Fingerprints | undefined;
-  const isCopy = (record: StoredRecord): boolean => {
-    fingerprints ??= copied();
-    return fingerprints.covers(record, stores.to.lacksExpireTime !== true);
-  };
+): Promise<readonly string[]> {
+  const onlyInTarget: string[] = [];
   for await (const page of pagesOf(stores.from, keys, 'source')) {
     const theirs = await readPage(stores.to, page.keys, 'target');
     for (const key of page.keys) {
       const [read, written] = [page.records.get(key), theirs.records.get(key)];
       const record = commonRecord(stores, read, written);
       if (theirs.unreadable.has(key)) throw changedInTarget(key);
-      // A source may list a key that has expired. The target then keeps its own key of that name, like any key that the source lacks.
-      if (stores.overwrite && read === undefined && written !== undefined && !isCopy(written)) continue;
+      if (record === 'differs' && read === undefined && stores.overwrite) {
+        onlyInTarget.push(key);
+        continue;
+      }
       if (record === 'differs') throw differenceAt(stores, copied(), key, read, written);
       equal.hasExpiringFields ||= (read?.fieldDeadlines.size ?? 0) > 0;
       if (record !== 'absent') equal.add(database, record);
     }
     onPage(page.keys.length);
   }
+  if (onlyInTarget.length === 0) return [];
+  // A rerun judges a key that has left the source's list. etcd may list an expired hash for ever, so no rerun would get past that key.
+  const listed = new Set(await listKeys(stores.from));
+  const gone = onlyInTarget.find(key => !listed.has(key));
+  if (gone !== undefined) throw differenceAt(stores, copied(), gone, undefined, undefined);
+  return onlyInTarget;
 }
 
 /** Returns what both stores have of a key. A key or field that is about to expire, by the clock of the source, counts as absent. */

@@ -75,7 +75,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   for (const [database, keys] of source)
     plans.push(await inDatabase([from, to], database, () => planOf(options, earlier, database, keys)));
   const kept = await followLoss(options, earlier, plans);
-  const { resumedAfter, equal } = await copyAll(
+  const { resumedAfter, equal, onlyInTarget } = await copyAll(
     options,
     kept.changed.length === 0 ? plans : plans.map(withoutChanged),
   );
@@ -85,7 +85,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   const libraries = await copyLibraries(options, earlier?.databases.get(0));
   mustKeepNothing(options, kept);
   checkpoint.remove();
-  const foreign = plans.flatMap(plan => plan.foreign);
+  const foreign = [...plans.flatMap(plan => plan.foreign), ...onlyInTarget];
   if (foreign.length > 0)
     warnings.push(
       `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(foreign[0] ?? '')}`,
@@ -172,7 +172,11 @@ function withoutChanged(plan: Plan): Plan {
 async function copyAll(
   options: MigrationOptions,
   plans: readonly Plan[],
-): Promise<{ readonly resumedAfter: number; readonly equal: EqualKeys }> {
+): Promise<{
+  readonly resumedAfter: number;
+  readonly equal: EqualKeys;
+  readonly onlyInTarget: readonly string[];
+}> {
   const { from, to, checkpoint, progress } = options;
   const total = countOf(new Map(plans.map(({ database, keys }) => [database, keys])));
   let done = 0;
@@ -185,11 +189,14 @@ async function copyAll(
   for (const plan of plans)
     resumedAfter += await inDatabase([from, to], plan.database, () => copy(options, plan, onPage));
   const equal = new EqualKeys();
+  const onlyInTarget: (readonly string[])[] = [];
   for (const plan of plans) {
     const copied = () => checkpoint.written(plan.database);
-    await inDatabase([from, to], plan.database, () => compareStores(options, plan, equal, copied, onPage));
+    onlyInTarget.push(
+      await inDatabase([from, to], plan.database, () => compareStores(options, plan, equal, copied, onPage)),
+    );
   }
-  return { resumedAfter, equal };
+  return { resumedAfter, equal, onlyInTarget: onlyInTarget.flat() };
 }
 
 /** Writes each key that the target lacks or has with another value. Returns the number of keys that an earlier run has finished. */

@@ -36,6 +36,8 @@ class Migration {
   deletesLost: number | undefined;
   /** Number of deletions that the runs have reported. */
   reported = 0;
+  /** Those of the last run that has succeeded. */
+  warnings: readonly string[] = [];
 
   /** Returns `done`, or the message of the failure. */
   run(overwrite: boolean, from: Partial<StoreEnd> = {}, to: Partial<StoreEnd> = {}): Promise<string> {
@@ -49,7 +51,10 @@ class Migration {
       onDelete: what => {
         this.reported += Number.parseInt(what, 10);
       },
-    }).then(() => 'done', messageOf);
+    }).then(({ warnings }) => {
+      this.warnings = warnings;
+      return 'done';
+    }, messageOf);
   }
 
   /** Returns the number of keys in the target that began as copies. */
@@ -126,6 +131,7 @@ const LISTS_EXPIRED_KEY: Step = async migration => {
   };
   assert.match(await migration.run(PLAIN, { read }), '--overwrite');
   assert.is(await migration.run(OVERWRITE, { read }), 'done');
+  assert.match(migration.warnings.join(), 'keeps 1 key that the source does not have, such as "expired"');
   assert.equal(await migration.target.read([['GET', 'expired']]), ['of another program']);
   assert.is(await migration.copies(), 1000);
 };
@@ -192,6 +198,10 @@ const SITUATIONS: Readonly<Record<string, readonly Step[]>> = {
     keeps(PLAIN, 10),
   ],
   'the source is flushed during a rerun': [copies(PLAIN), FLUSH_AFTER_LISTING, keeps(OVERWRITE, 1001)],
+  'the source is flushed before it replaces older values': [
+    target(...set(names(0, 1000), 'older')),
+    FLUSH_AFTER_LISTING,
+  ],
   'the source lists an expired key': [LISTS_EXPIRED_KEY],
   'the source lists an expired key in a rerun': [copies(PLAIN), LISTS_EXPIRED_KEY],
   'the user keeps the keys': [
