@@ -103,6 +103,10 @@ export async function compareStores(
   const listed = new Set(await listKeys(stores.from));
   const gone = onlyInTarget.find(key => !listed.has(key));
   if (gone !== undefined) throw differenceAt(stores, copied(), gone, undefined, undefined);
+  for await (const { records } of pagesOf(stores.from, onlyInTarget, 'source')) {
+    const [returned] = records.keys();
+    if (returned !== undefined) throw newInSource(returned);
+  }
   return onlyInTarget;
 }
 

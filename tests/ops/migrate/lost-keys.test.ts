@@ -136,6 +136,18 @@ const LISTS_EXPIRED_KEY: Step = async migration => {
   assert.is(await migration.copies(), 1000);
 };
 
+/** A program drains a queue after the first listing, and fills it again before the second one. */
+const REFILLS_KEY: Step = async migration => {
+  let listings = 0;
+  const read: StoreEnd['read'] = async commands => {
+    const isListing = commands[0]?.[0] === 'SCAN' && commands[0][1] === '0';
+    if (isListing && ++listings === 2) await source(['SET', 'k000', 'newer'])(migration);
+    if (listings === 1 && commands.some(([name]) => name === 'TYPE')) await loses(0, 1)(migration);
+    return migration.source.read(commands);
+  };
+  assert.match(await migration.run(OVERWRITE, { read }), 'another program writes to the source');
+};
+
 /** A run that keeps `count` lost keys and its checkpoint, and copies everything else. */
 const keeps =
   (overwrite: boolean, count: number): Step =>
@@ -202,6 +214,7 @@ const SITUATIONS: Readonly<Record<string, readonly Step[]>> = {
     target(...set(names(0, 1000), 'older')),
     FLUSH_AFTER_LISTING,
   ],
+  'a key leaves the source and comes back': [copies(PLAIN), REFILLS_KEY, ends(OVERWRITE, 1000)],
   'the source lists an expired key': [LISTS_EXPIRED_KEY],
   'the source lists an expired key in a rerun': [copies(PLAIN), LISTS_EXPIRED_KEY],
   'the user keeps the keys': [
