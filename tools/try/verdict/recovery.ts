@@ -141,10 +141,15 @@ export function keepsFailing(failed: FailedRun): Finding | null {
     other.call.atMs > toldAtMs &&
     errorCodeOf(other.call.reply) === errorCodeOf(first.call.reply) &&
     (finding.kind !== 'never-reloaded' || hashOf(other.call) === hashOf(first.call));
-  const usualShapes = new Set(failed.usual.flat().map(({ shape }) => shape));
+  // The runs differ in length, so compare the number of calls for each call like the failed one.
+  const rateIn = (requests: readonly ProgramOperation[], other: ProgramOperation): number =>
+    alikeIn(requests, other).length / Math.max(1, alikeIn(requests, first).length);
   const isSubstitute = (other: ProgramOperation): boolean =>
-    !usualShapes.has(other.shape) && (first.keys.length === 0 || shareKey(other, first));
-  const hasOtherWay = failed.served.filter(({ call }) => call.atMs >= toldAtMs).some(isSubstitute);
+    failed.usual.every(usual => rateIn(failed.requests, other) > rateIn(usual, other));
+  const later = failed.served.filter(
+    other => other.call.atMs >= toldAtMs && (first.keys.length === 0 || shareKey(other, first)),
+  );
+  const hasOtherWay = [...new Map(later.map(each => [each.shape, each])).values()].some(isSubstitute);
   return failed.lost.some(isSameError) && !hasOtherWay ? finding : null;
 }
 

@@ -297,4 +297,16 @@ test('two calls that get NOSCRIPT together count as one', () => {
   assert.equal(verdicts, ['pass', 'fail never-reloaded']);
 });
 
+test('the other way may be a command that the program also sends without faults', () => {
+  const withRead =
+    (service: Service): Service =>
+    (hasFault, forMs) =>
+      service(hasFault, forMs).call(500, 'get visits');
+  const verdicts = [limiter(3, 'get visits'), limiter(3)].map(
+    service =>
+      judged(withRead(service), { faults: ['cause noscript at next evalsha'], how: 'exited' }).verdict,
+  );
+  assert.equal(verdicts, ['pass', 'fail never-reloaded']);
+});
+
 test.run();
