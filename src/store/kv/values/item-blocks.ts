@@ -4,10 +4,11 @@
  * @module
  */
 import { shrinkable } from '../../thresholds.js';
-import { hashText, mix, RADIX, RADIX_INVERSE } from './content-hash.js';
+import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
+import { hashText, mix, RADIX } from './content-hash.js';
 import type { ListEnd } from './list-edit.js';
 
-/** Number of items in every block except the first and the last, which may have fewer. */
+/** Maximum number of items in a block. */
 export let BLOCK_SIZE = 128;
 
 shrinkable(size => {
@@ -23,6 +24,8 @@ export interface Digest {
 
 export interface Block {
   readonly items: string[];
+  /** The position of the first item, plus an offset that all blocks of a deque have in common. */
+  start: number;
   /** Identifies the deque that may change the items in place. Any other deque copies them before a change. */
   readonly owner: object;
   /** Null until a splice moves the block, and after a change of its items. */
@@ -80,119 +83,81 @@ const joined = (head: Digest, tail: Digest): Digest => ({
   hash: (head.hash + Math.imul(tail.hash, power(RADIX, head.size))) | 0,
 });
 
-/** Returns the digests of both parts of `whole`. Only the shorter part is hashed. */
-function split(whole: Digest, head: readonly string[], tail: readonly string[]): readonly [Digest, Digest] {
-  const isHeadShorter = head.length < tail.length;
-  const short = digestOf(isHeadShorter ? head : tail);
-  const [size, bytes] = [whole.size - short.size, whole.bytes - short.bytes];
-  return isHeadShorter
-    ? [short, { size, bytes, hash: Math.imul(whole.hash - short.hash, power(RADIX_INVERSE, short.size)) }]
-    : [{ size, bytes, hash: (whole.hash - Math.imul(short.hash, power(RADIX, size))) | 0 }, short];
-}
+/** Whether a loop over blocks pauses after the one at `index`. */
+const endsStep = (index: number): boolean => ((index + 1) * BLOCK_SIZE) % SEEN_IN_A_STEP < BLOCK_SIZE;
 
-/** Packs runs of items into new blocks. */
-export class BlockBuilder {
-  readonly #blocks: Block[] = [];
-  readonly #owner: object;
-  #size: number;
-  #items: string[] = [];
-  #digest: Digest | null = NOTHING;
-
-  /** @param firstSize size of the first block; 0: a full one */
-  constructor(owner: object, firstSize: number) {
-    this.#owner = owner;
-    this.#size = firstSize || BLOCK_SIZE;
-  }
-
-  /** @param digest null if it is not known */
-  add(items: string[], digest: Digest | null): void {
-    let [rest, restDigest] = [items, digest];
-    while (this.#items.length + rest.length >= this.#size) {
-      const room = this.#size - this.#items.length;
-      const [head, tail] = [rest.slice(0, room), rest.slice(room)];
-      const [headDigest, tailDigest] = restDigest === null ? [null, null] : split(restDigest, head, tail);
-      this.#append(head, headDigest);
-      this.#endBlock();
-      [rest, restDigest] = [tail, tailDigest];
-    }
-    if (rest.length > 0) this.#append(rest === items ? rest.slice() : rest, restDigest);
-  }
-
-  finish(): readonly Block[] {
-    if (this.#items.length > 0) this.#endBlock();
-    return this.#blocks;
-  }
-
-  #append(items: string[], digest: Digest | null): void {
-    this.#items = this.#items.length === 0 ? items : this.#items.concat(items);
-    this.#digest = this.#digest && digest && joined(this.#digest, digest);
-  }
-
-  #endBlock(): void {
-    this.#blocks.push({ items: this.#items, owner: this.#owner, digest: this.#digest });
-    this.#size = BLOCK_SIZE;
-    this.#items = [];
-    this.#digest = NOTHING;
-  }
-}
-
-/** Passes old blocks to a builder, and applies the splices on the way. A block without a splice costs only a copy of its array. */
-export class Splicer implements Spliced {
-  before = NOTHING;
-  after = NOTHING;
-  readonly #splices: readonly Splice[];
-  readonly #part: MovedPart;
-  readonly #builder: BlockBuilder;
-  /** Position of the next block's first item. */
-  #position: number;
-  #done = 0;
-
-  constructor(splices: readonly Splice[], part: MovedPart, position: number, builder: BlockBuilder) {
-    this.#splices = splices;
-    this.#part = part;
-    this.#position = position;
-    this.#builder = builder;
-  }
-
-  pass(block: Block): void {
+/** Returns the digest of `size` items of consecutive blocks, after the first `skipped` ones. Each whole block keeps its digest. */
+export function* digestIn(blocks: readonly Block[], skipped: number, size: number): Pausing<Digest> {
+  let digest = NOTHING;
+  let from = skipped;
+  for (const [index, block] of blocks.entries()) {
     const { items } = block;
-    const start = this.#position;
-    const [from, to] = [Math.max(0, this.#part.from - start), this.#part.to - start];
-    this.#position += items.length;
-    const hasSplice = (this.#splices[this.#done]?.position ?? Number.POSITIVE_INFINITY) < this.#position;
-    if (!hasSplice && from === 0 && to >= items.length) {
+    const to = from + size;
+    if (from <= 0 && to >= items.length) {
       block.digest ??= digestOf(items);
-      this.#move(block.digest, items, block.digest);
-      return;
+      digest = joined(digest, block.digest);
+    } else digest = joined(digest, digestOf(items.slice(Math.max(0, from), Math.max(0, to))));
+    from -= items.length;
+    if (endsStep(index)) yield;
+  }
+  return digest;
+}
+
+/** Collects consecutive blocks. Splits those that are too large, and merges small neighbours. */
+export class BlockBuilder {
+  readonly blocks: Block[] = [];
+  readonly #owner: object;
+  #next: number;
+
+  constructor(owner: object, start: number) {
+    this.#owner = owner;
+    this.#next = start;
+  }
+
+  /**
+   * Adds `old` with the splices applied, in steps. A block without a splice keeps its array.
+   *
+   * @param position that of the first item of `old`
+   */
+  *addSpliced(old: readonly Block[], position: number, splices: readonly Splice[]): Pausing<void> {
+    let [start, done] = [position, 0];
+    for (const [index, block] of old.entries()) {
+      const end = start + block.items.length;
+      const items: string[] = [];
+      let passed = 0;
+      const doneBefore = done;
+      for (let next = splices[done]; next !== undefined && next.position < end; next = splices[++done]) {
+        items.push(...block.items.slice(passed, next.position - start));
+        passed = next.position - start;
+        if (next.item === null) passed++;
+        else items.push(next.item);
+      }
+      if (done === doneBefore) this.#add(block.items, block.owner, block.digest);
+      else this.#addChanged(items.concat(block.items.slice(passed)));
+      start = end;
+      if (endsStep(index)) yield;
     }
-    const moved = items.slice(from, to);
-    const kept = moved.flatMap((item, at) => this.#spliced(start + from + at, [item]));
-    this.#builder.add(items.slice(0, from), null);
-    this.#move(digestOf(moved), kept, digestOf(kept));
-    if (to < items.length) this.finish();
-    this.#builder.add(items.slice(to), null);
+    // The other splices insert after the last item.
+    this.#addChanged(splices.slice(done).flatMap(({ item }) => item ?? []));
   }
 
-  /** Inserts the items that follow the last moved one. */
-  finish(): void {
-    const inserted = this.#spliced(this.#part.to, []);
-    this.#move(NOTHING, inserted, digestOf(inserted));
+  /** Splits evenly, so that further insertions at the same place find room. */
+  #addChanged(items: readonly string[]): void {
+    const size = Math.ceil(items.length / Math.ceil(items.length / BLOCK_SIZE));
+    for (let at = 0; at < items.length; at += size) this.#add(items.slice(at, at + size), this.#owner, null);
   }
 
-  #move(before: Digest, items: string[], after: Digest): void {
-    this.before = joined(this.before, before);
-    this.after = joined(this.after, after);
-    this.#builder.add(items, after);
-  }
-
-  /** Returns what the splices make of the item at `position`. */
-  #spliced(position: number, present: readonly string[]): string[] {
-    const inserted: string[] = [];
-    while (this.#splices[this.#done]?.position === position) {
-      const item = this.#splices[this.#done++]?.item ?? null;
-      if (item === null) return inserted;
-      inserted.push(item);
-    }
-    return inserted.concat(present);
+  #add(items: string[], owner: object, digest: Digest | null): void {
+    const last = this.blocks.at(-1);
+    if (last !== undefined && last.items.length + items.length <= BLOCK_SIZE) {
+      this.blocks.pop();
+      this.blocks.push({
+        items: last.items.concat(items),
+        start: last.start,
+        owner: this.#owner,
+        digest: null,
+      });
+    } else this.blocks.push({ items, start: this.#next, owner, digest });
+    this.#next += items.length;
   }
 }

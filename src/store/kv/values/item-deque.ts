@@ -4,15 +4,16 @@
  *
  * @module
  */
-import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
+import { violated } from '../assert.js';
+import type { Pausing } from '../pausing.js';
 import {
   BLOCK_SIZE,
   type Block,
   BlockBuilder,
+  digestIn,
   type MovedPart,
   type Splice,
   type Spliced,
-  Splicer,
 } from './item-blocks.js';
 import type { ListEnd } from './list-edit.js';
 
@@ -25,6 +26,8 @@ export class ItemDeque {
   #blocks: (Block | undefined)[] = [];
   #start = 0;
   #length = 0;
+  /** The block that `#find` returned last. A scan finds most items there. */
+  #found = 0;
 
   get length(): number {
     return this.#length;
@@ -32,44 +35,49 @@ export class ItemDeque {
 
   /** Returns undefined outside the sequence. */
   at(position: number): string | undefined {
-    const first = this.#blocks[this.#start]?.items;
-    if (first === undefined || position < first.length) return first?.[position];
-    const rest = position - first.length;
-    return this.#blocks[this.#start + 1 + Math.floor(rest / BLOCK_SIZE)]?.items[rest % BLOCK_SIZE];
+    if (position < 0 || position >= this.#length) return undefined;
+    const place = this.#offset + position;
+    const { items, start } = this.#block(this.#find(place));
+    return items[place - start];
   }
 
   /** Replaces the item at `position`, which must exist. */
   replaceAt(position: number, item: string): void {
-    const first = this.#blocks[this.#start]?.items.length ?? 0;
-    const rest = position - first;
-    if (rest < 0) this.#own(this.#start)[position] = item;
-    else this.#own(this.#start + 1 + Math.floor(rest / BLOCK_SIZE))[rest % BLOCK_SIZE] = item;
+    const place = this.#offset + position;
+    const { items, start } = this.#own(this.#find(place));
+    items[place - start] = item;
   }
 
   pushHead(item: string): void {
     this.#length++;
     const first = this.#blocks[this.#start];
     if (first === undefined || first.items.length === BLOCK_SIZE) {
+      const start = this.#offset - 1;
       if (this.#start === 0) this.#moveBlocksTo(1 + (this.#blocks.length >> 2));
-      this.#blocks[--this.#start] = { items: [item], owner: this.#owner, digest: null };
-    } else this.#own(this.#start).unshift(item);
+      this.#blocks[--this.#start] = { items: [item], start, owner: this.#owner, digest: null };
+    } else {
+      const block = this.#own(this.#start);
+      block.items.unshift(item);
+      block.start--;
+    }
   }
 
   pushTail(item: string): void {
-    this.#length++;
+    const start = this.#offset + this.#length++;
     const last = this.#blocks.at(-1);
     if (last === undefined || last.items.length === BLOCK_SIZE) {
-      this.#blocks.push({ items: [item], owner: this.#owner, digest: null });
-    } else this.#own(this.#blocks.length - 1).push(item);
+      this.#blocks.push({ items: [item], start, owner: this.#owner, digest: null });
+    } else this.#own(this.#blocks.length - 1).items.push(item);
   }
 
   /** Returns undefined if the sequence is empty. */
   popHead(): string | undefined {
     if (this.#length === 0) return undefined;
     this.#length--;
-    const items = this.#own(this.#start);
-    const item = items.shift();
-    if (items.length === 0) {
+    const block = this.#own(this.#start);
+    const item = block.items.shift();
+    block.start++;
+    if (block.items.length === 0) {
       this.#blocks[this.#start++] = undefined;
       this.#dropFreePlaces();
     }
@@ -80,7 +88,7 @@ export class ItemDeque {
   popTail(): string | undefined {
     if (this.#length === 0) return undefined;
     this.#length--;
-    const items = this.#own(this.#blocks.length - 1);
+    const { items } = this.#own(this.#blocks.length - 1);
     const item = items.pop();
     if (items.length === 0) {
       this.#blocks.pop();
@@ -90,31 +98,23 @@ export class ItemDeque {
   }
 
   /**
-   * Rebuilds the blocks of `part`, in steps. The sequence changes after the last step.
+   * Changes the blocks that have a splice, and renumbers the others of `part`, in steps. The sequence changes after the last step.
    *
    * @param splices in ascending order of their positions
    */
   *splice(splices: readonly Splice[], { end, from, to }: MovedPart): Pausing<Spliced> {
-    const firstSize = this.#blocks[this.#start]?.items.length ?? 0;
-    const blockOf = (position: number): number =>
-      Math.ceil((Math.min(position + 1, this.#length) - firstSize) / BLOCK_SIZE);
-    const startOf = (block: number): number =>
-      block === 0 ? 0 : Math.min(this.#length, firstSize + (block - 1) * BLOCK_SIZE);
-    const [first, afterLast] = [Math.max(0, blockOf(from)), Math.max(0, blockOf(to)) + 1];
-    const old = this.#blocks.slice(this.#start + first, this.#start + afterLast);
+    const offset = this.#offset;
+    const blocks = this.#blocks.slice(this.#find(offset + from), this.#find(offset + to) + 1);
+    const old = blocks.filter(block => block !== undefined);
+    const position = (old[0]?.start ?? offset) - offset;
     const growth = splices.reduce((sum, { item }) => sum + (item === null ? -1 : 1), 0);
-    const count = startOf(afterLast) - startOf(first) + growth;
-    // Only the block at the moving end may be incomplete.
-    const rebuilt = new BlockBuilder(this.#owner, end === 'head' ? count % BLOCK_SIZE : 0);
-    const splicer = new Splicer(splices, { end, from, to }, startOf(first), rebuilt);
-    for (const [at, block] of old.entries()) {
-      if (block !== undefined) splicer.pass(block);
-      if (((at + 1) * BLOCK_SIZE) % SEEN_IN_A_STEP < BLOCK_SIZE) yield;
-    }
-    splicer.finish();
-    this.#replaceBlocks(end, old.length, rebuilt.finish());
+    const before = yield* digestIn(old, from - position, to - from);
+    const rebuilt = new BlockBuilder(this.#owner, offset + position - (end === 'head' ? growth : 0));
+    yield* rebuilt.addSpliced(old, position, splices);
+    const after = yield* digestIn(rebuilt.blocks, from - position, to - from + growth);
+    this.#replaceBlocks(end, old.length, rebuilt.blocks);
     this.#length += growth;
-    return splicer;
+    return { before, after };
   }
 
   /** Returns the items as they are at the time of the call, even if the sequence changes during the iteration. */
@@ -130,6 +130,31 @@ export class ItemDeque {
     copy.#blocks = this.#blocks.slice(this.#start);
     copy.#length = this.#length;
     return copy;
+  }
+
+  /** What `Block.start` adds to a position. */
+  get #offset(): number {
+    return this.#blocks[this.#start]?.start ?? 0;
+  }
+
+  /** Returns the index of the last block that starts at or before `place`, which is a position plus the offset. */
+  #find(place: number): number {
+    const found = this.#blocks[this.#found];
+    if (found !== undefined && place >= found.start && place < found.start + found.items.length)
+      return this.#found;
+    let low = this.#start;
+    let high = this.#blocks.length - 1;
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1;
+      if (this.#block(middle).start <= place) low = middle;
+      else high = middle - 1;
+    }
+    this.#found = low;
+    return low;
+  }
+
+  #block(at: number): Block {
+    return this.#blocks[at] ?? violated('a block exists');
   }
 
   /** Replaces the `count` blocks at one end. */
@@ -158,17 +183,16 @@ export class ItemDeque {
     this.#start = start;
   }
 
-  /** Returns the items of a block for a change. Copies them first if another deque shares them. */
-  #own(at: number): string[] {
-    const block = this.#blocks[at];
-    if (block === undefined) throw new RangeError(`no block ${at}`);
+  /** Returns a block for a change. Copies it first if another deque shares it. */
+  #own(at: number): Block {
+    const block = this.#block(at);
     if (block.owner === this.#owner) {
       block.digest = null;
-      return block.items;
+      return block;
     }
-    const items = block.items.slice();
-    this.#blocks[at] = { items, owner: this.#owner, digest: null };
-    return items;
+    const copy = { items: block.items.slice(), start: block.start, owner: this.#owner, digest: null };
+    this.#blocks[at] = copy;
+    return copy;
   }
 }
 

@@ -15,7 +15,7 @@ import type { ListEdit, ListEdits, ListEnd } from './list-edit.js';
 /** A move takes a step for each item, and one for this many bytes. */
 const MOVED_BYTES_A_STEP = 256;
 
-/** Pushes, pops and access by position take constant time. */
+/** Pushes and pops take constant time, and access by position is a binary search over blocks. */
 export class ListValue implements Collection {
   readonly type = 'list';
   #items = new ItemDeque();

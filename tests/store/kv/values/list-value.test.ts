@@ -71,4 +71,18 @@ test('a list equals the array with the same changes, its copy stays, and an undo
     { numRuns: 150 },
   ));
 
+test('a list stays right while many edits at one place fill and empty its blocks', () => {
+  for (const place of [0, 0.3, 0.5, 0.7, 1]) {
+    const items = Array.from({ length: 300 }, (_, at) => `item ${at}`);
+    const list = listOf(items);
+    for (let step = 0; items.length > 0; step++) {
+      const kind = step < 400 ? 'insert' : 'remove';
+      apply([kind, [Math.floor(place * (items.length - 1))]], list, items);
+      if (step % 7 === 0) assert.equal(list.popHead(), items.shift());
+      if (step % 20 === 0) assert.deepEqual(factsOf(list), factsOf(listOf(items)));
+    }
+    assert.deepEqual(factsOf(list), [[], 0, 0]);
+  }
+});
+
 test.run();
