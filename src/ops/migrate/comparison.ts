@@ -82,16 +82,21 @@ export async function compareStores(
   onPage: (keys: number) => void,
 ): Promise<readonly string[]> {
   const onlyInTarget: string[] = [];
+  let fingerprints: Fingerprints | undefined;
+  const staleCopies: string[] = [];
   for await (const page of pagesOf(stores.from, keys, 'source')) {
     const theirs = await readPage(stores.to, page.keys, 'target');
     for (const key of page.keys) {
       const [read, written] = [page.records.get(key), theirs.records.get(key)];
       const record = commonRecord(stores, read, written);
-      if (theirs.unreadable.has(key)) throw changedInTarget(key);
-      if (record === 'differs' && read === undefined && stores.overwrite) {
+      if (read === undefined && stores.overwrite && (record === 'differs' || theirs.unreadable.has(key))) {
         onlyInTarget.push(key);
+        fingerprints ??= copied();
+        if (written !== undefined && fingerprints.covers(written, stores.to.lacksExpireTime !== true))
+          staleCopies.push(key);
         continue;
       }
+      if (theirs.unreadable.has(key)) throw changedInTarget(key);
       if (record === 'differs') throw differenceAt(stores, copied(), key, read, written);
       equal.hasExpiringFields ||= (read?.fieldDeadlines.size ?? 0) > 0;
       if (record !== 'absent') equal.add(database, record);
@@ -106,6 +111,11 @@ export async function compareStores(
   for await (const { records } of pagesOf(stores.from, onlyInTarget, 'source')) {
     const [returned] = records.keys();
     if (returned !== undefined) throw newInSource(returned);
+  }
+  if (staleCopies.length > 0) {
+    throw new MigrationStopped(
+      `the target has copies of keys that have since expired in the source. Delete these keys in the target, and run the same command again: ${staleCopies.map(key => shown(key)).join(', ')}`,
+    );
   }
   return onlyInTarget;
 }

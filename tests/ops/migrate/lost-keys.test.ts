@@ -120,15 +120,28 @@ const FLUSH_AFTER_LISTING: Step = async migration => {
   assert.is(await migration.copies(), 1000);
 };
 
-/** etcd lists a hash whose fields have all expired, until a gateway deletes it. The target has a key of that name from another program. */
-const LISTS_EXPIRED_KEY: Step = async migration => {
-  await target(['SET', 'expired', 'of another program'])(migration);
-  const read: StoreEnd['read'] = async commands => {
+const alsoListing =
+  (migration: Migration, key: string): StoreEnd['read'] =>
+  async commands => {
     const replies = await migration.source.read(commands);
     if (commands[0]?.[0] !== 'SCAN') return replies;
     const [cursor, keys] = replies[0] as readonly [string, readonly string[]];
-    return [[cursor, [...keys, 'expired']]];
+    return [[cursor, [...keys, key]]];
   };
+
+const LISTS_EXPIRED_COPY: Step = async migration => {
+  await loses(0, 1)(migration);
+  const read = alsoListing(migration, 'k000');
+  assert.match(await migration.run(OVERWRITE, { read }), /Delete these keys in the target.*: "k000"$/);
+  await target(['DEL', 'k000'])(migration);
+  assert.is(await migration.run(OVERWRITE, { read }), 'done');
+  assert.is(await migration.copies(), 999);
+};
+
+/** etcd lists a hash whose fields have all expired, until a gateway deletes it. The target has a key of that name from another program. */
+const LISTS_EXPIRED_KEY: Step = async migration => {
+  await target(['SET', 'expired', 'of another program'])(migration);
+  const read = alsoListing(migration, 'expired');
   assert.match(await migration.run(PLAIN, { read }), '--overwrite');
   assert.is(await migration.run(OVERWRITE, { read }), 'done');
   assert.match(migration.warnings.join(), 'keeps 1 key that the source does not have, such as "expired"');
@@ -217,6 +230,7 @@ const SITUATIONS: Readonly<Record<string, readonly Step[]>> = {
   'a key leaves the source and comes back': [copies(PLAIN), REFILLS_KEY, ends(OVERWRITE, 1000)],
   'the source lists an expired key': [LISTS_EXPIRED_KEY],
   'the source lists an expired key in a rerun': [copies(PLAIN), LISTS_EXPIRED_KEY],
+  'the source lists a key that has expired since its copy': [copies(PLAIN), LISTS_EXPIRED_COPY],
   'the user keeps the keys': [
     copies(PLAIN),
     FLUSH,
