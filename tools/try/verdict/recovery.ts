@@ -120,7 +120,11 @@ export function neverReconnected(failed: FailedRun): Finding | null {
   const refused = withError(failed.run, 'READONLY');
   const last = refused.at(-1);
   const same = refused.filter(({ call }) => call.connection === last?.call.connection);
-  if (last === undefined || same.length < 2 || failed.after(last).some(each => each.isWrite)) return null;
+  if (last === undefined || same.length < 2) return null;
+  // A request may still hold the old connection after the program has opened a new one.
+  const showsRecovery = ({ isWrite, call }: ProgramOperation): boolean =>
+    isWrite && (call.atMs >= last.call.atMs || call.connection === last.call.connection);
+  if (failed.after(same[0] ?? last).some(showsRecovery)) return null;
   const text = `${plainCount(same.length, 'write')} got READONLY on a connection that led to a replica, the last being ${commandText(last)}, and the program never reconnected`;
   const remedy = 'Close the connection after READONLY, and connect again; in ioredis, use reconnectOnError';
   return found(failed, 'never-reconnected', text, remedy, same);
@@ -144,8 +148,14 @@ export function keepsFailing(failed: FailedRun): Finding | null {
   // The runs differ in length, so compare the number of calls for each call like the failed one.
   const rateIn = (requests: readonly ProgramOperation[], other: ProgramOperation): number =>
     alikeIn(requests, other).length / Math.max(1, alikeIn(requests, first).length);
+  // Immediate retries of the failed call lower that rate, so a higher number counts too.
+  const isRetried = failed.requests[failed.requests.indexOf(first) + 1]?.identity === first.identity;
   const isSubstitute = (other: ProgramOperation): boolean =>
-    failed.usual.every(usual => rateIn(failed.requests, other) > rateIn(usual, other));
+    failed.usual.every(
+      usual =>
+        rateIn(failed.requests, other) > rateIn(usual, other) ||
+        (isRetried && alikeIn(failed.requests, other).length > alikeIn(usual, other).length),
+    );
   const later = failed.served.filter(
     other => other.call.atMs >= toldAtMs && (first.keys.length === 0 || shareKey(other, first)),
   );

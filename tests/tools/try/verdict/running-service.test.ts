@@ -309,4 +309,52 @@ test('the other way may be a command that the program also sends without faults'
   assert.equal(verdicts, ['pass', 'fail never-reloaded']);
 });
 
+test('retries of a missing script do not hide the other way', () => {
+  const missing = { outcome: 'refused', told: '(error) NOSCRIPT No matching script', fault: 7 } as const;
+  const retries =
+    (hasFallback: boolean): Service =>
+    hasFault => {
+      const recording = new Recording().opened(0, 1);
+      for (const atMs of [100, 200, 300]) {
+        recording.call(atMs, 'get visits').call(atMs + 10, 'evalsha abc 1 visits', hasFault ? missing : {});
+        if (hasFault) recording.call(atMs + 20, 'evalsha abc 1 visits', missing);
+        if (hasFault && hasFallback) recording.call(atMs + 30, 'get visits');
+      }
+      return recording;
+    };
+  const verdicts = [retries(true), retries(false)].map(
+    service => judged(service, { faults: ['cause noscript at next evalsha'], how: 'exited' }).verdict,
+  );
+  assert.equal(verdicts, ['pass', 'fail never-reloaded']);
+});
+
+test('a retry of the whole request is no other way', () => {
+  const missing = { outcome: 'refused', told: '(error) NOSCRIPT No matching script', fault: 7 } as const;
+  const repeats: Service = hasFault => {
+    const recording = new Recording().opened(0, 1);
+    for (const atMs of hasFault ? [100, 130, 200, 230] : [100, 200])
+      recording.call(atMs, 'get visits').call(atMs + 10, 'evalsha abc 1 visits', hasFault ? missing : {});
+    return recording;
+  };
+  const { verdict } = judged(repeats, { faults: ['cause noscript at next evalsha'], how: 'exited' });
+  assert.is(verdict, 'fail never-reloaded');
+});
+
+test('a program has reconnected, even if another request still gets READONLY on the old connection', () => {
+  const refused = { outcome: 'refused', told: '(error) READONLY replica', fault: 7 } as const;
+  const writer =
+    (secondWritesAtMs: readonly number[]): Service =>
+    hasFault => {
+      const recording = new Recording().opened(0, 1).call(100, 'set a 1', hasFault ? refused : {});
+      const writesAt = (atMs: number): boolean => hasFault && secondWritesAtMs.includes(atMs);
+      if (writesAt(120)) recording.opened(110, 2).call(120, 'set c 1', { connection: 2 });
+      recording.call(200, 'set b 1', hasFault ? refused : {});
+      return writesAt(210) ? recording.call(210, 'set b 1', { connection: 2 }) : recording;
+    };
+  const verdicts = [writer([120, 210]), writer([120]), writer([])].map(
+    service => judged(service, { faults: ['cause readonly at next set'], how: 'exited' }).verdict,
+  );
+  assert.equal(verdicts, ['pass', 'fail never-reconnected', 'fail never-reconnected']);
+});
+
 test.run();
