@@ -149,6 +149,18 @@ const LISTS_EXPIRED_KEY: Step = async migration => {
   assert.is(await migration.copies(), 1000);
 };
 
+const LISTS_NAMESAKE_OF_MODULE_KEY: Step = async migration => {
+  await target(['SET', 'expired', '{}'])(migration);
+  const read: StoreEnd['read'] = async commands =>
+    (await migration.target.read(commands)).map((reply, at) =>
+      commands[at]?.join(' ') === 'TYPE expired' ? 'ReJSON-RL' : reply,
+    );
+  assert.is(await migration.run(OVERWRITE, { read: alsoListing(migration, 'expired') }, { read }), 'done');
+  assert.match(migration.warnings.join(), 'keeps 1 key that the source does not have, such as "expired"');
+  assert.equal(await migration.target.read([['GET', 'expired']]), ['{}']);
+  assert.is(await migration.copies(), 1000);
+};
+
 /** A program drains a queue after the first listing, and fills it again before the second one. */
 const REFILLS_KEY: Step = async migration => {
   let listings = 0;
@@ -230,6 +242,7 @@ const SITUATIONS: Readonly<Record<string, readonly Step[]>> = {
   'a key leaves the source and comes back': [copies(PLAIN), REFILLS_KEY, ends(OVERWRITE, 1000)],
   'the source lists an expired key': [LISTS_EXPIRED_KEY],
   'the source lists an expired key in a rerun': [copies(PLAIN), LISTS_EXPIRED_KEY],
+  "the source lists an expired key that has a module's type in the target": [LISTS_NAMESAKE_OF_MODULE_KEY],
   'the source lists a key that has expired since its copy': [copies(PLAIN), LISTS_EXPIRED_COPY],
   'the user keeps the keys': [
     copies(PLAIN),
