@@ -8,12 +8,14 @@ import { type Pausing, resultOf, SEEN_IN_A_STEP } from '../pausing.js';
 import { ChangeLog, type Changes } from './change-log.js';
 import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.js';
 import { RADIX, RADIX_INVERSE } from './content-hash.js';
-import { itemHash, type MovedPart, power, type Splice } from './item-blocks.js';
+import { BLOCK_SIZE, itemHash, type MovedPart, power, type Splice } from './item-blocks.js';
 import { ItemDeque } from './item-deque.js';
 import type { ListEdit, ListEdits, ListEnd } from './list-edit.js';
 
 /** A move takes a step for each item, and one for this many bytes. */
 const MOVED_BYTES_A_STEP = 256;
+
+const moveWork = (items: number, bytes: number): number => items + Math.floor(bytes / MOVED_BYTES_A_STEP);
 
 /** Pushes and pops take constant time, and access by position is a binary search over blocks. */
 export class ListValue implements Collection {
@@ -133,9 +135,28 @@ export class ListValue implements Collection {
   *removeAt(positions: readonly number[], meter = { work: 0 }): Pausing<void> {
     const [first, last] = [positions[0], positions.at(-1)];
     assert(first !== undefined && last !== undefined, 'at least one item is removed');
-    const removals = positions.map(position => ({ position, item: null }));
-    yield* this.#splice(removals, last < this.size - first ? 'head' : 'tail', meter);
+    const end = last < this.size - first ? 'head' : 'tail';
+    const distance = end === 'head' ? last : this.size - 1 - first;
+    if (first === last && distance < BLOCK_SIZE) this.#removeNearEnd(end, distance, meter);
+    else {
+      const removals = positions.map(position => ({ position, item: null }));
+      yield* this.#splice(removals, end, meter);
+    }
     if (this.edits !== null) for (const position of positions.toReversed()) this.edits.removed(position);
+  }
+
+  /** Removes the item that follows `distance` others. A job queue does this for each job, and a few pops and pushes cost less than a splice. */
+  #removeNearEnd(end: ListEnd, distance: number, meter: { work: number }): void {
+    const { edits } = this;
+    this.edits = null;
+    const moved = resultOf(this.take(end, distance + 1));
+    const bytesBefore = this.#byteSize;
+    for (let at = distance - 1; at >= 0; at--) {
+      if (end === 'head') this.pushHead(moved[at] ?? '');
+      else this.pushTail(moved[at] ?? '');
+    }
+    meter.work += moveWork(distance, this.#byteSize - bytesBefore);
+    this.edits = edits;
   }
 
   /** Applies either insertions or removals, moves the items between them and `end`, and counts the time of the move. */
@@ -154,7 +175,7 @@ export class ListValue implements Collection {
       else this.#removed(text);
     }
     const moved = sign > 0 ? before : after;
-    meter.work += moved.size + Math.floor(moved.bytes / MOVED_BYTES_A_STEP);
+    meter.work += moveWork(moved.size, moved.bytes);
     this.changes?.add(before.bytes - moved.bytes, list => {
       const reverse = splices.map(({ position, item }, at) => ({
         position: position + sign * at,

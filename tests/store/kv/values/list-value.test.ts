@@ -2,6 +2,7 @@
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { resultOf } from '../../../../src/store/kv/pausing.js';
+import { ListEdits } from '../../../../src/store/kv/values/list-edit.js';
 import { ListValue } from '../../../../src/store/kv/values/list-value.js';
 import { fc } from '../../../helpers/properties.js';
 
@@ -82,6 +83,19 @@ test('a list stays right while many edits at one place fill and empty its blocks
       if (step % 20 === 0) assert.deepEqual(factsOf(list), factsOf(listOf(items)));
     }
     assert.deepEqual(factsOf(list), [[], 0, 0]);
+  }
+});
+
+test('a removal of one item is one edit at every distance from the ends, and an undo restores the item', () => {
+  const before = Array.from({ length: 300 }, (_, at) => `item ${at}`);
+  for (const position of before.keys()) {
+    const [list, items] = [listOf(before), [...before]];
+    const tracked = list.track();
+    list.edits = new ListEdits();
+    apply(['remove', [position]], list, items);
+    assert.deepEqual(factsOf(list), factsOf(listOf(items)));
+    assert.deepEqual(list.takeEdits(), [{ kind: 'removed', position, count: 1 }]);
+    assert.deepEqual(factsOf(tracked.undo()), factsOf(listOf(before)));
   }
 });
 
