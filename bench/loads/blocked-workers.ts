@@ -90,7 +90,7 @@ export async function measureWakeUps(
   const timesMs: number[] = [];
   const before = usageOf([pid]).cpuSeconds;
   try {
-    for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
       const popped = worker.command(['BLPOP', 'wake-ups', '0']);
       await sleep(BLOCK_MS);
       const startedAtMs = performance.now();

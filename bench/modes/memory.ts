@@ -67,7 +67,7 @@ function filled(kind: Kind, keys: number, elements: number): StateMachine {
   state.level = NEWEST_LEVEL;
   const machine = new StateMachine(state);
   const builder = new BatchBuilder();
-  for (let at = 0; at < keys * elements; ) {
+  for (let at = 0; at < keys * elements;) {
     for (const end = Math.min(at + BATCH_COMMANDS, keys * elements); at < end; at++) {
       const [name = '', ...args] = kind.add(textOf('k', Math.floor(at / elements)), textOf('v', at), at);
       const command = commandNamed(name);

@@ -62,7 +62,7 @@ export async function makeSnapshot(path: string, keys: number): Promise<Snapshot
     machine.hash();
     return machine.beginSnapshot();
   });
-  for (let isEnd = false; !isEnd; ) {
+  for (let isEnd = false; !isEnd;) {
     isEnd = step(() => {
       const chunk = cursor.next(DEFAULT_DRIVER_LIMITS.snapshotSliceBytes);
       if (chunk !== null) writer.write(chunk);

@@ -21,7 +21,7 @@ export function* minimize<T>(items: readonly T[]): Generator<readonly T[], reado
   let size = Math.ceil(left.length / 2);
   for (;;) {
     let isRemoved = false;
-    for (let at = 0; at < left.length; ) {
+    for (let at = 0; at < left.length;) {
       const rest = left.filter((_, place) => place < at || place >= at + size);
       if (rest.length > 0 && (yield rest)) {
         left = rest;

@@ -182,7 +182,7 @@ export class Nemesis {
     if (fault === null || leaderWaitMs === 0 || !needsLeader(fault)) return fault;
     const endsAt = Math.min(runEndsAt, nowMs() + leaderWaitMs);
     let busiest: number | null = null;
-    for (let isSame = false; !isSame && nowMs() < endsAt && !signal.aborted; ) {
+    for (let isSame = false; !isSame && nowMs() < endsAt && !signal.aborted;) {
       if (((await controls.status())?.leader ?? null) !== null) return fault;
       const before: number | null = busiest;
       busiest = await this.#busiestNode(signal);

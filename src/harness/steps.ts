@@ -22,7 +22,7 @@ export async function runStepsUntil<Result>(
   steps: Steps<Result | null>,
   signal: AbortSignal | undefined,
 ): Promise<Result | null> {
-  for (let startMs = performance.now(); ; ) {
+  for (let startMs = performance.now(); ;) {
     const step = steps.next();
     if (step.done === true) return step.value;
     if (performance.now() - startMs < SLICE_MS) continue;

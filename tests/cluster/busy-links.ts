@@ -84,7 +84,7 @@ export function withBusyLinks<Result>(
       count: 'writes' | 'reads',
     ) => {
       let connection: ClientConnection | null = null;
-      for (await time.sleep(phase * everyMs); !isOver; ) {
+      for (await time.sleep(phase * everyMs); !isOver;) {
         const startMs = time.now();
         connection ??= await machine.connect(node, CLIENT_TIMEOUT_MS + everyMs);
         if ((await connection?.execute(words))?.kind === 'ok') total[count] += 1;

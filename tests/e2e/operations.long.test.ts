@@ -332,7 +332,7 @@ test('an entry that crashes every node is left out', async () => {
   const cluster = await startCluster({ nodes: 1, dataDirectory: dataOf(SINGLE), config });
   try {
     // The page names entry 41.
-    for (let index = 0; index < 40; ) index = (await cluster.command(['SET', 'k', 'kept'])).index ?? 0;
+    for (let index = 0; index < 40;) index = (await cluster.command(['SET', 'k', 'kept'])).index ?? 0;
     const { index } = await cluster.command(['EVAL', "redis.call('del', 'k') return math.sqrt(42)", '0']);
     assert.is(index, 41);
   } finally {

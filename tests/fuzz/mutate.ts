@@ -85,7 +85,7 @@ export function mutated(samples: readonly Buffer[], random: Random): Buffer {
 /** Divides the bytes into chunks, as a network can deliver them. */
 export function chunksOf(bytes: Buffer, random: Random): readonly Buffer[] {
   const chunks: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = 1 + random(random(2) === 0 ? 3 : bytes.length);
     chunks.push(Buffer.from(bytes.subarray(at, at + size)));
     at += size;

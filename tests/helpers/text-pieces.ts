@@ -31,7 +31,7 @@ function textPieces(source: string): readonly string[] {
   /** @returns the end of the block that begins before `from` */
   const code = (from: number): number => {
     let at = from;
-    for (let depth = 0; ; ) {
+    for (let depth = 0; ;) {
       TOKEN.lastIndex = at;
       const found = TOKEN.exec(source);
       if (found === null) return source.length;

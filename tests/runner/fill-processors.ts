@@ -48,7 +48,7 @@ export async function fillProcessors(
     if (idleShare > IDLE_SHARE && running.size < MOST) add();
   }, lookEveryMs);
   for (;;) {
-    for (let size = -1; running.size < LEAST && size !== running.size; ) {
+    for (let size = -1; running.size < LEAST && size !== running.size;) {
       size = running.size;
       add();
     }

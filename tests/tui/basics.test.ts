@@ -72,7 +72,7 @@ test('Redis commands run on a cluster, and a revived leader is never reported in
     const revived = execute(`revive ${leader}`).then(() => {
       isRevived = true;
     });
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = isRevived;
       const { state, raft } = (await cluster.status()).nodes[leader ?? 0] ?? {};
       assert.not.ok(state !== 'down' && raft?.role === 'leader' && raft.term === term, state);

@@ -26,7 +26,7 @@ export class ReplyParser {
    * @throws ClientError `protocol`
    */
   read(chunk: Buffer, receive: (reply: ClientReply, isPush: boolean) => void): void {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const end = this.#frames.next(chunk, start);
       if (this.#frames.invalid !== null) throw new ClientError('protocol', this.#frames.invalid);
       const part = chunk.subarray(start, end < 0 ? chunk.length : end);

@@ -81,7 +81,7 @@ async function firstTaken({ first, count, host = LOOPBACK }: PortRange): Promise
 
 /** Returns the first port of a free range of this length, searching upwards from `first`; null if there is none. */
 async function freeRange({ first, count, ...place }: PortRange): Promise<number | null> {
-  for (let from = first; from + count - 1 <= LAST_PORT; ) {
+  for (let from = first; from + count - 1 <= LAST_PORT;) {
     const taken = await firstTaken({ first: from, count, ...place });
     if (taken === null) return from;
     from = taken + 1;

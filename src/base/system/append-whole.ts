@@ -27,7 +27,7 @@ function sharedLock(): Int32Array {
 const lock = isWindows() ? sharedLock() : null;
 
 function writeAll(descriptor: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at);
+  for (let at = 0; at < bytes.length;) at += writeSync(descriptor, bytes, at);
 }
 
 /** @param descriptor of a file in append mode */

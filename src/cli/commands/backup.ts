@@ -260,7 +260,7 @@ export interface AccessFlags {
   readonly ca?: string;
 }
 
-export const withAccessOptions = (command: Command): Command =>
+const withAccessOptions = (command: Command): Command =>
   command
     .option('--user <name>', 'log in as this user (default: RAFTKV_USER, else default)')
     .option('--password-file <file>', 'file with the password (default: RAFTKV_PASSWORD, else the config)')
@@ -271,7 +271,7 @@ export const withAccessOptions = (command: Command): Command =>
  * Options take precedence over environment variables, and these over the config.
  * @throws ConfigError if a named file cannot be read
  */
-export function accessOf(
+function accessOf(
   flags: AccessFlags,
   config: ClusterConfig | null,
   environment: NodeJS.ProcessEnv = process.env,

@@ -283,7 +283,7 @@ const USUAL_NODE = '/usr/bin/node';
  *
  * Writes one unit per host, for the files that `raftkv deploy --no-start` installs.
  */
-export const writeSystemd = (target: DeployTarget, folder: string): void => {
+const writeSystemd = (target: DeployTarget, folder: string): void => {
   const { config, hosts, directory, access } = target;
   const node = target.node === 'node' ? USUAL_NODE : target.node;
   if (!isAbsolute(directory)) {
@@ -301,7 +301,7 @@ export const writeSystemd = (target: DeployTarget, folder: string): void => {
 };
 
 /** Writes a folder from which an image can be built: the program, the config and its files, a Dockerfile, and a compose file. */
-export const writeContainer = async (target: DeployTarget, folder: string): Promise<void> => {
+const writeContainer = async (target: DeployTarget, folder: string): Promise<void> => {
   const mounted = [...collectConfig(target.configFile).files].map(
     ([name, content]) => [`${MOUNTED_FOLDER}/${name}`, content] as const,
   );

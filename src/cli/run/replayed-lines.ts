@@ -115,7 +115,7 @@ const LONGEST_BLOCK = 20;
 /** Returns the lines of a script, with a `repeat` wherever that is shorter. */
 export function withRepeats(texts: readonly string[]): readonly string[] {
   const lines: string[] = [];
-  for (let start = 0; start < texts.length; ) {
+  for (let start = 0; start < texts.length;) {
     const { length, times } = bestRepeat(texts, start);
     const block = texts.slice(start, start + length);
     lines.push(...(times === 1 ? block : [`repeat ${times}`, ...block.map(text => `  ${text}`), 'end']));

@@ -34,7 +34,7 @@ export function lateReplyTo(result: CommandResult, execute: Execute): Promise<La
 }
 
 async function fetchReply(call: number, execute: Execute): Promise<CallOutcome> {
-  for (let failures = 0; failures < MAX_QUICK_FAILURES; ) {
+  for (let failures = 0; failures < MAX_QUICK_FAILURES;) {
     const askedAtMs = performance.now();
     const result = await execute(replyRequest(call)).catch(() => null);
     if (result?.kind === 'done') return result.data as CallOutcome;

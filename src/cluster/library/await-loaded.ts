@@ -39,7 +39,7 @@ export async function awaitLoaded(cluster: Pick<Cluster, 'status' | 'waitFor'>, 
     );
   };
   let status = await cluster.status();
-  for (let stalledMs = 0; loading(status).length > 0 && stalledMs < STALL_LIMIT_MS; ) {
+  for (let stalledMs = 0; loading(status).length > 0 && stalledMs < STALL_LIMIT_MS;) {
     const before = progress(status);
     let wasHeard = false;
     const hasAdvanced = (next: ClusterStatus): boolean => {

@@ -75,7 +75,7 @@ export class Line {
   }
 
   #read(chunk: Buffer): void {
-    for (let start = 0; start < chunk.length && !this.connection.closed; ) {
+    for (let start = 0; start < chunk.length && !this.connection.closed;) {
       const end = this.#frames.next(chunk, start);
       this.#begun.push(chunk.subarray(start, end < 0 ? chunk.length : end));
       if (this.#frames.invalid !== null) this.connection.close();

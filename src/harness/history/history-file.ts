@@ -43,7 +43,7 @@ function* readChunks(path: string, { onLine, onChunk }: ByteReader): Steps {
       if (length === 0) break;
       const filled = left + length;
       let start = 0;
-      for (let end = bytes.indexOf(NEWLINE, left); end !== -1 && end < filled; ) {
+      for (let end = bytes.indexOf(NEWLINE, left); end !== -1 && end < filled;) {
         give(start, end);
         start = end + 1;
         end = bytes.indexOf(NEWLINE, start);

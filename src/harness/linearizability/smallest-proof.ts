@@ -176,7 +176,7 @@ function reduce(operations: readonly Operation[], isTimeUp: () => boolean): read
   let chunk = Math.ceil(kept.length / 2);
   for (;;) {
     let changed = false;
-    for (let at = 0; at < kept.length && !isTimeUp(); ) {
+    for (let at = 0; at < kept.length && !isTimeUp();) {
       const left = leavable(kept.slice(at, at + chunk), kept);
       const without = left.size === 0 ? kept : kept.filter(operation => !left.has(operation));
       if (without.length < kept.length && isBad(without, isTimeUp)) {

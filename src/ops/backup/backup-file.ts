@@ -266,7 +266,7 @@ const WRITE_REASONS: Readonly<Record<string, string>> = {
 };
 
 function writeFully(descriptor: number, bytes: Uint8Array): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     try {
       done += writeSync(descriptor, bytes, done, bytes.length - done);
     } catch (error) {

@@ -47,7 +47,7 @@ async function* chunksOf(
 ): AsyncGenerator<Buffer> {
   const { id, bytes } = offer;
   let sum = 0;
-  for (let offset = 0; offset < bytes; ) {
+  for (let offset = 0; offset < bytes;) {
     const chunk = Buffer.from(await textOf(connection, 'READ', id, String(offset)), 'latin1');
     if (chunk.length === 0) throw new OperationFailed(`the backup ended after ${offset} of ${bytes} bytes`);
     sum = checksum(chunk, sum);

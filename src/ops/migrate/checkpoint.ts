@@ -205,7 +205,7 @@ const isAlive = (run: Run): boolean =>
 /** Returns the value of each line, or null for a torn line. */
 function valuesIn(content: Buffer): unknown[] {
   const values: unknown[] = [];
-  for (let start = 0; start < content.length; ) {
+  for (let start = 0; start < content.length;) {
     const newline = content.indexOf(NEWLINE, start);
     const end = newline < 0 ? content.length : newline;
     try {

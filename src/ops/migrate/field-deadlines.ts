@@ -49,7 +49,7 @@ export async function withFieldDeadlines(
 /** Returns as many commands as these fields need. Each command is `start`, followed by `FIELDS count field…`. */
 function fieldCommands(start: CommandWords, fields: readonly string[]): CommandWords[] {
   const commands: CommandWords[] = [];
-  for (let at = 0; at < fields.length; ) {
+  for (let at = 0; at < fields.length;) {
     const first = at;
     for (let bytes = 0; at < fields.length && at - first < MAX_FIELDS && bytes < MAX_BYTES; at++)
       bytes += fields[at]?.length ?? 0;

@@ -57,7 +57,7 @@ export function streamCommands(key: string, texts: readonly string[]): CommandWo
   const [dumped = '', lastId, added = '', deletedId = ''] = texts;
   const commands: CommandWords[] = [['RESTORE', key, '0', dumped, 'REPLACE']];
   if (lastId === undefined) return commands;
-  for (let at = HEAD_TEXTS; at < texts.length; ) {
+  for (let at = HEAD_TEXTS; at < texts.length;) {
     const end = at + 2 + Number(texts[at + 1]);
     commands.push(['XADD', key, texts[at] ?? '', ...texts.slice(at + 2, end)]);
     at = end;

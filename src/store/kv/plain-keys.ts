@@ -41,7 +41,7 @@ class KeyWalk {
     const [store, data, view] = [this.#store, this.#data, this.#view];
     const { table } = store;
     let at = this.#at;
-    for (let left = pairs; left > 0; ) {
+    for (let left = pairs; left > 0;) {
       const near = ahead.lookAtKeys(table, data, view, at, left, 1);
       for (let i = 0; i < near; i++) {
         const keyEnd = at + 4 + view.getUint32(at, true);
@@ -58,7 +58,7 @@ class KeyWalk {
     const [store, data, view] = [this.#store, this.#data, this.#view];
     const { table } = store;
     let at = this.#at;
-    for (let left = keys; left > 0; ) {
+    for (let left = keys; left > 0;) {
       const near = ahead.lookAtKeys(table, data, view, at, left, 0);
       for (let i = 0; i < near; i++) {
         const end = at + 4 + view.getUint32(at, true);

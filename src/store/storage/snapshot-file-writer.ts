@@ -100,7 +100,7 @@ export class SnapshotFileWriter {
     this.#expect('writing');
     if (this.#failure !== null) throw this.#failure;
     this.#dataBytes += bytes.length;
-    for (let taken = 0; taken < bytes.length; ) {
+    for (let taken = 0; taken < bytes.length;) {
       const part = bytes.subarray(taken, taken + BLOCK_BYTES - this.#filled);
       this.#reserve(this.#filled + part.length + BLOCK_CHECKSUM_BYTES);
       this.#block.set(part, this.#filled);

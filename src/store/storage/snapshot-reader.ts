@@ -83,7 +83,7 @@ export class SnapshotReader {
   read(offset: number, length: number): Uint8Array {
     const end = Math.min(offset + length, this.dataBytes);
     const bytes = new Uint8Array(Math.max(0, end - offset));
-    for (let position = offset; position < end; ) {
+    for (let position = offset; position < end;) {
       const number = Math.floor(position / BLOCK_BYTES);
       const block = this.#load(number);
       const from = position - number * BLOCK_BYTES;

@@ -56,7 +56,7 @@ const PROGRAMS = {
   /** The first user is tried again at the end, and only the first and the last result are printed. */
   async postponed() {
     const roles = [];
-    for (const users = [...USERS]; users.length > 0; ) {
+    for (const users = [...USERS]; users.length > 0;) {
       const user = users.shift();
       const role = await (user === 0 ? roleOf(user) : redis.get(keyOf(user)));
       if (role === null) users.push(user);

@@ -49,7 +49,7 @@ const KINDS = {
   async balance() {
     const client = await connected();
     for (const number of numbers) {
-      for (let isPaid = false; !isPaid; ) {
+      for (let isPaid = false; !isPaid;) {
         try {
           await client.watch('account');
           const { balance = '0', last = '0' } = await client.hGetAll('account');

@@ -34,7 +34,7 @@ function relay(client: net.Socket, port: number, tamper: Tamper): void {
   let frame = '';
   client.on('data', (chunk: Buffer) => requests.read(chunk, words => request(plain(words) as Words)));
   store.on('data', (chunk: Buffer) => {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const end = replies.next(chunk, start);
       frame += chunk.toString('latin1', start, end < 0 ? chunk.length : end);
       if (end < 0) return;

@@ -119,7 +119,7 @@ export class EtcdMembers {
     const engine = new EtcdEngine({ endpoints: this.endpoints });
     try {
       await engine.start();
-      for (const endMs = performance.now() + START_MS; performance.now() < endMs; ) {
+      for (const endMs = performance.now() + START_MS; performance.now() < endMs;) {
         const index = engine.members.findIndex(state => state.reachable && state.leader === state.member);
         if (index >= 0) return index;
         await new Promise(resolve => setTimeout(resolve, 50));

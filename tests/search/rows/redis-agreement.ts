@@ -28,7 +28,7 @@ async function fewest(
 ): Promise<readonly Words[]> {
   let left = commands;
   for (let part = commands.length >> 1; part >= 1; part >>= 1) {
-    for (let at = 0; at < left.length; ) {
+    for (let at = 0; at < left.length;) {
       const without = [...left.slice(0, at), ...left.slice(at + part)];
       const found = await differs(without);
       if (found === null) at += part;

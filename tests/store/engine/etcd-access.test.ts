@@ -67,7 +67,7 @@ async function refusalOf(options: EtcdOptions): Promise<string> {
   const engine = new EtcdEngine(options);
   try {
     await engine.start();
-    for (const endMs = performance.now() + HANG_MS; ; ) {
+    for (const endMs = performance.now() + HANG_MS; ;) {
       const why = await engine.untilLed(100).then(() => 'it got in', String);
       if (!/Deadline exceeded/.test(why) || performance.now() > endMs) return why;
     }

@@ -43,7 +43,7 @@ function isShared(words: Words): boolean {
 async function agree(commands: readonly Words[], draw: (bound: number) => number): Promise<void> {
   const store = new EngineClient(await openEngine());
   const replica = new Replica(undefined, undefined, 1);
-  for (let at = 0; at < commands.length; ) {
+  for (let at = 0; at < commands.length;) {
     const batch = commands.slice(at, at + 1 + draw(MAX_IN_BATCH));
     const replies = repliesOf(await store.writeWords(batch));
     for (const [index, words] of batch.entries()) {

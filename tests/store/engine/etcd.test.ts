@@ -58,7 +58,7 @@ function toldOf(outcome: Outcome, at: number): Outcome['kind'] {
  * @throws Error with `what` after `withinMs`
  */
 async function eventually(what: string, holds: () => Promise<boolean>, withinMs = HANG_MS): Promise<void> {
-  for (const endMs = performance.now() + withinMs; !(await holds()); ) {
+  for (const endMs = performance.now() + withinMs; !(await holds());) {
     if (performance.now() > endMs) throw new Error(`not within ${withinMs} ms: ${what}`);
     await new Promise(resolve => setTimeout(resolve, 20));
   }

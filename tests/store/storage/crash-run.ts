@@ -139,7 +139,7 @@ function checkPromises(run: Run, promised: Promised, storage: NodeStorage, what:
 }
 
 function checkReadable(run: Run, storage: NodeStorage, what: string): void {
-  for (let index = storage.firstIndex(); index <= storage.lastIndex(); ) {
+  for (let index = storage.firstIndex(); index <= storage.lastIndex();) {
     for (const one of storage.entries(index, storage.lastIndex() + 1, 2000)) {
       assert.is(one.index, index++, what);
       assert.ok(run.written.has(`${one.index}/${one.term}`), `entry invented: ${what}`);

@@ -22,7 +22,7 @@ check('a write reaches each replica, an isolated one keeps its value, and V is r
   const terminal = new TmuxTerminal(80, 24, environment, null);
   /** A busy machine causes elections, during which a write may fail. */
   const write = async (value: string, shown: RegExp): Promise<void> => {
-    for (let isShown = false; !isShown; ) {
+    for (let isShown = false; !isShown;) {
       await terminal.runInPrompt(`set a ${value}`);
       const isOver = (screen: string): boolean => shown.test(screen) || /^ (?:set a \w+ → )?✗/m.test(screen);
       isShown = shown.test(await terminal.waitFor(`${shown}`, isOver));

@@ -97,7 +97,7 @@ export async function shrink(failed: NodeTestResult, options: ShrinkOptions): Pr
   };
   let smallest: NodeTestResult | null = null;
   let test = again(failed);
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const smaller of smallerThan(test)) {
       const outcome = await failsSo(smaller);

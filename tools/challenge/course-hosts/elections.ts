@@ -70,10 +70,7 @@ export async function testElections(openHost: OpenHost, options: ElectionOptions
       host.write(node, JSON.stringify({ src: 'c0', dest: node, body }));
     }
     for (let round = 0; round <= PARTITIONS; round++) {
-      for (
-        let waitedMs = 0;
-        agreedLeader() === undefined && problems.length === 0 && waitedMs < ELECTION_MS;
-      )
+      for (let waitedMs = 0; agreedLeader() === undefined && problems.length === 0 && waitedMs < ELECTION_MS;)
         waitedMs += await host.sleep(host.pollMs);
       const leader = agreedLeader();
       if (signal.aborted)

@@ -130,7 +130,7 @@ export class SceneCluster {
    * @throws SceneEnd as soon as the program has done harm
    */
   async until(condition: () => boolean, withinMs: number): Promise<boolean> {
-    for (let waitedMs = 0; ; ) {
+    for (let waitedMs = 0; ;) {
       if (this.#end !== null) throw this.#end;
       if (this.#options.signal.aborted) throw new SceneEnd('not-reached', INTERRUPTED);
       if (condition()) return true;

@@ -207,7 +207,7 @@ class WorkloadRun {
     );
     const endsAt = performance.now() + convergeMs;
     let reads: readonly NodeCall[] = [];
-    for (let same = 0; same < 2 && performance.now() < endsAt; ) {
+    for (let same = 0; same < 2 && performance.now() < endsAt;) {
       reported.length = 0;
       await Promise.all(clients.map(client => client.final()));
       reads = [...reported];
@@ -246,7 +246,7 @@ class WorkloadRun {
     const converges = this.#workload.converges && !readsOnce;
     this.#keysOfOthers = new Set((await this.#port.past()).keysOfOthers);
     const endsAt = performance.now() + convergeMs;
-    for (let good = 0; good < (converges ? 2 : 1); ) {
+    for (let good = 0; good < (converges ? 2 : 1);) {
       const before = this.calls.length;
       await Promise.all(this.#clients.map(client => client.final()));
       const reported = this.calls.slice(before);

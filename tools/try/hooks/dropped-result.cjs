@@ -14,7 +14,7 @@ const TAKES_VALUE = /^(?:return|await|yield|new|throw|typeof|async|function|in|o
 
 /** Removes a pair of brackets, with its contents, from the end. @param {string[]} tokens */
 function popGroup(tokens) {
-  for (let depth = 0; tokens.length > 0; ) {
+  for (let depth = 0; tokens.length > 0;) {
     const token = tokens.pop() ?? '';
     depth += Number(')]}'.includes(token)) - Number('([{'.includes(token));
     if (depth === 0) return;

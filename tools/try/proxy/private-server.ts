@@ -166,7 +166,7 @@ export class PrivateServer {
     child.stdout.once('close', () => {
       hasEnded = true;
     });
-    for (let endMs = performance.now() + START_LIMIT_MS; !hasEnded && performance.now() < endMs; ) {
+    for (let endMs = performance.now() + START_LIMIT_MS; !hasEnded && performance.now() < endMs;) {
       const state = await this.#state();
       if (state === 'ready') return;
       if (state === 'loading') endMs = performance.now() + START_LIMIT_MS;

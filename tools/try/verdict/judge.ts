@@ -245,7 +245,7 @@ export class Judge {
     if (schedule === 'script' || schedule.length === 0 || (schedule.length === 1 && again !== null)) return;
     let shortest: FaultSchedule = schedule;
     const candidates = minimize(schedule);
-    for (let next = candidates.next(); !next.done && schedule.length > 1 && !isOver(); ) {
+    for (let next = candidates.next(); !next.done && schedule.length > 1 && !isOver();) {
       let isEnough = next.value.length > 0;
       for (let run = 0; run < RUNS_TO_BELIEVE && isEnough; run++)
         isEnough = yield* this.#examiner.repeats(entry, next.value);

@@ -63,7 +63,7 @@ function* differsByLostReply(
   let run = faultRun.run;
   let misses = 0;
   // Control runs and repeats take turns. Only the facts count in which all control runs agree, and all repeats differ.
-  for (let turn = 0; turn < 2 * FIRST_ROUNDS && facts.length > 0; ) {
+  for (let turn = 0; turn < 2 * FIRST_ROUNDS && facts.length > 0;) {
     const schedule = turn % 2 === 0 ? control : withIt;
     run = yield* runs.run(faultRun, schedule);
     if (hasFailed(run)) yield* examine({ ...faultRun, run, schedule });

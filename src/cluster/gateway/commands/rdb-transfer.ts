@@ -60,7 +60,7 @@ async function sync(
 }
 
 function* chunksOf(backups: BackupSource, id: string, bytes: number): Generator<Uint8Array> {
-  for (let offset = 0; offset < bytes; ) {
+  for (let offset = 0; offset < bytes;) {
     const chunk = backups.read(id, offset);
     if (chunk.length === 0) return;
     offset += chunk.length;

@@ -100,7 +100,7 @@ export class TrackedKeys<Client> {
   sweep(count: number): void {
     if (!this.needsSweep) return;
     this.#sweep ??= this.#readers.keys();
-    for (let seen = 0; seen < count; ) {
+    for (let seen = 0; seen < count;) {
       const key = this.#sweep.next().value;
       if (key === undefined || this.#entriesOfDeparted === 0) {
         this.#sweep = null;

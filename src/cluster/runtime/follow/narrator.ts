@@ -158,7 +158,7 @@ export class Narrator {
         throw new ControlError('refused', `no message of the ${recording.subject.kind} is in flight`);
       recording.expectLoss(next);
       // The leader may have repeated the message.
-      for (let copy: MessageInFlight | undefined = next; copy !== undefined; ) {
+      for (let copy: MessageInFlight | undefined = next; copy !== undefined;) {
         router.held.drop(copy.held);
         copy = recording.inFlight.find(other => messageName(other) === messageName(next));
       }

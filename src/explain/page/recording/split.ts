@@ -34,7 +34,7 @@ export function partsOf({ nodes, links }: View): readonly (readonly number[])[] 
 /** Formats node numbers as ranges, such as `n0–n3, n5`. */
 export function namesOf(part: readonly number[]): string {
   const names: string[] = [];
-  for (let at = 0; at < part.length; ) {
+  for (let at = 0; at < part.length;) {
     const first = part[at] ?? 0;
     let end = at;
     while (part[end + 1] === (part[end] ?? 0) + 1) end++;

@@ -140,7 +140,7 @@ export class EdnReader {
 
   /** Returns the line number of a position. Positions must be requested in ascending order. */
   #lineAt(at: number): number {
-    for (let end = this.#text.indexOf('\n', this.#counted); end !== -1 && end < at; ) {
+    for (let end = this.#text.indexOf('\n', this.#counted); end !== -1 && end < at;) {
       this.#line += 1;
       this.#counted = end + 1;
       end = this.#text.indexOf('\n', this.#counted);

@@ -48,7 +48,7 @@ async function play(probe: Probe): Promise<void> {
   if (set.ok !== true) return;
   await probe.insist(client => client.call('pttl', ['PTTL', key]));
   if (ttlMs === LONG_TTL_MS) return;
-  for (let empty = 0; empty < READS_AFTER_END && !probe.site.isStopping(); ) {
+  for (let empty = 0; empty < READS_AFTER_END && !probe.site.isStopping();) {
     const read = await probe.insist(client => client.call('get', ['GET', key]));
     if (read === null) return;
     const overdueMs = (read.callNs - endNs(set)) / 1e6 - ttlMs;

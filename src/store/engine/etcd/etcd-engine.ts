@@ -81,7 +81,7 @@ export class EtcdEngine implements Engine {
 
   /** Waits until a member knows a leader. Call `start` first. @throws EtcdFailure `never-sent` if this takes longer than `waitMs` */
   async untilLed(waitMs: number): Promise<void> {
-    for (const endMs = performance.now() + waitMs; !this.isLed; ) {
+    for (const endMs = performance.now() + waitMs; !this.isLed;) {
       if (performance.now() >= endMs) {
         const message = `no etcd with a leader answers (${this.#members.trouble})`;
         throw new EtcdFailure('never-sent', message, 'no-leader');

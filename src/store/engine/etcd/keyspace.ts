@@ -110,7 +110,7 @@ export class Keyspace {
   async deadlines(timeoutMs: number): Promise<KeyDeadline[]> {
     const found: KeyDeadline[] = [];
     let after: string | null = null;
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const page: IRangeResponse = await this.#list(
         { ...this.#range.beginningWith('', after), keys_only: true, limit: PAGE_KEYS },
         { revision: 0, serializable: false, untilMs: performance.now() + timeoutMs },
@@ -149,7 +149,7 @@ export class Keyspace {
     const found: string[] = [];
     let { revision } = moment;
     let after: string | null = null;
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const page: IRangeResponse = await this.#list(
         { ...this.#range.beginningWith(start, after), keys_only: true, limit: PAGE_KEYS },
         { ...moment, revision },

@@ -21,7 +21,7 @@ const TRANSACTION_BYTES = 512 * 1024;
 /** Returns the steps in the order of the records. Each record is in one step. */
 export function stepsOf(records: readonly BatchRecord[], limits: CommandLimits): PlannedStep[] {
   const steps: PlannedStep[] = [];
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const step = nextStep(records, at, limits);
     steps.push(step);
     at += step.records.length;

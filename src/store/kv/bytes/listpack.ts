@@ -69,7 +69,7 @@ export function inOldForm(data: string): string {
   if (data.length < LISTPACK_OF_TWO_FORMS_BYTES || readLittleEndian(data, 0, 4) !== data.length) return data;
   let converted = '';
   let taken = 4;
-  for (let at = HEAD_BYTES; at < data.length && data.charCodeAt(at) !== END; ) {
+  for (let at = HEAD_BYTES; at < data.length && data.charCodeAt(at) !== END;) {
     const end = readElement(data, at)?.end;
     if (end === undefined) return data;
     const content = end - at;

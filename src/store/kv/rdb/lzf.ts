@@ -152,7 +152,7 @@ export function expandLzf(input: Uint8Array, length: number): Buffer | undefined
   if (length > MAX_GROWTH * input.length) return undefined;
   const output = Buffer.alloc(length);
   let end = 0;
-  for (let at = 0; at < input.length; ) {
+  for (let at = 0; at < input.length;) {
     const control = input[at++] ?? 0;
     if (control < MAX_LITERALS) {
       const count = control + 1;

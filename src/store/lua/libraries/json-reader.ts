@@ -91,7 +91,7 @@ class JsonReader {
   /** Keeps the open tables in a list, so that their depth needs no JavaScript stack. */
   value(): Value {
     const open: OpenTable[] = [];
-    for (let token = this.next(); ; ) {
+    for (let token = this.next(); ;) {
       let { value } = token;
       const isObject = token.kind === 'T_OBJ_BEGIN';
       if (isObject || token.kind === 'T_ARR_BEGIN') {

@@ -28,7 +28,7 @@ export function structLibrary(reader: ArgumentReader): LuaTable {
     let alignment = 1;
     let isBigEndian = false;
     const parts = /([\s\S])(\d*)/y;
-    for (let next = 0; next < format.length && format[next] !== '\0'; ) {
+    for (let next = 0; next < format.length && format[next] !== '\0';) {
       parts.lastIndex = next;
       const [, letter = '', digits = ''] = parts.exec(format) ?? [];
       const takesNumber = /[ciI!]/.test(letter);

@@ -190,7 +190,7 @@ function termsOfTail(termOf: TermOf, firstIndex: number, lastIndex: number): rea
 /** Finds the first index of each of the last terms by binary search, because terms never decrease along a log. */
 function termStarts(termOf: TermOf, first: number, last: number): readonly number[] {
   const starts: number[] = [];
-  for (let end = last; end >= first && starts.length < 2 * OLDER_TERMS; ) {
+  for (let end = last; end >= first && starts.length < 2 * OLDER_TERMS;) {
     const term = termOf(end);
     let [low, high] = [first, termOf(first) === term ? first : end];
     while (low < high) {

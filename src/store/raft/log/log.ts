@@ -183,7 +183,7 @@ export class RaftLog {
    */
   changesBetween(after: number, last: number): readonly number[] {
     const indexes: number[] = [];
-    for (let from = Math.max(after + 1, this.firstIndex); from <= last; ) {
+    for (let from = Math.max(after + 1, this.firstIndex); from <= last;) {
       const entries = this.entries(from, last + 1, SCAN_BYTES);
       for (const { type, index } of entries) if (type !== 'normal') indexes.push(index);
       from += entries.length;

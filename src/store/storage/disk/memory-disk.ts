@@ -284,7 +284,7 @@ function crashInode(inode: Inode, policy: CrashPolicy): void {
 }
 
 function crashWrite(durable: GrowableBytes, position: number, bytes: Uint8Array, policy: CrashPolicy): void {
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = start + SECTOR_BYTES - ((position + start) % SECTOR_BYTES);
     if (policy.keeps('sector')) durable.write(bytes.subarray(start, end), position + start);
     start = end;

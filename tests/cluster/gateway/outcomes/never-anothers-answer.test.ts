@@ -84,7 +84,7 @@ test('at any time a client has the beginning of its answers', async () => {
     }
     spread();
     const client = await RawClient.open(server.port);
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const length = 1 + random.below(400);
       client.send(text.slice(at, at + length));
       at += length;

@@ -68,7 +68,7 @@ class Stream {
   dead = false;
 
   feed(bytes: Buffer, random: (bound: number) => number): void {
-    for (let at = 0; at < bytes.length && !this.dead; ) {
+    for (let at = 0; at < bytes.length && !this.dead;) {
       const size = random(3) === 0 ? 1 + random(4) : 1 + random(bytes.length);
       const chunk = Buffer.from(bytes.subarray(at, at + size));
       at += size;

@@ -118,7 +118,7 @@ function runAll(seed: number, commands: readonly Words[], chunkBytes: number): v
   const random = new Random(seed);
   const pair = newPair(seed % 3 === 0);
   let taking: Taking | null = null;
-  for (let at = 0; at < commands.length; ) {
+  for (let at = 0; at < commands.length;) {
     const count = 1 + random.draw(40);
     runBoth(pair, commands.slice(at, at + count), random.draw(4) === 0 ? 3 : 0);
     at += count;

@@ -33,7 +33,7 @@ if (isRedisInstalled()) {
     const { runRestart } = await import('../../../../tools/try/proxy/target-runtime.js');
     await runRestart(start);
     const target = { host: '127.0.0.1', port };
-    for (let up = false; !up; )
+    for (let up = false; !up;)
       up = await startTarget({ target })
         .then(({ cluster }) => cluster.stop())
         .then(

@@ -119,7 +119,7 @@ const END = 'the last reply';
 
 async function answersOf(port: number, bytes: string, random: Random | null): Promise<string> {
   const client = await RawClient.open(port);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const most =
       random === null ? bytes.length : random.chance(0.5) ? 1 + random.below(12) : 1 + random.below(70_000);
     client.send(bytes.slice(at, at + most));

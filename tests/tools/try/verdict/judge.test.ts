@@ -65,7 +65,7 @@ function withSlowRun(end: Partial<RunEnd>, mayPostpone: (runs: number) => boolea
   const program: Program = faults => [get(faults), faults.endsWith('get') ? end : {}];
   judge.addBaseline(observe(program, []));
   const runs = judge.search(planOf(['get', 'set', 'del'].map(name => `break before reply of next ${name}`)));
-  for (let next = runs.next(); !next.done; ) {
+  for (let next = runs.next(); !next.done;) {
     const { schedule, purpose, seed, mayPostpone } = next.value;
     const lines = schedule === 'script' ? [] : linesOf(schedule);
     if (purpose === 'search') order.push(`${lines[0]?.split(' ').at(-1)} ${seed}`);
@@ -1136,7 +1136,7 @@ test('a slow run of a plain program gets its repeat after the time or the runs o
     runs.next();
     isOver = true;
     const stopped = observe(faults => [get(faults), HUNG], [`clients ${LOST_GET}`]);
-    for (let next = runs.next({ ...stopped, isPostponed: true }); !next.done; ) {
+    for (let next = runs.next({ ...stopped, isPostponed: true }); !next.done;) {
       const { schedule } = next.value;
       next = runs.next(observe(program, schedule === 'script' ? [] : linesOf(schedule)));
     }
@@ -1155,7 +1155,7 @@ test('a slow run of a suite gets its whole limit only if it still sends calls', 
     judge.addBaseline(observe(program, []));
     const runs = judge.search(planOf([LOST_GET]));
     let searches = 0;
-    for (let next = runs.next(); !next.done; ) {
+    for (let next = runs.next(); !next.done;) {
       const { schedule, purpose, mayPostpone } = next.value;
       if (purpose === 'search') searches++;
       const run = observe(program, schedule === 'script' ? [] : linesOf(schedule));

@@ -73,7 +73,7 @@ function judged(service: Service, setting: Setting = {}) {
   judge.addBaseline(execute([]));
   const runs = judge.search(planOf(faults));
   const seconds: number[] = [];
-  for (let next = runs.next(); !next.done; ) {
+  for (let next = runs.next(); !next.done;) {
     const { schedule, runOn } = next.value;
     const run = execute(schedule === 'script' ? [] : linesOf(schedule), runOn);
     seconds.push(run.end.elapsedMs / 1000);

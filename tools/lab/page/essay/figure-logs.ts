@@ -91,7 +91,7 @@ export class FigureLogs {
     while (foldable < all && isTooWide(foldable, all) && isSettled(foldable + 1, views)) foldable += 1;
     const isPhone = matchMedia(PHONE).matches;
     const ranges: IndexRange[] = [];
-    for (let folded = 0; folded < foldable; ) {
+    for (let folded = 0; folded < foldable;) {
       const shortest = isPhone ? folded + 1 : foldable;
       let last = all;
       while (last > shortest && isTooWide(folded, last)) last -= 1;

@@ -261,7 +261,7 @@ export class Monitor {
 /** Decodes the quoted words from position `from` on. */
 function wordsIn(line: string, from: number): readonly string[] {
   const words: string[] = [];
-  for (let start = from + 1; start < line.length; ) {
+  for (let start = from + 1; start < line.length;) {
     let end = start;
     while (end < line.length && line[end] !== '"') end += line[end] === '\\' ? 2 : 1;
     const word = line.slice(start, end);

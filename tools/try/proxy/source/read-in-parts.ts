@@ -61,7 +61,7 @@ async function readString({ data, key, stepBytes, onRead }: Reading): Promise<Co
 async function readList(reading: Reading): Promise<Commands> {
   const { data, key } = reading;
   const commands: Commands = [];
-  for (let at = 0, wanted = 1; ; ) {
+  for (let at = 0, wanted = 1; ;) {
     const items = listOf(await data.call('LRANGE', key, at, at + wanted - 1)).map(String);
     if (items.length > 0) commands.push(['RPUSH', key, ...items]);
     const next = nextCount(reading, wanted, items);

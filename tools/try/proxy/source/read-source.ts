@@ -168,7 +168,7 @@ class SourceReader {
 
   async #readDatabase(database: number, keys: readonly SizedKey[], total: number): Promise<void> {
     await this.#data.select(database);
-    for (let at = 0; at < keys.length; ) {
+    for (let at = 0; at < keys.length;) {
       if (this.#mayEvict) this.#sizeSteps(await readMemory(this.#data));
       const step = keys.slice(at, at + this.#stepKeys);
       await this.#readKeys(database, step);

@@ -118,7 +118,7 @@ export class TestStore extends ClientCalls implements StoreApi {
     this.#runtime.passTime(ms);
     // Each DBSIZE deletes a limited number of expired keys. Repeat it until the number stays the same.
     let left = await this.#ask('DBSIZE');
-    for (let before = ''; before !== left; ) {
+    for (let before = ''; before !== left;) {
       before = left;
       left = await this.#ask('DBSIZE');
     }

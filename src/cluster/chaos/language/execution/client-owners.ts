@@ -145,7 +145,7 @@ export class ClientOwners implements SharedByOwners {
       `the server has closed the client, because ${isRemote ? 'its program was silent' : 'no command came'} for ${ms / 1000} s`;
     const leaseMs = isRemote ? REMOTE_LEASE_MS : IDLE_LEASE_MS;
     owner.isWatched = true;
-    for (let silentMs = 0; silentMs < leaseMs; ) {
+    for (let silentMs = 0; silentMs < leaseMs;) {
       await sleep(LOOK_EVERY_MS);
       if (this.#owners.get(key) !== owner) return;
       silentMs = now() - Math.max(owner.renewedAtMs, ...Array.from(owner.holds, ({ untilMs }) => untilMs));

@@ -62,7 +62,7 @@ export function parseSearchOptions(
     from: null,
     by: null,
   };
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const taken = takeOption(draft, words.slice(at), form, findMember);
     if (typeof taken !== 'number') return taken;
     at += taken;

@@ -181,7 +181,7 @@ function* scanPages(
 ): PausingReply {
   const items: string[] = [];
   let next = cursor;
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const page = set.page(next, Math.min(left, STEP_ELEMENTS), isExact);
     for (const [member, score] of page.entries)
       if (glob.matches(member)) items.push(member, formatDouble(score));

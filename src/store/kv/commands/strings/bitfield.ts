@@ -62,7 +62,7 @@ function parseField(typeText: string, offsetText: string, byteLimit: number): Fi
 function parseOperations(args: readonly string[], writeLimit: number): Operation[] | ErrorReply {
   const operations: Operation[] = [];
   let overflow: Overflow = 'WRAP';
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     const kind = (args[at] ?? '').toUpperCase();
     const left = args.length - at - 1;
     if (kind === 'OVERFLOW' && left >= 1) {
