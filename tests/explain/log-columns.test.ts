@@ -51,8 +51,8 @@ const forkedLogs = fc
     ),
   );
 
-test('the columns fit, and cover each index between the first and the last one exactly once', () => {
-  fc.assert(
+test('the columns fit, and cover each index between the first and the last one exactly once', async () => {
+  await fc.assert(
     fc.property(forkedLogs, fc.integer({ min: 3, max: 80 }), (logs, width) => {
       const widthOf = (index: number): number => (index % 7 === 0 ? 3 : 1);
       const columns = logColumns(logs, { width, foldWidth: 2, widthOf });
@@ -68,8 +68,8 @@ test('the columns fit, and cover each index between the first and the last one e
   );
 });
 
-test('the end of each log and the first difference of each pair of logs are in view', () => {
-  fc.assert(
+test('the end of each log and the first difference of each pair of logs are in view', async () => {
+  await fc.assert(
     fc.property(forkedLogs, logs => {
       const shown = indexesOf(logColumns(logs, { width: 20, foldWidth: 1 }));
       for (const one of logs) {

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import fastCheck from 'fast-check';
+import * as fastCheck from 'fast-check';
 import { triesOf } from './long-form.js';
 
 const FIXED_SEED = 20_261_223;
@@ -17,11 +17,14 @@ const USUAL_RUNS = 100;
 
 export const fc: typeof fastCheck = {
   ...fastCheck,
-  assert: ((property, options) =>
+  assert: <T>(property: fastCheck.Property<T>, options?: fastCheck.Parameters<T>) =>
     fastCheck.assert(property, {
       ...options,
+      noDefaultPlugins: true,
+      // uvu does not print the cause of an error.
+      plugins: [fastCheck.defaultReporter({ includeErrorInReport: true })],
       numRuns: triesOf(options?.numRuns ?? USUAL_RUNS),
-    })) as typeof fastCheck.assert,
+    }),
 };
 
 /** The types that tests refer to. */

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { EventQueue } from '../../src/sim/event-queue.js';
 import { fc } from '../helpers/properties.js';
 
-test('events run by time, and in the order of scheduling where times are equal', () => {
-  fc.assert(
+test('events run by time, and in the order of scheduling where times are equal', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 200 }), times => {
       const queue = new EventQueue();
       const ran: { readonly atMs: number; readonly order: number }[] = [];

@@ -55,7 +55,7 @@ const WRITTEN: readonly ((key: string, value: string) => string)[] = [
   (key, value) => `${key.replaceAll('_', ' ')}: ${value}  # why`,
 ];
 
-test('a config', () => {
+test('a config', async () => {
   const form = fc.constantFrom(...WRITTEN);
   const pairs = fc
     .record(VALUES)
@@ -64,7 +64,7 @@ test('a config', () => {
         ...Object.entries(values).map(([key, value]) => form.map(write => [key, `${value}`, write] as const)),
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, saving, (entries, saved) => {
       const clean = parseConfig(entries.map(([key, value]) => `${key}: ${value}\n`).join(''), 'f');
       const lines = entries.map(([key, value, write]) => write(key, value));
@@ -100,8 +100,8 @@ function meaningOf(source: string) {
   ];
 }
 
-test('a script', () => {
-  fc.assert(
+test('a script', async () => {
+  await fc.assert(
     fc.property(fc.subarray(COMMANDS, { minLength: 1 }), saving, fc.boolean(), (lines, saved, shouts) => {
       const typed = shouts ? lines.map(line => (/^(put|let)/.test(line) ? line : line.toUpperCase())) : lines;
       assert.equal(meaningOf(saved(typed)), meaningOf(lines.join('\n')), typed.join('\n'));

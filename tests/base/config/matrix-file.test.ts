@@ -125,12 +125,12 @@ const WRITERS: Readonly<Record<string, (rows: readonly (readonly number[])[]) =>
   MATLAB: rows => `[${rows.map(row => row.join(' ')).join('; ')}]`,
 };
 
-test('what is written is read back, in every form', () => {
+test('what is written is read back, in every form', async () => {
   const cell = fc.double({ min: 0, max: 1, noNaN: true }).map(Math.abs);
   const matrix = fc
     .integer({ min: 1, max: 8 })
     .chain(n => fc.array(fc.array(cell, { minLength: n, maxLength: n }), { minLength: n, maxLength: n }));
-  fc.assert(
+  await fc.assert(
     fc.property(matrix, rows => {
       for (const [form, write] of Object.entries(WRITERS)) {
         assert.equal(parseMatrix(write(rows), 'm', rows.length), rows, form);

@@ -42,8 +42,8 @@ for (const [saving, bytes] of Object.entries(SAVED)) {
   });
 }
 
-test('any text of UTF-8 is read as it is', () => {
-  fc.assert(
+test('any text of UTF-8 is read as it is', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), text => {
       if (/[\0\r]/.test(text)) return;
       assert.is(decodeText(Buffer.from(text), 'f'), text.replace(/^\ufeff/, ''));

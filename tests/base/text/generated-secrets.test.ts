@@ -44,15 +44,15 @@ function know(parts: readonly (readonly [string, string])[]): void {
   for (const [, secret] of parts) addSecret(secret);
 }
 
-test('each secret disappears whole, and all other text stays', () => {
+test('each secret disappears whole, and all other text stays', async () => {
   const property = fc.property(PARTS, parts => {
     know(parts);
     assert.is(hideSecrets(parts.flat().join('')), parts.map(([other]) => `${other}***`).join(''));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test('a stream gives the same result wherever its pieces end', () => {
+test('a stream gives the same result wherever its pieces end', async () => {
   const property = fc.property(PARTS, fc.integer({ min: 1, max: 200 }), (parts, pieceLength) => {
     know(parts);
     const text = parts.flat().join('');
@@ -62,10 +62,10 @@ test('a stream gives the same result wherever its pieces end', () => {
       shown += filter.push(text.slice(at, at + pieceLength));
     assert.is(shown + filter.end(), parts.map(([other]) => `${other}***`).join(''));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test('JSON keeps its structure and its numbers', () => {
+test('JSON keeps its structure and its numbers', async () => {
   const property = fc.property(fc.oneof(SECRETS, fc.constantFrom('123456789012345', '":true,"')), secret => {
     know([['', secret]]);
     const json = jsonWithoutSecrets({
@@ -76,7 +76,7 @@ test('JSON keeps its structure and its numbers', () => {
     });
     assert.equal(JSON.parse(json), { ok: true, id: 123456789012345, texts: ['***'], byKey: { '***': 1 } });
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test('a secret of a megabyte is hidden, also where only a part of it is printed', () => {

@@ -266,8 +266,8 @@ const action = fc
   )
   .map(made => JSON.parse(JSON.stringify(made)) as Action);
 
-test('print, then parse, gives the same action', () => {
-  fc.assert(
+test('print, then parse, gives the same action', async () => {
+  await fc.assert(
     fc.property(action, wanted => {
       assert.equal(parse(print(wanted), CONTEXT), wanted);
     }),
@@ -275,8 +275,8 @@ test('print, then parse, gives the same action', () => {
   );
 });
 
-test('a quoted word is one word of the same bytes', () => {
-  fc.assert(
+test('a quoted word is one word of the same bytes', async () => {
+  await fc.assert(
     fc.property(word, value => {
       const tokens = tokenize(quoteBytes(value));
       assert.equal(
@@ -288,8 +288,8 @@ test('a quoted word is one word of the same bytes', () => {
   );
 });
 
-test('separate arguments become one line of the same words', () => {
-  fc.assert(
+test('separate arguments become one line of the same words', async () => {
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 2, maxLength: 5 }), words => {
       assert.equal(
         tokenize(lineOfArguments(words)).map(token => token.bytes),
@@ -316,11 +316,11 @@ const onlyCodedErrors = (line: string): void => {
   }
 };
 
-test('any text parses or is refused with a place in it', () => {
-  fc.assert(fc.property(fc.string({ unit: 'binary' }), onlyCodedErrors), { numRuns: 5000 });
+test('any text parses or is refused with a place in it', async () => {
+  await fc.assert(fc.property(fc.string({ unit: 'binary' }), onlyCodedErrors), { numRuns: 5000 });
 });
 
-test('any sequence of the words of the language does so too', () => {
+test('any sequence of the words of the language does so too', async () => {
   const words = [
     ...new Set(COMMAND_NAMES.flatMap(name => usageOf(name).flatMap(usage => usage.split(' ')))),
     ...['0', '6', '7', '*', '|', ';', ',', '0,1', '$a', '$z', '0.5', '2s', '10ms', 'leader', 'random'],
@@ -330,7 +330,7 @@ test('any sequence of the words of the language does so too', () => {
     .array(fc.constantFrom(...words), { maxLength: 9 })
     .chain(list => fc.constantFrom(list.join(' '), list.join('')));
   const started = fc.tuple(fc.constantFrom(...COMMAND_NAMES), line).map(parts => parts.join(' '));
-  fc.assert(fc.property(started, onlyCodedErrors), { numRuns: 20_000 });
+  await fc.assert(fc.property(started, onlyCodedErrors), { numRuns: 20_000 });
 });
 
 test.run();

@@ -200,8 +200,8 @@ const STEPS = fc.array(
   { minLength: 8, maxLength: 20 },
 );
 
-test('the state before each entry and each time is the recorded one, or the host refuses', () => {
-  fc.assert(
+test('the state before each entry and each time is the recorded one, or the host refuses', async () => {
+  await fc.assert(
     fc.property(STEPS, fc.constantFrom(1e9, 1e9, 3_000), (steps, limitBytes) => {
       const host = new Host(2, limitBytes);
       for (const { commands, event, node } of steps) {

@@ -22,11 +22,11 @@ test('a single argument is the whole line', () => {
   assert.is(lineOf(['put "a b" c']), 'put "a b" c');
 });
 
-test('any bytes arrive unchanged', () => {
+test('any bytes arrive unchanged', async () => {
   const bytes = fc
     .array(fc.integer({ min: 0, max: 255 }), { maxLength: 10 })
     .map(codes => String.fromCharCode(...codes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(bytes, { minLength: 2, maxLength: 4 }), words => {
       assert.equal(
         tokenize(lineOf(words)).map(token => token.bytes),

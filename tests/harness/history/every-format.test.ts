@@ -60,7 +60,7 @@ async function compare(
   const path = join(folder, 'history');
   let violations = 0;
   const clocks = fc.constantFrom(...Object.values(CLOCKS));
-  const property = fc.asyncProperty(fc.noBias(fc.nat()), fc.noBias(clocks), async (seed, clock) => {
+  const property = fc.property(fc.noBias(fc.nat()), fc.noBias(clocks), async (seed, clock) => {
     const [model, history] = draw(randomSource(seed));
     const expected = isLinearizable(history, model) ? 'linearizable' : 'not-linearizable';
     if (expected === 'not-linearizable') violations++;

@@ -62,8 +62,8 @@ const operation = fc
     returnNs: rest.ok === 'unknown' ? null : rest.callNs + lastsNs,
   })) as fc.Arbitrary<Operation>;
 
-test('what is written is read as JSON reads it', () => {
-  fc.assert(
+test('what is written is read as JSON reads it', async () => {
+  await fc.assert(
     fc.property(operation, item => {
       const line = formatOperation(item);
       const scanned = scan(line);
@@ -73,13 +73,13 @@ test('what is written is read as JSON reads it', () => {
   );
 });
 
-test('whatever is cut out of a line or put into it, nothing is read that JSON would not read', () => {
+test('whatever is cut out of a line or put into it, nothing is read that JSON would not read', async () => {
   const edit = fc.record({
     at: fc.nat(),
     cut: fc.nat(6),
     put: fc.oneof(text, fc.constantFrom(',', '}', '0', '-', ' ', '\t')),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(operation, edit, (item, { at, cut, put }) => {
       const line = formatOperation(item);
       const place = at % line.length;

@@ -50,8 +50,8 @@ function contentOf(value: Value): unknown {
   return [value.type, ...value.texts()];
 }
 
-test('every string comes back, and lies there as its bytes unless it begins with the mark', () => {
-  fc.assert(
+test('every string comes back, and lies there as its bytes unless it begins with the mark', async () => {
+  await fc.assert(
     fc.property(text, value => {
       const stored = encodeValue(value);
       assert.is(decodeValue(stored), value);
@@ -60,8 +60,8 @@ test('every string comes back, and lies there as its bytes unless it begins with
   );
 });
 
-test('collections come back with their order', () => {
-  fc.assert(
+test('collections come back with their order', async () => {
+  await fc.assert(
     fc.property(fc.array(text, { minLength: 1, maxLength: 20 }), texts => {
       const [list, hash, set] = [new ListValue(), new HashValue(), new SetValue()];
       const sortedSet = new SortedSetValue();
@@ -81,13 +81,13 @@ test('collections come back with their order', () => {
   );
 });
 
-test('whatever is not exactly one of our forms is a string of these bytes', () => {
+test('whatever is not exactly one of our forms is a string of these bytes', async () => {
   const tail = fc.oneof(
     fc.uint8Array({ maxLength: 30 }),
     // A count and lengths that are sometimes valid.
     fc.array(fc.constantFrom(0, 0, 0, 0, 1, 2, 65), { maxLength: 24 }).map(given => Uint8Array.from(given)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(tail, fc.constantFrom('l', 'h', 'H', 's', 'z', 'S', `S${MARK}`, 'x', ''), (rest, type) => {
       const stored = Buffer.concat([Buffer.from(`${MARK}${type}`, 'latin1'), rest]);
       const value = decodeValue(stored);
@@ -102,8 +102,8 @@ test('what only begins like a stream is a string', () => {
   assert.is(decodeValue(stored), stored.toString('latin1'));
 });
 
-test('a lease carries its deadline to the millisecond, and no other lease looks like one', () => {
-  fc.assert(
+test('a lease carries its deadline to the millisecond, and no other lease looks like one', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: MAX_DEADLINE_MS }), deadlineMs => {
       const lease = leaseOfDeadline(deadlineMs);
       assert.is(deadlineOfLease(lease), deadlineMs);
@@ -115,7 +115,7 @@ test('a lease carries its deadline to the millisecond, and no other lease looks 
   }
 });
 
-test('where etcd has users, each prefix has leases of its own, and reads the older ones', () => {
+test('where etcd has users, each prefix has leases of its own, and reads the older ones', async () => {
   const [one, other, plain] = [
     new DeadlineLeases('one/'),
     new DeadlineLeases('other/'),
@@ -125,7 +125,7 @@ test('where etcd has users, each prefix has leases of its own, and reads the old
     fc.integer({ min: 1, max: 2 ** 43 }),
     fc.integer({ min: 1, max: MAX_DEADLINE_MS }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(deadline, deadlineMs => {
       const lease = one.of(deadlineMs);
       assert.is(one.deadlineOf(lease), deadlineMs);

@@ -39,7 +39,7 @@ function textOf(arg: string | Uint8Array): string {
   return typeof arg === 'string' ? arg : Buffer.from(arg).toString('latin1');
 }
 
-test('commands come out as they went in, whatever the bytes', () => {
+test('commands come out as they went in, whatever the bytes', async () => {
   const property = fc.property(fc.array(command, { maxLength: 20 }), commands => {
     const builder = new BatchBuilder();
     for (const { opcode, args } of commands) builder.append(opcode, args);
@@ -53,7 +53,7 @@ test('commands come out as they went in, whatever the bytes', () => {
     }
     assert.is(reader.position, data.byteLength);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('groups and once-wrappers come out as they went in', () => {
@@ -130,7 +130,7 @@ test('every truncation of a batch is refused, and has no effect', () => {
   }
 });
 
-test('random damage has no effect, is executed, or is taken for the work of a newer version', () => {
+test('random damage has no effect, is executed, or is taken for the work of a newer version', async () => {
   const builder = new BatchBuilder();
   for (let i = 0; i < 5; i++) builder.append(SET, [`key${i}`, 'value']);
   builder.openGroup([]);
@@ -149,7 +149,7 @@ test('random damage has no effect, is executed, or is taken for the work of a ne
       if (!(error instanceof KvError && error.code === 'batch-format')) throw error;
     }
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
 test('misuse of the builder is an error, not a bad batch', () => {

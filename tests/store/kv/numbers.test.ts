@@ -25,7 +25,7 @@ function shown(value: number | bigint | null): string | null {
   return value === null ? null : String(value);
 }
 
-test('64-bit integers add exactly and overflow to null', () => {
+test('64-bit integers add exactly and overflow to null', async () => {
   const property = fc.property(int64, int64, (a, b) => {
     const parsedA = parseInteger(String(a));
     const parsedB = parseInteger(String(b));
@@ -34,7 +34,7 @@ test('64-bit integers add exactly and overflow to null', () => {
     assert.is(shown(addIntegers(parsedA, parsedB)), inRange(a + b));
     assert.is(shown(negateInteger(parsedA)), inRange(-a));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('what Redis does not take for an integer is none', () => {
@@ -142,8 +142,8 @@ test('doubles print as %.17g prints them', () => {
   }
 });
 
-test('doubles are read as strtod reads them, and come back from print', () => {
-  fc.assert(
+test('doubles are read as strtod reads them, and come back from print', async () => {
+  await fc.assert(
     fc.property(fc.double({ noNaN: true }), value => {
       assert.ok(Object.is(parseDouble(formatDouble(value)), value), String(value));
     }),

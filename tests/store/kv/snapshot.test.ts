@@ -113,7 +113,7 @@ test('no chunk is longer than asked for, and each owns its memory', () => {
   }
 });
 
-test('writes meanwhile do not show in the snapshot', () => {
+test('writes meanwhile do not show in the snapshot', async () => {
   const touching: readonly Words[] = [
     ['rpush', 'longlist', 'late'],
     ['lpop', 'longlist', '3'],
@@ -156,10 +156,10 @@ test('writes meanwhile do not show in the snapshot', () => {
     assert.is(machine.lastApplied, index);
     assert.is.not(replica.machine.hash(), hash);
   });
-  fc.assert(property, { numRuns: 15, includeErrorInReport: true });
+  await fc.assert(property, { numRuns: 15 });
 });
 
-test('two replicas, one restored half-way, agree on every reply and hash', () => {
+test('two replicas, one restored half-way, agree on every reply and hash', async () => {
   const property = fc.property(fc.nat(), fc.nat({ max: 8 }), (seed, restoredAt) => {
     const original = new Replica();
     const copy = new Replica();
@@ -175,7 +175,7 @@ test('two replicas, one restored half-way, agree on every reply and hash', () =>
       }
     }
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test('any damaged byte is noticed', () => {

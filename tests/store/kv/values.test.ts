@@ -15,7 +15,7 @@ import { fc } from '../../helpers/properties.js';
 
 const latin1 = fc.uint8Array({ maxLength: 40 }).map(bytes => Buffer.from(bytes).toString('latin1'));
 
-test('the hash of a concatenation follows from its parts, for texts and for bytes', () => {
+test('the hash of a concatenation follows from its parts, for texts and for bytes', async () => {
   const property = fc.property(latin1, latin1, (a, b) => {
     const whole = hashText(a + b);
     assert.is(hashText(b, hashText(a)), whole);
@@ -23,13 +23,13 @@ test('the hash of a concatenation follows from its parts, for texts and for byte
     const half = hashBytes(bytes, 0, a.length);
     assert.is(hashBytes(bytes, a.length, bytes.length, half), whole);
   });
-  fc.assert(property);
+  await fc.assert(property);
   const long = Array.from({ length: 70_001 }, (_, at) => String.fromCharCode((at * 31) % 256)).join('');
   assert.is(hashText(long, 7), hashText(long.slice(60_000), hashText(long.slice(0, 60_000), 7)));
   assert.is(Math.imul(RADIX, RADIX_INVERSE), 1);
 });
 
-test('one changed byte always changes the hash', () => {
+test('one changed byte always changes the hash', async () => {
   const at = fc.nat({ max: 39 });
   const property = fc.property(fc.uint8Array({ minLength: 40, maxLength: 40 }), at, (bytes, i) => {
     const before = hashBytes(bytes, 0, bytes.length);
@@ -37,10 +37,10 @@ test('one changed byte always changes the hash', () => {
     changed[i] = (changed[i] ?? 0) ^ 1;
     assert.is.not(hashBytes(changed, 0, bytes.length), before);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('a list behaves as an array, and its hash depends on its content only', () => {
+test('a list behaves as an array, and its hash depends on its content only', async () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constantFrom('pushHead', 'pushTail'), item: latin1 }),
     fc.record({ kind: fc.constantFrom('popHead', 'popTail'), item: fc.constant('') }),
@@ -80,7 +80,7 @@ test('a list behaves as an array, and its hash depends on its content only', () 
     assert.is(list.contentHash, rebuilt.contentHash);
     assert.is(list.copy().contentHash, rebuilt.contentHash);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('lists of the same items in another order have another hash', () => {
@@ -93,7 +93,7 @@ test('lists of the same items in another order have another hash', () => {
   assert.is.not(list.contentHash, reversed.contentHash);
 });
 
-test('the hash of a hash or set depends on its content only', () => {
+test('the hash of a hash or set depends on its content only', async () => {
   const name = fc.constantFrom('a', 'b', 'c', 'd');
   const step = fc.record({ remove: fc.boolean(), name, value: latin1 });
   const property = fc.property(fc.array(step, { maxLength: 60 }), steps => {
@@ -123,7 +123,7 @@ test('the hash of a hash or set depends on its content only', () => {
     assert.is(set.contentHash, freshSet.contentHash);
     assert.is(set.byteSize, freshSet.byteSize);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test.run();

@@ -58,37 +58,40 @@ function canDisagree(a: VoterHalves, b: VoterHalves): boolean {
   return false;
 }
 
-changer('any sequence of changes keeps the invariants, and quorums before and after always overlap', () => {
-  fc.assert(
-    fc.property(fc.array(change, { maxLength: 12 }), changes => {
-      let membership = restore(confState([1, 2, 3]));
-      for (const one of changes) {
-        let next: Membership;
-        const before = JSON.stringify([membership.configuration, [...membership.progress.keys()]]);
-        try {
-          next = applyChange(membership, one, context);
-        } catch (error) {
-          assert.is(
-            codeOf(() => {
-              throw error;
-            }),
-            'invalid-conf-change',
-          );
-          next = membership;
+changer(
+  'any sequence of changes keeps the invariants, and quorums before and after always overlap',
+  async () => {
+    await fc.assert(
+      fc.property(fc.array(change, { maxLength: 12 }), changes => {
+        let membership = restore(confState([1, 2, 3]));
+        for (const one of changes) {
+          let next: Membership;
+          const before = JSON.stringify([membership.configuration, [...membership.progress.keys()]]);
+          try {
+            next = applyChange(membership, one, context);
+          } catch (error) {
+            assert.is(
+              codeOf(() => {
+                throw error;
+              }),
+              'invalid-conf-change',
+            );
+            next = membership;
+          }
+          const after = JSON.stringify([membership.configuration, [...membership.progress.keys()]]);
+          assert.is(after, before, 'what goes in stays as it was');
+          checkInvariants(next);
+          assert.is(canDisagree(membership.configuration, next.configuration), false);
+          membership = next;
         }
-        const after = JSON.stringify([membership.configuration, [...membership.progress.keys()]]);
-        assert.is(after, before, 'what goes in stays as it was');
-        checkInvariants(next);
-        assert.is(canDisagree(membership.configuration, next.configuration), false);
-        membership = next;
-      }
-    }),
-    { numRuns: 300 },
-  );
-});
+      }),
+      { numRuns: 300 },
+    );
+  },
+);
 
-changer('a restored configuration is the same configuration', () => {
-  fc.assert(
+changer('a restored configuration is the same configuration', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 8 }), changes => {
       let membership = restore(confState([1, 2, 3]));
       for (const one of changes) {

@@ -33,8 +33,8 @@ const change: fc.Arbitrary<ConfChange> = fc.record(
   { requiredKeys: ['transition', 'operations'] },
 );
 
-codec('what was encoded is decoded', () => {
-  fc.assert(
+codec('what was encoded is decoded', async () => {
+  await fc.assert(
     fc.property(change, one => {
       const decoded = decodeConfChange({ type: 'conf-change-v2', data: encodeConfChange(one) });
       assert.equal(decoded.operations, one.operations);
@@ -44,8 +44,8 @@ codec('what was encoded is decoded', () => {
   );
 });
 
-codec('the older format carries one operation, to be done at once', () => {
-  fc.assert(
+codec('the older format carries one operation, to be done at once', async () => {
+  await fc.assert(
     fc.property(operation, one => {
       const data = encodeSimpleConfChange(one);
       assert.equal(decodeConfChange({ type: 'conf-change', data }), {
@@ -57,8 +57,8 @@ codec('the older format carries one operation, to be done at once', () => {
   );
 });
 
-codec('sizes: 2 bytes, and 5 and the id for each operation', () => {
-  fc.assert(
+codec('sizes: 2 bytes, and 5 and the id for each operation', async () => {
+  await fc.assert(
     fc.property(fc.array(operation), operations => {
       const expected = operations.reduce((sum, { id }) => sum + 5 + varintBytes(id), 2);
       assert.is(encodeConfChange({ transition: 'auto', operations }).length, expected);
@@ -97,8 +97,8 @@ codec('a normal entry is no change', () => {
   );
 });
 
-codec('any bytes are decoded or refused, never anything else', () => {
-  fc.assert(
+codec('any bytes are decoded or refused, never anything else', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 24 }), data => {
       const code = codeOf(() => decodeConfChange({ type: 'conf-change-v2', data }));
       assert.ok(code === undefined || code === 'malformed-conf-change', code);

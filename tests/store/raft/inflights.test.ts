@@ -46,9 +46,9 @@ inflights('an acknowledgement frees all messages up to it', () => {
   assert.is(window.count, 0);
 });
 
-inflights('behaves as a list of messages, through any number of rounds', () => {
+inflights('behaves as a list of messages, through any number of rounds', async () => {
   const step = fc.record({ add: fc.nat(30), bytes: fc.nat(9), free: fc.integer({ min: -5, max: 40 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), steps => {
       const window = new Inflights(200, 500);
       let model: { index: number; bytes: number }[] = [];

@@ -73,9 +73,9 @@ log('entries that were compacted away are an error', () => {
   );
 });
 
-log('the size limit gives the longest prefix within it, at least one, wherever the parts meet', () => {
+log('the size limit gives the longest prefix within it, at least one, wherever the parts meet', async () => {
   const anyTerms = fc.array(fc.constant(1), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyTerms, anyTerms, fc.nat(60), fc.nat(12), fc.nat(12), (stable, unstable, bytes, a, b) => {
       const { log: one } = build({ stable, unstable });
       const to = Math.min(b, one.lastIndex + 1);
@@ -278,44 +278,47 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   fc.record({ kind: fc.constant('stored' as const) }),
 );
 
-log('appends, Readys and delayed acknowledgements of replaced entries never lose or mix entries', () => {
-  fc.assert(
-    fc.property(fc.array(action, { maxLength: 40 }), actions => {
-      const { log: one, storage } = build({});
-      const model: number[] = [];
-      const writes: { entries: readonly Entry[]; index: number; term: number }[] = [];
-      let term = 0;
-      for (const next of actions) {
-        if (next.kind === 'append') {
-          term += 1;
-          model.length = Math.max(0, model.length - next.back);
-          const from = model.length + 1;
-          for (let added = 0; added < next.count; added += 1) model.push(term);
-          one.append(model.slice(from - 1).map((each, at) => entry(from + at, each)));
-        } else if (next.kind === 'ready') {
-          const entries = one.unstable.next();
-          one.unstable.acceptInProgress();
-          if (!one.unstable.isEmpty) writes.push({ entries, index: one.lastIndex, term: one.lastTerm });
-        } else {
-          const write = writes.shift();
-          if (write === undefined) continue;
-          storage.append(write.entries);
-          one.unstable.stableTo(write.index, write.term);
+log(
+  'appends, Readys and delayed acknowledgements of replaced entries never lose or mix entries',
+  async () => {
+    await fc.assert(
+      fc.property(fc.array(action, { maxLength: 40 }), actions => {
+        const { log: one, storage } = build({});
+        const model: number[] = [];
+        const writes: { entries: readonly Entry[]; index: number; term: number }[] = [];
+        let term = 0;
+        for (const next of actions) {
+          if (next.kind === 'append') {
+            term += 1;
+            model.length = Math.max(0, model.length - next.back);
+            const from = model.length + 1;
+            for (let added = 0; added < next.count; added += 1) model.push(term);
+            one.append(model.slice(from - 1).map((each, at) => entry(from + at, each)));
+          } else if (next.kind === 'ready') {
+            const entries = one.unstable.next();
+            one.unstable.acceptInProgress();
+            if (!one.unstable.isEmpty) writes.push({ entries, index: one.lastIndex, term: one.lastTerm });
+          } else {
+            const write = writes.shift();
+            if (write === undefined) continue;
+            storage.append(write.entries);
+            one.unstable.stableTo(write.index, write.term);
+          }
+          assert.equal(
+            one.entries(1, one.lastIndex + 1, Number.POSITIVE_INFINITY).map(each => each.term),
+            model,
+          );
         }
+        for (const write of writes) storage.append(write.entries);
+        storage.append(one.unstable.next());
         assert.equal(
-          one.entries(1, one.lastIndex + 1, Number.POSITIVE_INFINITY).map(each => each.term),
+          storage.all().map(each => each.term),
           model,
         );
-      }
-      for (const write of writes) storage.append(write.entries);
-      storage.append(one.unstable.next());
-      assert.equal(
-        storage.all().map(each => each.term),
-        model,
-      );
-    }),
-  );
-});
+      }),
+    );
+  },
+);
 
 log('application pauses exactly when the limit is handed out, also if no entry waits yet', () => {
   for (const [limit, goesOn] of [

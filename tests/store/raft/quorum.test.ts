@@ -29,8 +29,8 @@ function committedByCounting(half: readonly RaftId[], acked: ReadonlyMap<RaftId,
   return Math.max(...candidates);
 }
 
-quorum('the committed index is the highest that more than half of the voters have', () => {
-  fc.assert(
+quorum('the committed index is the highest that more than half of the voters have', async () => {
+  await fc.assert(
     fc.property(voters, knowledge(fc.nat(5)), (half, acked) => {
       const index = majorityCommitted(half, { ackedIndex: id => acked.get(id) });
       assert.is(index, committedByCounting(half, acked));
@@ -38,8 +38,8 @@ quorum('the committed index is the highest that more than half of the voters hav
   );
 });
 
-quorum('a joint quorum commits what both halves commit', () => {
-  fc.assert(
+quorum('a joint quorum commits what both halves commit', async () => {
+  await fc.assert(
     fc.property(voters, voters, knowledge(fc.nat(5)), (incoming, outgoing, acked) => {
       const halves = { voters: incoming, outgoing };
       const expected = Math.min(committedByCounting(incoming, acked), committedByCounting(outgoing, acked));
@@ -56,8 +56,8 @@ function outcomeByTrying(half: readonly RaftId[], votes: ReadonlyMap<RaftId, boo
   return wins(true) ? 'pending' : 'lost';
 }
 
-quorum('a vote is decided when the missing answers cannot change it', () => {
-  fc.assert(
+quorum('a vote is decided when the missing answers cannot change it', async () => {
+  await fc.assert(
     fc.property(voters, knowledge(fc.boolean()), (half, votes) => {
       assert.is(
         majorityVote(half, id => votes.get(id)),
@@ -67,8 +67,8 @@ quorum('a vote is decided when the missing answers cannot change it', () => {
   );
 });
 
-quorum('a joint vote needs both halves', () => {
-  fc.assert(
+quorum('a joint vote needs both halves', async () => {
+  await fc.assert(
     fc.property(voters, voters, knowledge(fc.boolean()), (incoming, outgoing, votes) => {
       const parts = [outcomeByTrying(incoming, votes), outcomeByTrying(outgoing, votes)];
       const [first = 'won'] = parts;

@@ -11,8 +11,8 @@ import { fc } from '../../helpers/properties.js';
 
 const test = suite('checksum');
 
-test('a range of any length and place has the checksum of its bytes', () => {
-  fc.assert(
+test('a range of any length and place has the checksum of its bytes', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 600 }),
       fc.nat(300),
@@ -27,10 +27,10 @@ test('a range of any length and place has the checksum of its bytes', () => {
   );
 });
 
-test('the checksum for another seed follows from the first one', () => {
+test('the checksum for another seed follows from the first one', async () => {
   const seeds = fc.integer({ min: 0, max: 0xffffffff });
   const reseed = reseeding(100);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 100, maxLength: 100 }), seeds, seeds, (bytes, seed, other) => {
       assert.is(reseed(checksum(bytes, seed), seed, other), checksum(bytes, other));
     }),

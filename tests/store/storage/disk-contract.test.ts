@@ -206,13 +206,13 @@ function observe(disk: Disk, operations: readonly Operation[]): readonly unknown
   return seen;
 }
 
-contract('random operations have the same results on every disk as on the real one', () => {
-  fc.assert(
+contract('random operations have the same results on every disk as on the real one', async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { minLength: 20, maxLength: 40 }), operations => {
       const real = observe(new RealDisk(newDirectory()), operations);
       for (const [kind, open] of Object.entries(DISKS)) assert.equal(observe(open(), operations), real, kind);
     }),
-    { numRuns: 60, includeErrorInReport: true },
+    { numRuns: 60 },
   );
 });
 

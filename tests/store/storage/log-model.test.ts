@@ -177,8 +177,8 @@ class Model {
   }
 }
 
-test('the log behaves as an array, whatever is done to it', () => {
-  fc.assert(
+test('the log behaves as an array, whatever is done to it', async () => {
+  await fc.assert(
     fc.property(
       fc.array(anyAction, { minLength: 1, maxLength: 40 }),
       fc.integer({ min: 200, max: 3000 }),

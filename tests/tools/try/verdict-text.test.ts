@@ -32,7 +32,7 @@ test('the summary fits 100 columns, and its first line says that the search was 
   assert.match(restText(result as unknown as TryResult), `${'x'.repeat(250)}: fails without faults`);
 });
 
-test('a summary with one proof fits one screen, begins with its worst finding, and drops no part in silence', () => {
+test('a summary with one proof fits one screen, begins with its worst finding, and drops no part in silence', async () => {
   const words = fc.string({ unit: fc.constantFrom(...'abc /'), minLength: 1, maxLength: 300, size: 'max' });
   const place = fc.record({ site: words, source: words });
   const finding = fc.record({
@@ -43,7 +43,7 @@ test('a summary with one proof fits one screen, begins with its worst finding, a
   });
   const many = <Item>(item: fc.Arbitrary<Item>) => fc.array(item, { maxLength: 60, size: 'max' });
   const { coverage } = new Search(USUAL_FAULTS, new Recording().call(0, 'set a 2').events);
-  fc.assert(
+  await fc.assert(
     fc.property(many(finding), many(place), many(words), (others, places, names) => {
       const worst = {
         kind: 'half-done',

@@ -245,9 +245,9 @@ test('ten minutes are kept, where little happens with few moments', () => {
   assert.ok(program.moments >= 600 && program.moments <= 900, String(program.moments));
 });
 
-test('packed values and lists are restored exactly, whatever was packed after them', () => {
+test('packed values and lists are restored exactly, whatever was packed after them', async () => {
   const change = fc.record({ dropped: fc.nat(3), replaced: fc.nat(40), added: fc.nat(30) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change), changes => {
       const [packList, packValue] = [listPacker<number>(), valuePacker<readonly number[]>()];
       let list: readonly number[] = [];

@@ -47,8 +47,8 @@ const click = fc.record({
   button: fc.constantFrom('left' as const, 'wheel-down' as const),
 });
 
-test('every frame fits the screen', () => {
-  fc.assert(
+test('every frame fits the screen', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 21 }),
       fc.integer({ min: 20, max: 200 }),

@@ -47,8 +47,8 @@ test('what cannot be seen, or would pile up, is written out', () => {
 const characters = fc.constantFrom('a', ' ', 'é', 'e\u0301', '漢', '👍🏽', FAMILY, '❤️', '🇩🇪', 'हि', '─');
 const texts = fc.array(characters, { maxLength: 20 }).map(parts => parts.join(''));
 
-test('cut to any width, a text is exactly as wide, and no character is cut in two', () => {
-  fc.assert(
+test('cut to any width, a text is exactly as wide, and no character is cut in two', async () => {
+  await fc.assert(
     fc.property(texts, fc.integer({ min: 1, max: 30 }), (text, width) => {
       const whole = new Set([...clustersOf(`${text}… `)].map(cluster => cluster.text));
       for (const cut of [fit(text, width), fitRight(text, width)]) {
@@ -61,8 +61,8 @@ test('cut to any width, a text is exactly as wide, and no character is cut in tw
   );
 });
 
-test('the cursor of a line goes over one character at a time, both ways', () => {
-  fc.assert(
+test('the cursor of a line goes over one character at a time, both ways', async () => {
+  await fc.assert(
     fc.property(texts, text => {
       const starts = [0];
       while ((starts.at(-1) ?? 0) < text.length) starts.push(clusterAfter(text, starts.at(-1) ?? 0));

@@ -61,8 +61,8 @@ function cellsOf(output: string): readonly string[] {
   });
 }
 
-test('each frame of a series has the characters and styles of Ink’s frame', () => {
-  fc.assert(
+test('each frame of a series has the characters and styles of Ink’s frame', async () => {
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 8 }), writes => {
       // Each frame has one more text, so that most rows stay the same.
       for (let length = 0; length <= writes.length; length++) {
@@ -81,8 +81,8 @@ test('each frame of a series has the characters and styles of Ink’s frame', ()
   );
 });
 
-test('a text is as wide as Ink measures it', () => {
-  fc.assert(fc.property(line, text => stringWidth(text) === inkMeasure(text).width));
+test('a text is as wide as Ink measures it', async () => {
+  await fc.assert(fc.property(line, text => stringWidth(text) === inkMeasure(text).width));
 });
 
 test('the bundle has the replacements and not Ink’s parts', () => {

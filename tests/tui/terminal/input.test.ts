@@ -130,7 +130,7 @@ test('a sequence that never ends is given up, and what it held is typed', () => 
   assert.is(decode(`\x1b[${'1'.repeat(100)}`).slice(0, 8), '<escape>');
 });
 
-test('keys typed come out one for one, however the chunks are cut', () => {
+test('keys typed come out one for one, however the chunks are cut', async () => {
   const key = fc.constantFrom(
     'a',
     'Z',
@@ -146,7 +146,7 @@ test('keys typed come out one for one, however the chunks are cut', () => {
     '漢',
     '😀',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { maxLength: 40 }), fc.array(fc.nat(60), { maxLength: 12 }), (keys, cuts) => {
       const bytes = keys.join('');
       const places = [...new Set(cuts.map(cut => Math.min(cut, bytes.length)))].sort((a, b) => a - b);
@@ -157,8 +157,8 @@ test('keys typed come out one for one, however the chunks are cut', () => {
   );
 });
 
-test('whatever arrives, nothing throws and all printable text outside of sequences is kept', () => {
-  fc.assert(
+test('whatever arrives, nothing throws and all printable text outside of sequences is kept', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary', maxLength: 20 }), { maxLength: 8 }), chunks => {
       decode(...chunks);
       const plain = chunks.map(chunk => chunk.replace(/[^ -~]/g, ''));
@@ -172,12 +172,12 @@ test('whatever arrives, nothing throws and all printable text outside of sequenc
   );
 });
 
-test('a paste keeps every character, whatever it holds and however it is cut', () => {
+test('a paste keeps every character, whatever it holds and however it is cut', async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', '\n', '\r', '\x1b', '[', '2', '0', '1', '~', ' '),
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.nat(50), (pasted, cut) => {
       fc.pre(!pasted.includes('\x1b[201~'));
       const bytes = `\x1b[200~${pasted}\x1b[201~`;

@@ -158,10 +158,10 @@ test('names of let are known after it, in the lines below', () => {
   assert.equal(errorsOf('let old = leader\nrepeat 2\nkill $old\nend\nrevive $old'), []);
 });
 
-test('any text parses or is refused with places', () => {
+test('any text parses or is refused with places', async () => {
   const words = ['nodes', 'repeat', 'end', 'at', '2s', '3', 'kill', '1', '\n', '\n', 'wait', 'seed', '"'];
   const text = fc.array(fc.oneof(fc.constantFrom(...words), fc.string()), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, parts => {
       for (const message of errorsOf(parts.join(' '))) assert.match(message, /^line \d+, column \d+: /);
     }),

@@ -56,7 +56,7 @@ const id = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const small = fc.bigInt({ min: 0n, max: 2n ** 53n - 1n });
 const content = fc.array(fc.integer({ min: 0, max: 255 }), { maxLength: 40 });
 
-test('type, term, index and refusal are read, whatever else is in the message', () => {
+test('type, term, index and refusal are read, whatever else is in the message', async () => {
   const fields = fc.record({
     type: fc.constantFrom(2, 3, 4, 5, 6, 8, 9, 14, 15, 16, 17, 18),
     to: id,
@@ -67,7 +67,7 @@ test('type, term, index and refusal are read, whatever else is in the message', 
     entries: fc.array(content, { maxLength: 3 }),
     context: content,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fields, message => {
       const seen = peekMessage(encoded(message));
       assert.is(seen?.term, Number(message.term));

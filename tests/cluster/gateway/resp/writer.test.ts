@@ -60,7 +60,7 @@ for (const [name, reply] of Object.entries(LONG)) {
   }
 }
 
-test('whatever the reply, its pieces are the whole', () => {
+test('whatever the reply, its pieces are the whole', async () => {
   const { reply } = fc.letrec<{ readonly reply: Reply; readonly items: readonly Reply[] }>(tie => ({
     reply: fc.oneof(
       { maxDepth: 3 },
@@ -78,7 +78,7 @@ test('whatever the reply, its pieces are the whole', () => {
   const property = fc.property(reply, fc.constantFrom(2, 3), (given, protocol) => {
     assert.is(inPieces(given, protocol).join(''), atOnce(given, protocol));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test.run();

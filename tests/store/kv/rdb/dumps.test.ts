@@ -198,18 +198,18 @@ test('a restored key lives as long as is asked, in milliseconds or until a time'
 
 const latin1 = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map(code => String.fromCharCode(code)) });
 
-test('every listpack is read as it was written', () => {
+test('every listpack is read as it was written', async () => {
   const element = fc.oneof(latin1, fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map(String));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(element), elements => {
       assert.equal(readListpack(writeListpack(elements)), elements);
     }),
   );
 });
 
-test('what is compressed is the same again when expanded', () => {
+test('what is compressed is the same again when expanded', async () => {
   const repetitive = fc.array(fc.constantFrom('ab', 'abc', 'x', 'zzzzzz', '\0\0'), { maxLength: 400 });
-  fc.assert(
+  await fc.assert(
     fc.property(repetitive, parts => {
       const bytes = Buffer.from(parts.join(''), 'latin1');
       const compressed = compressLzf(bytes);

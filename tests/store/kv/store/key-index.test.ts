@@ -75,10 +75,10 @@ function halfSipHash(text: string, low: number, high: number): number {
   return Number(BigInt.asIntN(32, v1 ^ v3));
 }
 
-map('keys hash as the published function says, whatever their length and bytes', () => {
+map('keys hash as the published function says, whatever their length and bytes', async () => {
   const byte = fc.integer({ min: 0, max: 255 });
   const words = fc.tuple(fc.integer(), fc.integer());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(byte, { maxLength: 300 }), words, (bytes, [low, high]) => {
       const text = String.fromCharCode(...bytes);
       const framed = Uint8Array.of(7, ...bytes, 7);
@@ -88,14 +88,14 @@ map('keys hash as the published function says, whatever their length and bytes',
   );
 });
 
-map('it does what a map does, with any key of the hash', () => {
+map('it does what a map does, with any key of the hash', async () => {
   const usual = hashKey();
   const step = fc.tuple(
     fc.constantFrom('add', 'delete', 'get', 'candidate'),
     fc.integer({ min: 0, max: 80 }),
   );
   const steps = fc.array(step, { maxLength: 600 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.tuple(fc.integer(), fc.integer()), (all, key) => {
       setHashKey(key);
       const ours = new Keys();

@@ -13,7 +13,7 @@ import { fc } from '../../../helpers/properties.js';
 
 const SOURCE = 'src/store/kv/values/vector-hash.wat';
 
-test('any bytes have the hash that their polynomial has, wherever they lie', () => {
+test('any bytes have the hash that their polynomial has, wherever they lie', async () => {
   assert.ok(hashBlocks !== null, 'this processor has vector instructions');
   const contents = fc.uint8Array({ maxLength: 3000, size: 'max' });
   const property = fc.property(contents, fc.nat({ max: 9 }), fc.integer(), (content, start, seed) => {
@@ -24,7 +24,7 @@ test('any bytes have the hash that their polynomial has, wherever they lie', () 
     assert.is(hashBytes(bytes, start, bytes.length, seed), expected);
     assert.is(hashText(Buffer.from(bytes.subarray(start)).toString('latin1'), seed), expected);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('the binary module is what its text says', async () => {

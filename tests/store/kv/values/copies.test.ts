@@ -149,7 +149,7 @@ function changeGroup(
   else group.deliver(id, { consumer: consumer.name, deliveredMs: draw(9), deliveries: draw(9) });
 }
 
-test('whatever becomes of a value, its copies stay as they were, and the other way round', () => {
+test('whatever becomes of a value, its copies stay as they were, and the other way round', async () => {
   const play = (type: (typeof COLLECTION_TYPES)[number], seed: number) => {
     const draw = seededDraw(seed);
     /** Each collection has a model with the same changes that shares no memory. */
@@ -167,7 +167,7 @@ test('whatever becomes of a value, its copies stay as they were, and the other w
     }
     for (const [value, model] of pairs) assert.equal(contentOf(value), contentOf(model));
   };
-  fc.assert(fc.property(fc.constantFrom(...COLLECTION_TYPES), fc.nat(), play), { numRuns: 60 });
+  await fc.assert(fc.property(fc.constantFrom(...COLLECTION_TYPES), fc.nat(), play), { numRuns: 60 });
 });
 
 test('a copied stream and its groups go their own way', () => {

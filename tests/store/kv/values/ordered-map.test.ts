@@ -56,8 +56,8 @@ function play(seed: number, names: number): void {
   );
 }
 
-test('it is a Map whose places can be asked for', () => {
-  fc.assert(
+test('it is a Map whose places can be asked for', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.constantFrom(3, 20, 100, 700), (seed, names) => play(seed, names)),
     { numRuns: 40 },
   );

@@ -117,9 +117,9 @@ function encoded(given: NodeMessage): Uint8Array {
   return writer.take();
 }
 
-test('every message comes back as it was', () => {
+test('every message comes back as it was', async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(message, given => {
       seen.add(given.type);
       assert.equal(decodeMessage(kindNumber(given.type), encoded(given)), given);
@@ -132,8 +132,8 @@ test('every message comes back as it was', () => {
   );
 });
 
-test('random bytes of any kind are read or refused with malformed-message, never anything else', () => {
-  fc.assert(
+test('random bytes of any kind are read or refused with malformed-message, never anything else', async () => {
+  await fc.assert(
     fc.property(fc.nat({ max: 24 }), fc.uint8Array({ maxLength: 200 }), (kind, bytes) => {
       try {
         decodeMessage(kind, bytes);
@@ -145,8 +145,8 @@ test('random bytes of any kind are read or refused with malformed-message, never
   );
 });
 
-test('a message cut short or with bytes behind it is refused', () => {
-  fc.assert(
+test('a message cut short or with bytes behind it is refused', async () => {
+  await fc.assert(
     fc.property(message, fc.double({ min: 0, max: 0.999, noNaN: true }), (given, part) => {
       const bytes = encoded(given);
       const kind = kindNumber(given.type);
@@ -160,8 +160,8 @@ test('a message cut short or with bytes behind it is refused', () => {
   );
 });
 
-test('an outbox makes one frame a peer, and the reader takes it apart again in order', () => {
-  fc.assert(
+test('an outbox makes one frame a peer, and the reader takes it apart again in order', async () => {
+  await fc.assert(
     fc.property(message, fc.array(message, { maxLength: 20 }), (first, others) => {
       assert.equal(messagesIn(frameOf(first, ...others)), [first, ...others]);
     }),
@@ -169,8 +169,8 @@ test('an outbox makes one frame a peer, and the reader takes it apart again in o
   );
 });
 
-test('in shared memory, a frame knows its size, and can still be read as bytes', () => {
-  fc.assert(
+test('in shared memory, a frame knows its size, and can still be read as bytes', async () => {
+  await fc.assert(
     fc.property(fc.array(message, { minLength: 1, maxLength: 20 }), given => {
       const sent = given.filter(one => plainBytes(one) !== null);
       const frame = new MessageFrame(nodeIndex(0), nodeIndex(1));
@@ -213,9 +213,9 @@ test('a chunk may end with its snapshot, but not after it', () => {
   assert.throws(() => decoded(9), /beyond the end/);
 });
 
-test('only the messages of reads and writes travel without encoding, and their size is that of their bytes', () => {
+test('only the messages of reads and writes travel without encoding, and their size is that of their bytes', async () => {
   const plain = /^(AppendEntries|Heartbeat|ReadIndex)(Reply)?$|^Propose$/;
-  fc.assert(
+  await fc.assert(
     fc.property(message, given => {
       assert.is(plainBytes(given), plain.test(given.type) ? encoded(given).length : null);
     }),

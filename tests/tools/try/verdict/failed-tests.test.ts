@@ -43,12 +43,12 @@ function lostSet(): Recording {
   return recording;
 }
 
-test('a failed test is an observation that costs no further run, however it fails, and only --strict fails on it', () => {
+test('a failed test is an observation that costs no further run, however it fails, and only --strict fails on it', async () => {
   const end = fc.oneof(
     fc.constant(HUNG),
     fc.string().map(output => ({ ...FAILED, output })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(end, fc.boolean(), (failure, hasAcceptedFile) => {
       const program: Program = faults => [setting(faults), faults === '' ? {} : failure];
       const { verdict, findings, runs } = judgedTest(program, LOST_SET, { hasAcceptedFile });
