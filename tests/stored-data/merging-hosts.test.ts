@@ -1,6 +1,7 @@
 /** Tests the upgrade of three killed hosts from below format level 9, in the simulator and under its faults. */
 import * as assert from 'node:assert/strict';
-import { list } from 'tar';
+import { readFileSync } from 'node:fs';
+import { entries } from 'tar';
 import { test } from 'uvu';
 import { connect, plain } from '../../src/base/client/index.js';
 import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.js';
@@ -14,18 +15,11 @@ import { HANG_MS } from '../helpers/hang-limit.js';
 import { isLong } from '../helpers/long-form.js';
 import { archiveOf, HOSTS, LAST_MERGING_LEVEL, wholeContentOf } from './content.js';
 
-function storedDisk(level: number, host: string): HostDisk {
+async function storedDisk(level: number, host: string): Promise<HostDisk> {
   const files = new Map<string, Buffer>();
-  list({
-    file: archiveOf('three-hosts', level),
-    sync: true,
-    filter: path => path.startsWith(`${host}/`) && !path.endsWith('/'),
-    onReadEntry: entry => {
-      const chunks: Buffer[] = [];
-      entry.on('data', chunk => chunks.push(chunk));
-      entry.on('end', () => files.set(entry.path.slice(host.length + 1), Buffer.concat(chunks)));
-    },
-  });
+  for await (const entry of entries(readFileSync(archiveOf('three-hosts', level))))
+    if (entry.path.startsWith(`${host}/`) && !entry.path.endsWith('/'))
+      files.set(entry.path.slice(host.length + 1), Buffer.from(await entry.bytes()));
   const disk = new HostDisk();
   disk.write(parseClusterFile(String(files.get(CLUSTER_FILE)), CLUSTER_FILE));
   files.delete(CLUSTER_FILE);
@@ -51,10 +45,11 @@ const THIRD_HOST: Readonly<Record<string, (machine: Machine) => void>> = {
 for (let level = 1; level <= LAST_MERGING_LEVEL; level++) {
   for (const [fate, happen] of Object.entries(THIRD_HOST)) {
     for (let seed = level; seed < level + (isLong ? 10 : 1); seed++) {
-      test(`format level ${level}: two hosts serve, and the third ${fate} (seed ${seed})`, () => {
+      test(`format level ${level}: two hosts serve, and the third ${fate} (seed ${seed})`, async () => {
+        const disks = await Promise.all(HOSTS.map(host => storedDisk(level, host)));
         const room = new MachineRoom(seed);
-        const machines = HOSTS.map(host =>
-          room.addMachine(host, { servers: HOSTS }, null, storedDisk(level, host)),
+        const machines = HOSTS.map((host, index) =>
+          room.addMachine(host, { servers: HOSTS }, null, disks[index]),
         );
         const operator = new Operator(room, machines);
         const third = machines[seed % HOSTS.length] ?? assert.fail();

@@ -9,7 +9,7 @@ import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { Parser, type ReadEntry } from 'tar';
+import { type EntryData, Parser } from 'tar';
 import yauzl from 'yauzl';
 import { messageOf } from '../../../src/base/text/errors.js';
 import { firstText } from '../program/program-files.js';
@@ -139,40 +139,32 @@ function tarOf(archive: string, start: string, decompressor: string | undefined)
 }
 
 async function untar(tar: Readable, target: string, budget: Budget): Promise<void> {
-  const state: { failure: unknown; files: (readonly [ReadEntry, Buffer[]])[] } = { failure: null, files: [] };
-  const parser = new Parser({
-    strict: true,
-    onReadEntry(entry) {
-      if (entry.size > UNPACKED.mib * 2 ** 20) state.failure ??= tooLarge();
-      const parts: Buffer[] = [];
-      entry.on('data', part => parts.push(part)).on('end', () => state.files.push([entry, parts]));
-    },
-  });
-  parser.on('error', error => {
-    state.failure ??= error;
-  });
-  // The parser would collect all bytes behind the end of the archive, copying them again and again.
-  let hasEnded = false;
-  parser.on('eof', () => {
-    hasEnded = true;
-  });
-  const writeFinished = (): void => {
-    if (state.failure !== null) throw state.failure;
-    for (const [{ type, path, mode = 0 }, parts] of state.files.splice(0)) {
-      budget.spend(0, 1);
-      if (/^(?:Old|Contiguous)?File$/.test(type)) write(target, path, mode, Buffer.concat(parts));
+  const parser = new Parser({ strict: true });
+  let entry: EntryData | undefined;
+  let parts: Uint8Array[] = [];
+  /** Writes the files that the parser has completed. Returns whether the archive has ended. */
+  const writeFinished = (): boolean => {
+    for (let event = parser.next(); event !== undefined; event = parser.next()) {
+      if (event.type === 'end') return true;
+      if (event.type === 'body') parts.push(event.data);
+      else if (event.type === 'entry') {
+        entry = event.entry;
+        parts = [];
+        if (entry.size > UNPACKED.mib * 2 ** 20) throw tooLarge();
+        budget.spend(0, 1);
+      } else if (entry !== undefined && /^(?:Old|Contiguous)?File$/.test(entry.type))
+        write(target, entry.path, entry.mode ?? 0, Buffer.concat(parts));
     }
+    return false;
   };
   let isFirst = true;
   for await (const chunk of tar as AsyncIterable<Buffer>) {
-    // The parser would decompress a second layer itself, past the budget.
     if (isFirst && /^(?:1f8b|28b52ffd)/.test(chunk.toString('hex', 0, 4)))
       throw new NotTestable('the archive is compressed twice');
     isFirst = false;
     budget.spend(chunk.length, 0);
-    parser.write(chunk);
-    writeFinished();
-    if (hasEnded) return;
+    parser.push(chunk);
+    if (writeFinished()) return;
   }
   parser.end();
   writeFinished();

@@ -151,7 +151,7 @@ test('a hand-in with too many files is refused, even if they are empty', async (
   assert.match(String(await unpack(archive, newFolder(), budget).catch(String)), 'more than 20000 files');
 });
 
-test('an archive that is compressed twice is refused, because its size would not be counted', async () => {
+test('an archive that is compressed twice is refused with that reason', async () => {
   const twice = gzipSync(gzipSync(tarOf([{ name: 'node.py', text: 'x' }])));
   assert.is(await unpacked('a.tgz', twice), 'the archive is compressed twice');
 });
