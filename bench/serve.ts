@@ -28,8 +28,6 @@ export interface ServeOptions {
   readonly lifetimeMs?: number;
   /** Path of `src/cli/main.js` in another build of the program. */
   readonly program?: string;
-  /** Another Node.js than the one that runs the benchmark. */
-  readonly node?: string;
 }
 
 export interface Served {
@@ -88,7 +86,7 @@ export async function serve(options: ServeOptions): Promise<Served> {
   const program = options.program ?? THIS_BUILD;
   const start = (): Promise<Child> =>
     startChild({
-      command: options.node ?? process.execPath,
+      command: process.execPath,
       args: [program, 'serve', config, ...place, '--matrix', matrix],
       readyText: /^ready/m,
       readyWithinMs: READY_WITHIN_MS,

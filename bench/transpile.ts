@@ -21,8 +21,8 @@ export function transpileSources(root: string): void {
     outbase: '.',
     format: 'esm',
     platform: 'node',
-    target: 'node20',
-    tsconfigRaw: { compilerOptions: { target: 'es2023', verbatimModuleSyntax: true } },
+    target: 'node26',
+    tsconfigRaw: { compilerOptions: { target: 'es2025', verbatimModuleSyntax: true } },
     logLevel: 'error',
   });
 }

@@ -42,7 +42,7 @@ export async function buildFiles(settings, contentsOf = file => file.contents) {
   const built = await build({
     absWorkingDir: process.cwd(),
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'warning',
     ...settings,
     write: false,

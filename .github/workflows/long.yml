@@ -15,26 +15,11 @@ jobs:
       fail-fast: false
       matrix:
         part:
-          [
-            store,
-            cluster,
-            e2e,
-            harness,
-            sim,
-            tools,
-            rest,
-            node-24,
-            node-versions,
-            etcd-3.5,
-            bare,
-            wine,
-            speed,
-            search,
-          ]
+          [store, cluster, e2e, harness, sim, tools, rest, without-proc, etcd-3.5, bare, wine, speed, search]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # The tests create network namespaces and mount small file systems.
       options: --privileged --init
     steps:

@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # The tests create network namespaces and mount small file systems.
       options: --privileged --init
     steps:
@@ -38,24 +38,19 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        node: ["20.19", "22", "24", "26"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm cit
       - run: npm test -- --tiers portable
 
   # `.ci/wine` runs the same under Wine. Only this job has NTFS, and only here does npx work.
   windows:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ["20.19", "24"]
     runs-on: windows-latest
     timeout-minutes: 30
     defaults:
@@ -65,7 +60,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npx raftkv-tui --exec "put greeting hello; kill leader; wait until available; get greeting"

@@ -144,7 +144,7 @@ class SteadyClient {
     };
     const counter = new ReplyCounter(this.#fail);
     socket.on('connect', sendWhenDue);
-    socket.on('data', chunk => {
+    socket.on('data', (chunk: Buffer) => {
       if (counter.push(chunk) === 0) return;
       this.#record(performance.now() - sentAtMs);
       sendWhenDue();

@@ -11,7 +11,7 @@ import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
 import { prepareSavedCode } from '../saved-code.js';
 import { thousands } from '../statistics/spread.js';
-import { type FreshStore, measureFreshStart, NODE_20, type StoreRounds } from '../stores/fresh-start.js';
+import { type FreshStore, measureFreshStart, type StoreRounds } from '../stores/fresh-start.js';
 import { figureTable, freshReadmeLines, type Row, ratiosOf } from '../stores/tables.js';
 
 const NODES = 5;
@@ -55,16 +55,14 @@ async function measureStarts(stores: readonly FreshStore[], flags: BenchFlags): 
 
 export async function benchFresh(flags: BenchFlags): Promise<void> {
   const etcd = flags.against.includes('etcd') ? versionNumberOf('etcd') : undefined;
-  const hasNode20 = versionNumberOf(NODE_20) !== undefined;
-  if (flags.readme && (etcd === undefined || !hasNode20 || flags.build !== null || flags.quick))
-    throw new Error(`--readme needs etcd and ${NODE_20} on the PATH, and takes neither --build nor --quick`);
+  if (flags.readme && (etcd === undefined || flags.build !== null || flags.quick))
+    throw new Error('--readme needs etcd on the PATH, and takes neither --build nor --quick');
   if (flags.build !== null) await prepareSavedCode(flags.build, flags.port);
   // The stores that a ratio compares with `process` run next to it.
   const stores: readonly FreshStore[] = [
     ...(etcd === undefined ? [] : (['etcd'] as const)),
     'process',
     ...(flags.build === null ? [] : (['otherProcess'] as const)),
-    ...(hasNode20 ? (['node20'] as const) : []),
     'oneThread',
   ];
   const rows = rowsOf(stores, await measureStarts(stores, flags));

@@ -13,10 +13,8 @@ import { measureRound, type Round } from './round.js';
 const CLIENTS = 20;
 const ROUND_WITHIN_MS = 300_000;
 const PORTS_PER_STORE = 10;
-/** The program that runs the store `node20`. */
-export const NODE_20 = 'node-20';
 
-export type FreshStore = 'process' | 'oneThread' | 'node20' | 'otherProcess' | 'etcd';
+export type FreshStore = 'process' | 'oneThread' | 'otherProcess' | 'etcd';
 
 export interface FreshStart {
   /** In the order of their turns in the first round. */
@@ -52,7 +50,6 @@ async function startCluster(store: FreshStore, port: number, { nodes, build }: F
     portStart: port,
     program: programOf(store === 'otherProcess' ? build : null),
     ...(store === 'oneThread' && { threads: 'one' }),
-    ...(store === 'node20' && { node: NODE_20 }),
   });
   return { pids: [pid], ports, stop };
 }

@@ -23,7 +23,6 @@ const STORE_TITLES = {
   redis: 'Redis',
   process: 'raftkv, one process',
   oneThread: 'raftkv, `--threads one`',
-  node20: 'raftkv, Node.js 20',
   otherHosts: 'other build, three hosts',
   otherProcess: 'other build, one process',
 } as const;
@@ -92,8 +91,6 @@ const RATIOS: readonly Ratio[] = [
   ['distant', 'p50Ms', 'hosts', 'etcd', 1],
   ['cold', 'perSecond', 'process', 'etcd', 1.5],
   ['warm', 'perSecond', 'process', 'etcd', 3],
-  ['cold', 'perSecond', 'node20', 'etcd', 0.8],
-  ['warm', 'perSecond', 'node20', 'etcd', 1.6],
   ['warm', 'cpuMicroseconds', 'process', 'oneThread'],
   ...(['writes', 'single', 'cold', 'warm'] as const).flatMap(load =>
     (['perSecond', 'cpuMicroseconds'] as const).flatMap((figure): Ratio[] => [
@@ -137,7 +134,6 @@ export function freshReadmeLines(rows: readonly Row[]): string {
     '|---|---|---|',
     line(`raftkv on Node.js ${Number.parseInt(process.versions.node, 10)}`, 'process'),
     line('the same with `--threads one`', 'oneThread'),
-    line('raftkv on Node.js 20', 'node20'),
     line('etcd', 'etcd'),
   ].join('\n');
 }

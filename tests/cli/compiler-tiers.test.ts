@@ -10,11 +10,11 @@ import { startServer, workspace } from '../helpers/serve.js';
 
 test('only a measured version of Node.js gets flags', () =>
   assert.equal(
-    ['20.20.2', '22.1.0', '24.16.0', '26.10.0', '28.0.0', '240.0.0'].map(each => needsTiers(each, 5)),
-    [false, false, true, true, false, false],
+    ['26.10.0', '28.0.0', '260.0.0'].map(each => needsTiers(each, 5)),
+    [true, false, false],
   ));
 
-test('a host with few nodes keeps the defaults of V8', () => assert.not(needsTiers('24.16.0', 3)));
+test('a host with few nodes keeps the defaults of V8', () => assert.not(needsTiers('26.10.0', 3)));
 
 /** Runs `code`, and returns whether it has changed a flag of V8, and what it has printed to standard error. */
 function run(code: string, flags: readonly string[] = [], NODE_OPTIONS = ''): readonly string[] {

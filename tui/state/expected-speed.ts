@@ -9,8 +9,7 @@ import { standsStill } from '../../src/explain/view/status-facts.js';
 
 /** What a command does to time. `nodes`: it kills, pauses or resumes nodes, which changes what the next step follows. */
 export type TimeEffect =
-  | { readonly kind: 'speed'; readonly speed: number }
-  | { readonly kind: 'resume' | 'step' | 'nodes' };
+  { readonly kind: 'speed'; readonly speed: number } | { readonly kind: 'resume' | 'step' | 'nodes' };
 
 type Jobs = readonly { readonly timeEffect?: TimeEffect }[];
 

@@ -6,14 +6,12 @@
  */
 
 /** Must equal `engines` in package.json. */
-export const MIN_NODE = '20.19';
+export const MIN_NODE = 26;
 
 /** Returns whether the version is new enough. If not, prints an error and sets the exit code. */
 export function isNodeRecent(program: string): boolean {
   const found = process.versions.node;
-  const [major = 0, minor = 0] = found.split('.').map(Number);
-  const [minMajor = 0, minMinor = 0] = MIN_NODE.split('.').map(Number);
-  if (major > minMajor || (major === minMajor && minor >= minMinor)) return true;
+  if (Number.parseInt(found, 10) >= MIN_NODE) return true;
   process.stderr.write(`${program} needs Node.js ${MIN_NODE} or later, this is ${found}\n`);
   process.exitCode = 1;
   return false;

@@ -5,7 +5,7 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import * as tls from 'node:tls';
+import { getCACertificates, rootCertificates } from 'node:tls';
 
 /** Locations of the system's certificates: Debian and Alpine, Red Hat, SUSE, BSD and macOS. */
 const BUNDLES = [
@@ -15,16 +15,13 @@ const BUNDLES = [
   '/etc/ssl/cert.pem',
 ];
 
-/** Newer versions of Node.js can read the system's certificate store themselves, even if it is not a file. */
-type SystemStore = { readonly getCACertificates?: (type: 'system') => string[] };
-
 let known: string | null = null;
 
 /** Returns PEM texts, including the authorities of Node.js. `SSL_CERT_FILE` and `NODE_EXTRA_CA_CERTS` can name more, as for other programs. */
 export function systemAuthorities(environment: NodeJS.ProcessEnv = process.env): string {
   known ??= [
-    ...tls.rootCertificates,
-    ...((tls as SystemStore).getCACertificates?.('system') ?? []),
+    ...rootCertificates,
+    ...getCACertificates('system'),
     BUNDLES.map(readIfThere).find(text => text !== '') ?? '',
   ].join('\n');
   const added = [environment.SSL_CERT_FILE, environment.NODE_EXTRA_CA_CERTS].map(file =>

@@ -6,9 +6,6 @@
  *
  * @module
  */
-import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
-import { isatty } from 'node:tty';
 import type { ResourceLimits } from 'node:worker_threads';
 import { readProc } from './proc-files.js';
 
@@ -17,8 +14,8 @@ const NO_GUARD_PAGES = '--disable-wasm-trap-handler';
 /** 256 MiB. The layout engine of the terminal UI would reserve 2 GiB. */
 const SMALL_MEMORIES = '--wasm-max-mem-pages=4096';
 const CODE_RANGE_MB = 48;
-/** Addresses that a thread of a node reserves under a limit (measured). Node.js 26 reserves 256 MiB more than Node.js 20. */
-const THREAD_MB = Number.parseInt(process.versions.node, 10) >= 24 ? 420 : 160;
+/** Addresses that a thread of a node reserves under a limit (measured). */
+const THREAD_MB = 420;
 
 /** Returns the limit in bytes, or null if there is none. macOS does not enforce this limit. */
 export function addressSpaceLimit(): number | null {
@@ -47,27 +44,15 @@ export function demandAddresses(threads: number): void {
   );
 }
 
-/**
- * Under a limit, starts this program again with the settings that save addresses, because only a new process can have them.
- * @returns whether another process now runs the program
- */
-export function restartsUnderLimit(): boolean {
+/** Under a limit, replaces this process with one that has the settings that save addresses, because only a new process can have them. */
+export function restartUnderLimit(): void {
   const options = process.env.NODE_OPTIONS ?? '';
   if (
     options.includes(NO_GUARD_PAGES) ||
     process.execArgv.includes(NO_GUARD_PAGES) ||
     addressSpaceLimit() === null
   )
-    return false;
+    return;
   const args = [NO_GUARD_PAGES, SMALL_MEMORIES, ...process.execArgv, ...process.argv.slice(1)];
-  const env = { MALLOC_ARENA_MAX: '2', ...process.env };
-  // Node.js 22.15 and later replace the process, which keeps its id.
-  const { execve } = process as { execve?: (file: string, args: readonly string[], env: object) => never };
-  execve?.(process.execPath, [process.execPath, ...args], env);
-  const child = spawn(process.execPath, args, { env, stdio: 'inherit' });
-  // A terminal sends Ctrl-C to both processes, and a second one would force the end.
-  process.on('SIGINT', () => isatty(0) || child.kill('SIGINT'));
-  for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
-  child.once('exit', (code, signal) => process.exit(code ?? 128 + (signal ? constants.signals[signal] : 0)));
-  return true;
+  process.execve?.(process.execPath, [process.execPath, ...args], { MALLOC_ARENA_MAX: '2', ...process.env });
 }

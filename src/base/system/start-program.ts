@@ -4,7 +4,7 @@
  * @module
  */
 import { existsSync } from 'node:fs';
-import { restartsUnderLimit } from './address-space.js';
+import { restartUnderLimit } from './address-space.js';
 import { wantsModules } from './unbundled.js';
 
 /** A package has no separate modules, and so lacks this folder. */
@@ -15,7 +15,7 @@ const WORKERS = new URL('../../../workers', import.meta.url);
  * @param modules loads the separate modules, which a debugger and a measurement of test coverage need
  */
 export function startProgram(bundled: URL, modules: () => Promise<unknown>): void {
-  if (restartsUnderLimit()) return;
+  restartUnderLimit();
   if (wantsModules() && !existsSync(WORKERS))
     process.stderr.write('RAFTKV_UNBUNDLED has no effect: only a clone has the separate modules\n');
   const prefersModules = wantsModules() || process.env.NODE_V8_COVERAGE !== undefined;

@@ -11,7 +11,7 @@
 import { setFlagsFromString } from 'node:v8';
 
 /** V8 prints an error for a flag that it does not know. */
-const MEASURED_VERSIONS: readonly string[] = ['24', '26'];
+const MEASURED_VERSIONS: readonly string[] = ['26'];
 /** With fewer threads, TurboFan has less to compile, and pays off sooner. */
 const MIN_NODE_THREADS = 5;
 
@@ -23,8 +23,6 @@ const COLD_FLAGS = [
   '--no-turbofan',
   // Maglev's code must keep counting its calls, or TurboFan would never take it over.
   '--force-emit-interrupt-budget-checks',
-  // Node.js 24 would shrink the heaps in a pause after 8 s, which slows the next writes down. Node.js 26 waits 30 s by default.
-  '--gc-memory-reducer-start-delay-ms=30000',
 ].join(' ');
 const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
 

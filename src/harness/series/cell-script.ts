@@ -16,16 +16,13 @@ interface CellCommand {
 
 /** `load` starts the clients of the series. */
 type CellAction =
-  | CellCommand
-  | { readonly kind: 'sleep'; readonly durationMs: number }
-  | { readonly kind: 'load' };
+  CellCommand | { readonly kind: 'sleep'; readonly durationMs: number } | { readonly kind: 'load' };
 
 /** A step begins `atMs` after the beginning of its block, or later. `line` is its line in the file, starting at 1. */
 export type CellStep = CellAction & { readonly line: number; readonly atMs: number };
 
 export type CellStatement =
-  | CellStep
-  | { readonly kind: 'repeat'; readonly times: number; readonly body: readonly CellStatement[] };
+  CellStep | { readonly kind: 'repeat'; readonly times: number; readonly body: readonly CellStatement[] };
 
 export interface CellScript {
   readonly path: string;

@@ -45,7 +45,7 @@ const dockerfile = (config: ClusterConfig): string => {
   const host = defaultHost(config);
   const ports = Array.from({ length: config.nodesPerServer }, (_, i) => config.portStart + i);
   return `# Runs the nodes of one host: RAFTKV_HOST is its name in the config.
-FROM node:24-slim
+FROM node:26-slim
 ADD ${PROGRAM_ARCHIVE} /opt/raftkv/
 # Mount the passwords and keys beside the config, as compose.yaml does.
 COPY ${MOUNTED_FOLDER}/${CONFIG_NAME} /etc/raftkv/

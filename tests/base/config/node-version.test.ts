@@ -33,12 +33,12 @@ for (const [name, path] of PROGRAMS) {
   test(`${name} says which version it needs, and runs with that one`, () => {
     const run = (version: string) =>
       spawnSync(process.execPath, ['--import', posingAs(version), path, '--version'], { encoding: 'utf8' });
-    for (const old of ['18.20.8', '20.18.3']) {
+    for (const old of ['20.20.2', '24.16.0', '25.9.0']) {
       const { status, stdout, stderr } = run(old);
-      assert.is(stderr, `${name} needs Node.js 20.19 or later, this is ${old}\n`);
+      assert.is(stderr, `${name} needs Node.js 26 or later, this is ${old}\n`);
       assert.equal([status, stdout], [1, '']);
     }
-    for (const recent of ['20.19.0', '22.1.0'])
+    for (const recent of ['26.0.0', '28.1.0'])
       assert.match(run(recent).stdout, /^\d+\.\d+\.\d+\nhighest format level: \d+\n$/);
   });
 

@@ -27,7 +27,7 @@ class Connection {
 
   private constructor(socket: Socket) {
     this.#socket = socket;
-    socket.on('data', chunk => this.#receive(chunk));
+    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('error', () => {});
   }
 
@@ -92,7 +92,7 @@ class Connection {
   }
 
   #receive(chunk: Buffer): void {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const end = this.#frames.next(chunk, start);
       this.#begun += chunk.toString('latin1', start, end < 0 ? chunk.length : end);
       if (end < 0) break;

@@ -8,11 +8,7 @@ import { isArrayReply, pairsOf, type Reply } from '../../../src/store/kv/replies
 import type { Words } from './replica.js';
 
 export type Comparable =
-  | string
-  | number
-  | null
-  | readonly Comparable[]
-  | { readonly [name: string]: Comparable | boolean };
+  string | number | null | readonly Comparable[] | { readonly [name: string]: Comparable | boolean };
 
 /** Commands whose array replies have an arbitrary order in Redis. For sets and maps this is true only in RESP2. */
 const UNORDERED =

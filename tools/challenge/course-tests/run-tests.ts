@@ -52,8 +52,7 @@ function withoutSilence(run: TestRun): TestRun {
 
 /** What the runs in real time say about a failure. */
 type Confirmation =
-  | { readonly kind: 'failed'; readonly run: FailedRun }
-  | { readonly kind: 'passed' | 'timed out' };
+  { readonly kind: 'failed'; readonly run: FailedRun } | { readonly kind: 'passed' | 'timed out' };
 
 /** A test that has failed in virtual time. */
 interface Suspect {

@@ -29,8 +29,7 @@ interface RunOptions extends RunLimits {
 }
 
 export type Limit =
-  | { readonly kind: 'time' | 'interrupted' }
-  | { readonly kind: 'memory'; readonly usedMib: number };
+  { readonly kind: 'time' | 'interrupted' } | { readonly kind: 'memory'; readonly usedMib: number };
 
 export interface Ended {
   readonly output: string;

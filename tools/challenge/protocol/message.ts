@@ -7,12 +7,7 @@
  */
 
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [field: string]: Json | undefined };
+  null | boolean | number | string | readonly Json[] | { readonly [field: string]: Json | undefined };
 
 export interface Message {
   readonly src: string;

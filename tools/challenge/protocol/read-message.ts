@@ -7,8 +7,7 @@ import type { Json, Message, RpcBody } from './message.js';
 
 /** The message, or the problem in the form `expected …, found …`. */
 export type ReadLine =
-  | { readonly ok: true; readonly message: Message }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly message: Message } | { readonly ok: false; readonly problem: string };
 
 export function readMessage(line: string): ReadLine {
   let value: unknown;

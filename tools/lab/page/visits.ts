@@ -7,8 +7,7 @@ import type { LinkTarget } from '../experiment/link.js';
 import { store, stored } from './stored.js';
 
 export type Place =
-  | { readonly kind: 'essay'; readonly scrollY: number }
-  | ({ readonly kind: 'run' } & LinkTarget);
+  { readonly kind: 'essay'; readonly scrollY: number } | ({ readonly kind: 'run' } & LinkTarget);
 
 const MAX_PLACES = 50;
 

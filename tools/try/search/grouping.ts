@@ -4,15 +4,9 @@
  * @module
  */
 
-/** `Map.groupBy`, which Node.js 20 lacks. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key) {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
-}
+/** No group is empty, which the type of `Map.groupBy` does not say. */
+export const groupBy = <Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key) =>
+  Map.groupBy(items, item => keyOf(item)) as Map<Key, [Item, ...Item[]]>;
 
 export function memoized<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
   const known = new WeakMap<Key, Value>();

@@ -47,9 +47,7 @@ export interface TestEnd {
 }
 
 export type RunnerMessage =
-  | TestBegin
-  | { readonly kind: 'body-end'; readonly hasStuckCall?: boolean }
-  | TestEnd;
+  TestBegin | { readonly kind: 'body-end'; readonly hasStuckCall?: boolean } | TestEnd;
 
 export interface TestOrder {
   /**

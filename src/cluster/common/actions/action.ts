@@ -15,8 +15,7 @@ import type { Followed } from './followed.js';
 import type { WriteFate } from './write-fate.js';
 
 export type DiskFault =
-  | { readonly kind: 'ok' | 'full' | 'eio' }
-  | { readonly kind: 'slow'; readonly delayMs: number };
+  { readonly kind: 'ok' | 'full' | 'eio' } | { readonly kind: 'slow'; readonly delayMs: number };
 
 /** `corrupt` changes stored bytes of the log, and `lose` deletes all files. */
 export type DiskDamage = 'corrupt' | 'lose';
@@ -29,8 +28,7 @@ export type NodeSelector = number | null;
  * change of a node's term.
  */
 export type StepUntil =
-  | { readonly kind: 'message'; readonly message: string | null }
-  | { readonly kind: 'term' };
+  { readonly kind: 'message'; readonly message: string | null } | { readonly kind: 'term' };
 
 /** The message at which a step of the cluster's time ended. */
 export interface DeliveredMessage {

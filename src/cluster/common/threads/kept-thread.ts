@@ -27,8 +27,7 @@ const ENDED_EXIT_CODE = 1;
 
 /** Message to a kept thread. The thread's only message to its owner confirms `end`. */
 type Order =
-  | { readonly kind: 'start'; readonly data: unknown; readonly port: MessagePort }
-  | { readonly kind: 'end' };
+  { readonly kind: 'start'; readonly data: unknown; readonly port: MessagePort } | { readonly kind: 'end' };
 
 interface RunningTask {
   readonly listeners: TaskListeners;

@@ -69,7 +69,7 @@ export function startThread(options: TaskOptions, listeners: Partial<TaskListene
     if (message?.passedBug === undefined) onMessage?.(message);
     else addBug(message.passedBug);
   });
-  worker.on('error', error => {
+  worker.on('error', (error: Error) => {
     // The listener comes first, because it may know the node in which the bug has occurred.
     onError?.(error);
     noteBug(error, 'uncaught');

@@ -12,9 +12,7 @@ import type { Submitter } from './submitter.js';
 
 /** Null if the record was not executed because too much is in flight. */
 export type RecordOutcome =
-  | { readonly kind: 'done'; readonly reply: Reply }
-  | Exclude<Outcome, { readonly kind: 'done' }>
-  | null;
+  { readonly kind: 'done'; readonly reply: Reply } | Exclude<Outcome, { readonly kind: 'done' }> | null;
 
 /**
  * @param words command name first, for the slow log

@@ -13,12 +13,7 @@ export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /** Value of an event as JSON data. Sets are lists, and other values of EDN are texts. */
 export type EventValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly EventValue[]
-  | { readonly [name: string]: EventValue };
+  null | boolean | number | string | readonly EventValue[] | { readonly [name: string]: EventValue };
 
 export interface HistoryEvent {
   readonly line: number;

@@ -80,9 +80,7 @@ interface Sending {
 
 /** `pausing`: the last record has failed, and the next one waits for a timer. */
 type Sender =
-  | { readonly state: 'free' }
-  | Sending
-  | { readonly state: 'pausing'; readonly cancel: () => void };
+  { readonly state: 'free' } | Sending | { readonly state: 'pausing'; readonly cancel: () => void };
 
 const GONE: Client = { state: 'gone' };
 const FREE: Sender = { state: 'free' };

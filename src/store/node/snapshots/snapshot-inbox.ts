@@ -31,8 +31,7 @@ interface Incoming {
 
 /** `offset`: reply with this offset. `wait`: do not reply yet. `refused`: the snapshot cannot be used. */
 export type ChunkResult =
-  | { readonly kind: 'offset'; readonly offset: number }
-  | { readonly kind: 'wait' | 'refused' };
+  { readonly kind: 'offset'; readonly offset: number } | { readonly kind: 'wait' | 'refused' };
 
 export class SnapshotInbox {
   readonly #storage: NodeStorage;

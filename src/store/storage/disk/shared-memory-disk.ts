@@ -26,23 +26,9 @@ export type SharedFileChange =
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
   | { readonly kind: 'remove'; readonly name: string };
 
-/** ES2024 additions to `SharedArrayBuffer`, which Node 20 supports. */
-interface GrowableBuffer {
-  readonly maxByteLength: number;
-  grow(byteLength: number): void;
-}
-type GrowableConstructor = new (
-  byteLength: number,
-  options: { readonly maxByteLength: number },
-) => SharedArrayBuffer & GrowableBuffer;
-
 const SIZE_BYTES = 8;
 const CAPACITY_START = 64 << 10;
-/**
- * Node.js 20 limits growable buffers and views to 4 GiB. So a file above this size gets a buffer of fixed size, whose pages also take memory
- * only when they are written, and no view covers a whole file.
- */
-const GROWABLE_BYTES_MAX = 1 << 30;
+const FIRST_RESERVE_BYTES = 1 << 30;
 /** Maximum number of removed files' contents that are kept for new files, for each use. The garbage collector gets the rest. */
 const SPARE_CONTENTS_MAX = 8;
 
@@ -84,7 +70,7 @@ export class SharedMemoryDisk implements Disk {
   constructor(
     files: SharedFiles,
     onChange: (change: SharedFileChange) => void,
-    { fileBytesMax = Number.POSITIVE_INFINITY, firstReserveBytes = GROWABLE_BYTES_MAX }: FileSizes = {},
+    { fileBytesMax = Number.POSITIVE_INFINITY, firstReserveBytes = FIRST_RESERVE_BYTES }: FileSizes = {},
   ) {
     this.#files = new Map(files);
     this.#onChange = onChange;
@@ -143,8 +129,7 @@ export class SharedMemoryDisk implements Disk {
   #newContent(name: string, bytes: number, reserveBytes: number): SharedArrayBuffer {
     const maxByteLength = SIZE_BYTES + Math.min(reserveBytes, this.#fileBytesMax);
     try {
-      if (reserveBytes > GROWABLE_BYTES_MAX) return new SharedArrayBuffer(maxByteLength);
-      return new (SharedArrayBuffer as unknown as GrowableConstructor)(bytes, { maxByteLength });
+      return new SharedArrayBuffer(bytes, { maxByteLength });
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       throw new DiskError('disk-full', name, `no memory is left for file ${name}`);
@@ -157,10 +142,7 @@ export class SharedMemoryDisk implements Disk {
       throw new DiskError('disk-full', name, `file ${name} reached its largest size`);
     const old = opened.content;
     const content = this.#newContent(name, old.byteLength, 2 * size);
-    for (let offset = 0; offset < old.byteLength; offset += GROWABLE_BYTES_MAX) {
-      const length = Math.min(GROWABLE_BYTES_MAX, old.byteLength - offset);
-      new Uint8Array(content, offset, length).set(new Uint8Array(old, offset, length));
-    }
+    new Uint8Array(content).set(new Uint8Array(old));
     opened.content = content;
     this.#opened.delete(old);
     this.#opened.set(content, opened);
@@ -228,10 +210,10 @@ class SharedMemoryFile implements DiskFile {
   }
 
   /** Returns the buffer, which any handle of the file may have replaced. */
-  #content(): SharedArrayBuffer & GrowableBuffer {
+  #content(): SharedArrayBuffer {
     const { content } = this.#opened;
     if (this.#size.buffer !== content) this.#size = new Float64Array(content, 0, 1);
-    return content as SharedArrayBuffer & GrowableBuffer;
+    return content;
   }
 
   size(): number {

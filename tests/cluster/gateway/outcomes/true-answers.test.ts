@@ -57,9 +57,9 @@ test('tcp-keepalive holds for who connects from then on', async () => {
   const seen: unknown[][] = [];
   const { Socket } = await import('node:net');
   const before = Socket.prototype.setKeepAlive;
-  Socket.prototype.setKeepAlive = function (...args) {
+  Socket.prototype.setKeepAlive = function (...args: unknown[]) {
     seen.push(args);
-    return before.apply(this, args);
+    return Reflect.apply(before, this, args);
   };
   try {
     await asked(port, 'CONFIG', 'SET', 'tcp-keepalive', '7');

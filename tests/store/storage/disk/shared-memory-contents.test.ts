@@ -271,18 +271,15 @@ test('the owner learns which buffers are reused, so that it counts their memory 
   assert.equal(reused, [false, true, false]);
 });
 
-needsPosix(test, 'Windows reserves memory for untouched pages')(
-  'a file can exceed 4 GiB, the limit of a view in Node.js 20',
-  () => {
-    const size = 2 ** 32 + KIB;
-    // A file that the test has not filled takes no memory.
-    const content = new SharedArrayBuffer(size + KIB);
-    new Float64Array(content, 0, 1)[0] = size;
-    const file = new SharedMemoryDisk(new Map([['snapshot', content]]), () => {}).open('snapshot', 'bulk');
-    file.write(ascii('end'), size);
-    const read = new Uint8Array(3);
-    assert.equal([file.read(read, size), [...read], file.size()], [3, [...ascii('end')], size + 3]);
-  },
-);
+needsPosix(test, 'Windows reserves memory for untouched pages')('a file can exceed 4 GiB', () => {
+  const size = 2 ** 32 + KIB;
+  // A file that the test has not filled takes no memory.
+  const content = new SharedArrayBuffer(size + KIB);
+  new Float64Array(content, 0, 1)[0] = size;
+  const file = new SharedMemoryDisk(new Map([['snapshot', content]]), () => {}).open('snapshot', 'bulk');
+  file.write(ascii('end'), size);
+  const read = new Uint8Array(3);
+  assert.equal([file.read(read, size), [...read], file.size()], [3, [...ascii('end')], size + 3]);
+});
 
 test.run();

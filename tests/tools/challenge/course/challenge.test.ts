@@ -49,7 +49,7 @@ function challenge(folder: string, options = '', path = process.env.PATH): Scene
 
 const contentOf = (folder: string): readonly string[] =>
   readdirSync(folder, { recursive: true, withFileTypes: true }).map(entry =>
-    entry.isFile() ? readFileSync(join(entry.path, entry.name), 'utf8') : entry.name,
+    entry.isFile() ? readFileSync(join(entry.parentPath, entry.name), 'utf8') : entry.name,
   );
 
 const lineOf = (folder: string, code: string): number =>

@@ -12,13 +12,7 @@ import { type Delivery, deliveriesOf, type Pair, pairsOf } from './exchanges.js'
 import type { SceneRecording } from './recording.js';
 
 export type Role =
-  | 'vote-request'
-  | 'pre-vote'
-  | 'vote-reply'
-  | 'append'
-  | 'snapshot'
-  | 'confirmation'
-  | 'other';
+  'vote-request' | 'pre-vote' | 'vote-reply' | 'append' | 'snapshot' | 'confirmation' | 'other';
 
 export interface Exchange extends Pair {
   readonly request: PeerMessage;

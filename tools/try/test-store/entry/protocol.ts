@@ -96,8 +96,7 @@ export interface ExploreCoverage extends Coverage {
 
 /** How one run of the explored function has ended. */
 export type BodyEnd =
-  | { readonly kind: 'returned' | 'hung' }
-  | { readonly kind: 'threw'; readonly text: string };
+  { readonly kind: 'returned' | 'hung' } | { readonly kind: 'threw'; readonly text: string };
 
 /** `ping`: the store wants to be asked again. `over`: the time of the run is up, or the run has ended. */
 export type RunNews = 'ping' | 'over';

@@ -76,7 +76,7 @@ export class StoreThread {
       if ('found' in message) this.#noteBug(message.found);
       else this.#settle(message);
     });
-    this.#worker.on('error', error => {
+    this.#worker.on('error', (error: Error) => {
       const bug = noteBug(error, 'uncaught');
       this.#end = `the store ended: ${bug === null ? error.message : bugText(bug)}`;
     });

@@ -13,8 +13,7 @@ import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSetti
 import { command } from './command-row.js';
 
 type WorkloadAction =
-  | { readonly kind: 'workload'; readonly settings: WorkloadSettings }
-  | { readonly kind: 'workload-stop' };
+  { readonly kind: 'workload'; readonly settings: WorkloadSettings } | { readonly kind: 'workload-stop' };
 
 const MAX_CLIENTS = 1_000;
 const MAX_RATE = 1_000_000;
