@@ -10,10 +10,14 @@ import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { parse } from 'acorn';
 import { digestOf, recall, remember } from './workspace.js';
 
-/** Most texts are messages, so a change of a text says little about data. */
-const OPTIONS = { plugins: null, ignorers: [], excludedMutations: ['StringLiteral', 'Regex'] };
+/** Most texts are messages, so a change of a text says little about data. `findMutants` itself removes calls, like every other statement. */
+const OPTIONS = {
+  plugins: null,
+  ignorers: [],
+  excludedMutations: ['StringLiteral', 'Regex', 'CallExpression'],
+};
 /** The replacements of these mutators may bind less tightly than the original. */
-const NEED_PARENTHESES = new Set(['LogicalOperator', 'ArithmeticOperator']);
+const NEED_PARENTHESES = new Set(['LogicalOperator', 'ArithmeticOperator', 'BitwiseOperator']);
 const NO_LOG = { debug() {}, info() {}, warn() {}, isDebugEnabled: () => false };
 const THIS_FILE = readFileSync(import.meta.filename, 'utf8');
 
