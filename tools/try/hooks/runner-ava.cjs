@@ -66,7 +66,7 @@ function wrap({ prototype }, isWanted) {
 }
 
 /**
- * @param {string} path of the module with the state of a worker
+ * @param {string} path of a module in the folder `worker`
  * @param {{ waitForReady?: Promise<unknown>[] }} state the worker runs no hook before these promises have resolved
  * @param {(file: string) => boolean} isWanted
  */
@@ -79,4 +79,22 @@ function wrapAva(path, { waitForReady }, isWanted) {
   waitForReady?.push(prepare().catch(() => {}));
 }
 
-module.exports = { wrapAva };
+/**
+ * From AVA 8 on, the state of a worker is an ES module, whose load the hook does not see. So the main file identifies the worker.
+ *
+ * @param {(file: string) => boolean} isWanted
+ * @param {number} newest major version that is known
+ */
+function watchAva(isWanted, newest) {
+  // A thread learns its main file only after it has preloaded the hook.
+  process.nextTick(async () => {
+    const main = process.argv[1] ?? '';
+    if (!main.endsWith('/ava/lib/worker/base.js')) return;
+    const state = await import(new URL('state.js', pathToFileURL(main)).href).catch(() => null);
+    if (state === null) return;
+    link.checkVersion(main, newest);
+    wrapAva(main, state, isWanted);
+  });
+}
+
+module.exports = { watchAva, wrapAva };

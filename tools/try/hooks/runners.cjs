@@ -7,7 +7,7 @@
 'use strict';
 const { realpathSync } = require('node:fs');
 const { isMainThread } = require('node:worker_threads');
-const { wrapAva } = require('./runner-ava.cjs');
+const { watchAva, wrapAva } = require('./runner-ava.cjs');
 const { wrapJest } = require('./runner-jest.cjs');
 const { wrapMocha } = require('./runner-mocha.cjs');
 const { watchNodeTest } = require('./runner-node.cjs');
@@ -15,7 +15,7 @@ const { watchVitest } = require('./runner-vitest.cjs');
 const link = require('./test-link.cjs');
 
 /** The newest major versions that the adapters were tried with. */
-const NEWEST = { ava: 6, jest: 30, mocha: 12, node: 26, vitest: 5 };
+const NEWEST = { ava: 8, jest: 30, mocha: 12, node: 26, vitest: 5 };
 
 /** @param {string | undefined} path */
 function realPathOf(path) {
@@ -44,6 +44,7 @@ function watchRunners({ files }) {
     link.takeTurnSync();
     watchNodeTest(main);
   } else if (isMainThread) watchNodeTest(main.includes('/node_modules/') ? null : main);
+  watchAva(isWanted, NEWEST.ava);
   return (path, module) => {
     if (/\/mocha\/lib\/runner\.c?js$/.test(path)) {
       link.checkVersion(path, NEWEST.mocha);

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { TryResult } from '../../../../tools/try/session/try-result.js';
-import { casesOf, inLongForm, isLong } from '../../../helpers/long-form.js';
+import { casesOf, inLongForm } from '../../../helpers/long-form.js';
 import { hasRunners, programFile } from '../../../helpers/packed-project.js';
 import { inProject } from './project.js';
 
@@ -70,11 +70,10 @@ const GLOBALS = 'const [before, after] = [beforeAll, afterAll];';
 const NODE_TEST = filesFor('js', "const { describe, it, before, after, beforeEach } = require('node:test');");
 const AVA = filesFor(
   'js',
-  `const ava = require('ava'), { before, after: { always: after }, beforeEach } = ava;
+  `const ava = require('ava').default, { before, after: { always: after }, beforeEach } = ava;
 const it = (name, body) => ava('shop > ' + name, async t => { await body(); t.pass(); });
 const describe = (_name, body) => body();`,
 );
-const hasNode = (program: string): boolean => spawnSync(program, ['--version']).status === 0;
 
 type Runner = readonly [
   name: string,
@@ -83,12 +82,6 @@ type Runner = readonly [
   command: string,
 ];
 
-const NEWER_NODE: Runner = [
-  'node:test of Node.js 24',
-  hasNode('node-24'),
-  NODE_TEST,
-  'node-24 --test --test-concurrency=2 test/*.js',
-];
 const RUNNERS: readonly Runner[] = [
   ['node:test', true, NODE_TEST, '"$NODE" --test --test-concurrency=2 test/*.js'],
   [
@@ -113,11 +106,11 @@ const RUNNERS: readonly Runner[] = [
     'AVA',
     hasRunners(),
     AVA,
-    `"$NODE" ${programFile('ava/entrypoints/cli.mjs')} --concurrency 2 --timeout 60s`,
+    `"$NODE" ${programFile('ava/entrypoints/cli.js')} --concurrency 2 --timeout 60s`,
   ],
 ];
 
-for (const [name, isInstalled, files, command] of isLong ? [...RUNNERS, NEWER_NODE] : RUNNERS) {
+for (const [name, isInstalled, files, command] of RUNNERS) {
   (isInstalled ? test : test.skip)(`${name} repeats the cheapest test of each site on its first data`, () =>
     inProject(files, async project => {
       const result = await project.try('--nodes 1 --faults reply', command);

@@ -29,8 +29,8 @@ const RUNNERS = {
   ],
   ava: [
     'ava',
-    "const test = require('ava'); test('counts', async t => { await counts(); t.pass(); }); test.after.always(close);",
-    'node_modules/ava/entrypoints/cli.mjs',
+    "const test = require('ava').default; test('counts', async t => { await counts(); t.pass(); }); test.after.always(close);",
+    'node_modules/ava/entrypoints/cli.js',
   ],
 } as const;
 
