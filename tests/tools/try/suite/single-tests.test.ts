@@ -12,7 +12,8 @@ import { inProject } from './project.js';
 
 const test = suite('single tests');
 const REPLIES = '--nodes 1 --faults reply';
-const LOSES_CALLS = '{ autoResendUnfulfilledCommands: false }';
+/** Makes the client forget its unanswered calls when it reconnects, as ioredis 6.0 does without `autoResendUnfulfilledCommands`. */
+const LOSES_CALLS = "redis.on('connect', () => { redis.prevCommandQueue = null; });\n";
 const COMMAND = '"$NODE" shop.test.js';
 
 const projectWith = (library: string, tests: string, options = '{}'): Readonly<Record<string, string>> => ({
@@ -69,7 +70,7 @@ inLongForm(test)('a dropped call is named, however many calls come after it', ()
   const tests = `const other = redis.duplicate();
 after(() => other.disconnect());
 test('marks', { timeout: 3000 }, () => Promise.all([shop.mark(redis), ...Array.from({ length: 100 }, () => other.ping())]));`;
-  return inProject(projectWith(TWO_WRITES, tests, LOSES_CALLS), async project => {
+  return inProject(projectWith(TWO_WRITES, LOSES_CALLS + tests), async project => {
     const [first] = (await project.try(`${REPLIES} --runs 1`, COMMAND)).findings;
     assert.equal([first?.kind, first?.isDroppedCall], ['hang', true]);
   });
@@ -117,7 +118,7 @@ test('a client that gives up after a fault does not fail the later tests', () =>
 
 test('a test that hangs ends at its own timeout', () => {
   const tests = `${CONNECTS_FIRST}test('marks', { timeout: 1500 }, () => shop.mark(redis));`;
-  return inProject(projectWith(TWO_WRITES, tests, LOSES_CALLS), async project => {
+  return inProject(projectWith(TWO_WRITES, LOSES_CALLS + tests), async project => {
     const result = await project.try(REPLIES, COMMAND);
     assert.equal(openFindings(result), ['fail hang shop.test.js > marks']);
     assert.match(result.output, 'timed out after 1500ms');
@@ -127,7 +128,7 @@ test('a test that hangs ends at its own timeout', () => {
 (hasRunners() ? test : test.skip)(
   'a test that hangs is abandoned inside its runner before a long timeout',
   () => {
-    const files = projectWith(TWO_WRITES, "it('marks', () => shop.mark(redis));", LOSES_CALLS);
+    const files = projectWith(TWO_WRITES, `${LOSES_CALLS}it('marks', () => shop.mark(redis));`);
     const own = files['shop.test.js']?.replace(/.*node:test.*/, '') ?? '';
     return inProject({ ...files, 'shop.test.js': own }, async project => {
       const mocha = `"$NODE" ${programFile('mocha/bin/mocha.js')} --timeout 600000 shop.test.js`;
@@ -145,7 +146,7 @@ inLongForm(test)(
     // The pause is no stuck call. It also makes the test so slow that silence alone would not end it before its timeout.
     const tests = `${CONNECTS_FIRST}test('marks', { timeout: 1000 }, () => shop.mark(redis));
 test('adds', { timeout: 5900 }, async () => { await new Promise(done => setTimeout(done, 600)); await shop.add(redis); });`;
-    return inProject(projectWith(TWO_WRITES, tests, LOSES_CALLS), async project => {
+    return inProject(projectWith(TWO_WRITES, LOSES_CALLS + tests), async project => {
       const result = await project.try(REPLIES, COMMAND);
       assert.equal(openFindings(result), ['fail hang shop.test.js > marks', 'fail hang shop.test.js > adds']);
       assert.match(result.findings[1]?.text ?? '', /^RPUSH jobs.*it made no further call/);
@@ -157,7 +158,7 @@ test('a program whose own timeout ends a stuck call does not hang', () => {
   const library =
     "exports.mark = redis => Promise.race([redis.set('mark', 1), new Promise(done => setTimeout(done, 1000).unref())]);";
   return inProject(
-    projectWith(library, "test('marks', () => shop.mark(redis));", LOSES_CALLS),
+    projectWith(library, `${LOSES_CALLS}test('marks', () => shop.mark(redis));`),
     async project => {
       assert.equal(openFindings(await project.try(REPLIES, COMMAND)), []);
     },
