@@ -65,19 +65,20 @@ test('a call that no line of the program has led to gets the line of its library
   assert.equal([source, libraryLine], [undefined, 'limiter/index.js:2']);
 });
 
-(hasRunners() ? test : test.skip)(
-  'node-redis 6.4, which queues a transaction or a pipeline at once',
-  async () => {
+for (const [name, isInstalled, library] of [
+  ['node-redis, which queues a transaction or a pipeline at once', true, 'redis'],
+  ['node-redis 6.3, which queues their calls one by one', hasRunners(), 'redis-6.3'],
+] as const)
+  (isInstalled ? test : test.skip)(name, async () => {
     const sites = await sitesOf([process.execPath], 'batches.mjs', [
-      `import library from ${JSON.stringify(programFile('redis-6.4/dist/index.js'))};`,
+      `import library from ${JSON.stringify(programFile(`${library}/dist/index.js`))};`,
       'const redis = await library.createClient({ url: process.env.REDIS_URL }).connect();',
       "await redis.multi().incr('a').exec();",
       "await redis.multi().incr('b').execAsPipeline();",
       'process.exit(0);',
     ]);
     assert.equal(sites, ['MULTI INCR a … :3', 'INCR b :4']);
-  },
-);
+  });
 
 inLongForm(hasRunners() ? test : test.skip)('a test in Jest, which loads modules itself', async () => {
   const jest = [
