@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { casesOf, inLongForm } from '../../../helpers/long-form.js';
@@ -34,6 +35,9 @@ async function main(): Promise<void> {
 void main();
 `;
 
+/** The install script of esbuild may replace its command with a binary, which Node.js cannot run. */
+const ESBUILD = `require(process.argv[2]).buildSync({ entryPoints: ['main.cjs'], bundle: true, platform: 'node', outfile: 'built.js' });\n`;
+
 const WEBPACK = `const options = { mode: 'development', target: 'node', entry: './main.cjs', output: { path: __dirname, filename: 'packed.js' } };
 require(process.argv[2])(options, (error, stats) => {
   if (error !== null || stats.hasErrors()) throw error ?? new Error(stats.toString());
@@ -57,6 +61,9 @@ function tryAll(tried: PackedProject): void {
 
   test('TypeScript 5.0 knows the types, whatever the rules; tsx runs them', () => {
     tried.write('typed/main.ts', TYPED);
+    // TypeScript 5.0 cannot read the current types of Node.js.
+    mkdirSync(tried.at('node_modules/@types'));
+    symlinkSync(programFile('types-of-node-20'), tried.at('node_modules/@types/node'));
     for (const [module, resolution] of casesOf(RULES, 1)) {
       const rules = ['--module', module, '--moduleResolution', resolution];
       const flags = [
@@ -80,9 +87,9 @@ function tryAll(tried: PackedProject): void {
     const main = `require('raftkv-tui/test').startRedis().then(({ port }) => console.log(port > 0));\n`;
     tried.write('bundled/main.cjs', main);
     tried.write('bundled/webpack.cjs', WEBPACK);
-    const esbuild = [programFile('esbuild/bin/esbuild'), 'main.cjs', '--bundle', '--platform=node'];
+    tried.write('bundled/esbuild.cjs', ESBUILD);
     const bundlers = [
-      [[...esbuild, '--outfile=built.js'], 'built.js'],
+      [['esbuild.cjs', programFile('esbuild')], 'built.js'],
       [['webpack.cjs', programFile('webpack')], 'packed.js'],
     ] as const;
     for (const [args, output] of casesOf(bundlers, 1)) {
