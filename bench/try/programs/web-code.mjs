@@ -11,10 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { startRedis } from 'raftkv-tui/test';
 import { createClient, createClientPool } from 'redis';
+// connect-redis has no entry for `require`.
+import { RedisStore } from '../../../tests/node_modules/connect-redis/dist/connect-redis.js';
 
 const testLibrary = createRequire(new URL('../../../tests/package.json', import.meta.url));
 const { Queue, Worker } = testLibrary('bullmq');
-const { RedisStore } = testLibrary('connect-redis');
 const express = testLibrary('express');
 const session = testLibrary('express-session');
 
