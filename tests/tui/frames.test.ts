@@ -296,6 +296,8 @@ test('rows are as wide as the screen with wide characters, accents and emoji in 
       });
       const rows = screenLines(state);
       assertFits(rows, columns);
+      // The edges of this window cover parts of wide characters.
+      assertFits(screenLines(press(state, '?')), columns);
     }
   }
 });

@@ -24,8 +24,8 @@ test('each row moves on to its next content when its time has come', () => {
     cast.output('\x1b[?1049h\x1b[2J\x1b[H');
     cast.output('\x1b[1;1Hstill <&>\x1b[2;1H\x1b[1m\x1b[38;2;1;2;3mfirst\x1b[0m 日本');
     nowMs = 2_000;
-    // This is how Ink replaces the second row.
-    cast.output('\x1b[H\x1b[2A\x1b[E\x1b[1Gsecond\x1b[K');
+    // This is how the program replaces the second row.
+    cast.output('\x1b[H\x1b[Esecond\x1b[K');
     nowMs = 4_000;
     cast.output('\x1b[3;4H\x1b[7mx\x1b[0m');
     cast.close();

@@ -57,6 +57,7 @@ interface RunOptions {
   readonly theme?: Theme;
   readonly language?: CommandLanguage;
   readonly onKey?: (key: KeyPress) => void;
+  readonly onError?: (error: unknown) => void;
   readonly now?: () => number;
   /** Receives all that Ink writes, at once. */
   readonly onInk?: (text: string) => void;
@@ -72,8 +73,7 @@ export function runApp(state: State, options: RunOptions = {}): RunningApp {
   const { theme = PLAIN, language = SMALL_LANGUAGE, onKey = () => {}, now, onInk } = options;
   const terminal = Object.assign(new FakeTerminal(), { columns: state.columns, rows: state.rows });
   const store = new StateStore(state, now);
-  const onSkipped = (): void => store.set({ ...store.state, repaints: store.state.repaints + 1 }, 'input');
-  const stdout = new FullScreen({ output: terminal, isAscii: theme.ascii, onSkipped, writeNow: () => {} });
+  const stdout = new FullScreen({ output: terminal, isAscii: theme.ascii, writeNow: () => {} });
   stdout.open();
   terminal.take();
   if (onInk !== undefined) {
@@ -83,7 +83,7 @@ export function runApp(state: State, options: RunOptions = {}): RunningApp {
     };
   }
   const keys = new KeyStream();
-  const onError = (error: unknown): void => assert.unreachable(String(error));
+  const { onError = (error: unknown): void => assert.unreachable(String(error)) } = options;
   const app = mount({
     stdin: keys,
     stdout,
@@ -104,7 +104,7 @@ export function runApp(state: State, options: RunOptions = {}): RunningApp {
 export function drawnOutput(state: State, theme: Theme): string {
   let output = '';
   const onInk = (text: string): void => {
-    output += text;
+    output ||= text;
   };
   runApp(state, { theme, onInk }).unmount();
   return output;

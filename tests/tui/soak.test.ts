@@ -77,13 +77,13 @@ function liveValues(): number {
   return values;
 }
 
-/** Counts the handles after the timers that Ink sets for each frame have fired. They are due earlier than these, and one may set another. */
+/** Counts the handles after the timers of the last frame have fired. They are due earlier than these, and one may set another. */
 async function handleCount(): Promise<number> {
   for (let timer = 0; timer < 3; timer++) await delay(10);
   return process.getActiveResourcesInfo().length;
 }
 
-// Ink keeps each text that it measures, so this test fails if a component shows changing text without `Spans`.
+// Ink keeps thousands of the texts that it measures, so this test fails if a component shows changing text without `Spans`.
 test('frames leave no objects, texts or handles behind', async () => {
   let frame = FILLING_REPORTS;
   const { store, terminal, unmount } = runApp(filledState(), {

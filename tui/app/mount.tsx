@@ -36,9 +36,9 @@ export function mount({ stdin, stdout, onError, ...props }: MountOptions): Mount
     {
       stdin: stdin as unknown as NodeJS.ReadStream,
       stdout: stdout as unknown as NodeJS.WriteStream,
-      incrementalRendering: true,
-      // The store limits the number of frames.
-      maxFps: 1_000,
+      // With this option, Ink writes each frame whole and at once, also in CI. The store limits the number of frames.
+      debug: true,
+      interactive: true,
       onRender: () => {
         areas.forget();
         props.store.drawn();

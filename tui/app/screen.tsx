@@ -14,11 +14,10 @@ import { Replies } from '../bars/replies.js';
 import { Welcome } from '../bars/welcome.js';
 import { LanguageContext, StateContext, ThemeContext, useAppState } from '../hooks/use-app-state.js';
 import { PanelContext } from '../hooks/use-panel.js';
-import { CoveredContext } from '../ink-workarounds/cell-text.js';
 import { type Band, MIN_COLUMNS, MIN_ROWS, type PlacedPanel } from '../layout/bands.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
 import { faultsOf, hasCheckLine, hasJobLine, hasWelcome, layoutFor } from '../layout/screen-layout.js';
-import { hasWindow, Overlay } from '../overlays/overlay.js';
+import { Overlay } from '../overlays/overlay.js';
 import { ClientsPanel } from '../panels/clients-panel.js';
 import { ClusterPanel } from '../panels/cluster-panel.js';
 import { EventsPanel } from '../panels/events-panel.js';
@@ -105,11 +104,9 @@ function Content() {
     <>
       <Header />
       <Box flexDirection="column" flexShrink={0}>
-        <CoveredContext value={hasWindow(state)}>
-          {bands.map((band, at) => (
-            <PanelBand key={at} band={band} />
-          ))}
-        </CoveredContext>
+        {bands.map((band, at) => (
+          <PanelBand key={at} band={band} />
+        ))}
         {/* A window stands at the bottom, so that the panels that it refers to stay visible above it. */}
         <Box position="absolute" {...area} alignItems="flex-end">
           <Overlay area={area} />

@@ -1,7 +1,7 @@
 import { Text } from 'ink';
-import { Children, memo, type ReactNode, useContext } from 'react';
+import { Children, memo, type ReactNode } from 'react';
 import { useTheme } from '../hooks/use-app-state.js';
-import { CoveredContext, cellText } from '../ink-workarounds/cell-text.js';
+import { cellText } from '../ink-workarounds/cell-text.js';
 import type { StyleName } from '../theme/theme.js';
 
 export interface StyledProps {
@@ -12,10 +12,9 @@ export interface StyledProps {
 
 /** Ink's `Text` in a style of the theme. Text that is too long ends with an ellipsis. Text that keeps changing needs `Spans`. */
 export const Styled = memo(function Styled({ as = 'plain', inverse = false, children }: StyledProps) {
-  const isCovered = useContext(CoveredContext);
   return (
     <Text {...useTheme().styles[as]} inverse={inverse} wrap="truncate-end">
-      {Children.map(children, child => (typeof child === 'string' ? cellText(child, isCovered) : child))}
+      {Children.map(children, child => (typeof child === 'string' ? cellText(child) : child))}
     </Text>
   );
 });

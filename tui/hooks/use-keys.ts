@@ -13,6 +13,7 @@ const NAMES = {
   home: 'home',
   end: 'end',
   return: 'enter',
+  escape: 'escape',
   tab: 'tab',
   backspace: 'backspace',
   delete: 'delete',
@@ -21,8 +22,6 @@ const NAMES = {
 const FLAGS = Object.keys(NAMES) as readonly (keyof typeof NAMES)[];
 
 function keyPressOf(input: string, key: Key): KeyPress {
-  // Ink reports Escape with the flag of Alt.
-  if (key.escape) return { kind: 'key', name: 'escape', text: '' };
   const modifiers = (key.ctrl ? 'ctrl-' : '') + (key.meta ? 'alt-' : '');
   const flag = FLAGS.find(name => key[name]);
   if (flag !== undefined) {

@@ -1,7 +1,7 @@
 /**
  * Joins the texts of one frame into rows. The bundle uses this class in place of Ink's `Output`.
  *
- * Reason: Ink 6 segments every text and creates an object for every cell in every frame, which takes two thirds of the time of a
+ * Reason: Ink 8 segments every text and creates an object for every cell in every frame, which takes most of the time of a
  * frame. This class keeps the rows that have not changed, and copies simple text without segmenting it.
  * Ends with: no version is known to. Profile a frame at each upgrade.
  *
@@ -51,7 +51,7 @@ function styleAfter(style: string, code: string): string {
   return next;
 }
 
-/** Later pieces cover earlier ones. The second cell of a wide character is empty. */
+/** Later pieces cover earlier ones. The further cells of a wide character are empty. If a part of it is covered, the rest becomes spaces. */
 function joinRow(pieces: readonly Piece[], width: number): string {
   const cells = new Array<string>(width).fill(' ');
   const styles = new Array<string>(width).fill('');
@@ -62,6 +62,13 @@ function joinRow(pieces: readonly Piece[], width: number): string {
       cells[x] = cell;
       styles[x++] = style;
     };
+    if (piece.text === '') continue;
+    if (cells[x] === '')
+      cells.fill(
+        ' ',
+        cells.findLastIndex((cell, at) => at < x && cell !== ''),
+        x,
+      );
     for (const [at, part] of piece.text.split(STYLE_CODE).entries()) {
       if (at % 2 === 1) style = styleAfter(style, part);
       else if (isSimple(part)) for (let unit = 0; unit < part.length; unit++) put(part.charAt(unit));
@@ -72,6 +79,7 @@ function joinRow(pieces: readonly Piece[], width: number): string {
         }
       }
     }
+    while (cells[x] === '') cells[x++] = ' ';
   }
   let end = width;
   while (end > 0 && cells[end - 1] === ' ' && styles[end - 1] === '') end--;
@@ -111,8 +119,10 @@ export class FrameOutput {
     }
   }
 
-  clip(clip: Clip): void {
-    this.#clips.push(clip);
+  /** A clip also hides what the clips around it hide. */
+  clip({ y1 = 0, y2 = this.#pieces.length }: Clip): void {
+    const outer = this.#clips.at(-1);
+    this.#clips.push({ y1: Math.max(y1, outer?.y1 ?? y1), y2: Math.min(y2, outer?.y2 ?? y2) });
   }
 
   unclip(): void {

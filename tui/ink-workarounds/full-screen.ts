@@ -1,9 +1,10 @@
 /**
  * The `stdout` of Ink: the alternate screen of the terminal, which is restored however the program ends.
  *
- * Reason: Ink 6 expects to write below a shell's prompt, and clears the terminal for each frame that fills it. This stream tells
- * Ink that there is always room, so that Ink writes only the changed rows, and it keeps these rows from scrolling.
- * Ends with: Ink 7.0, whose incremental rendering works for a frame that fills the terminal.
+ * Reason: Ink 8 replaces the end of a row from a column that it has measured, but terminals disagree about the width of some
+ * characters. It also erases before it writes, which can flicker, and clears the screen for each full frame on Windows. So this
+ * stream takes whole frames from Ink, and overwrites the rows that have changed.
+ * Ends with: no version is known to. Check `incrementalRendering` and `alternateScreen` at each upgrade.
  *
  * @module
  */
@@ -38,15 +39,10 @@ const END = '\x1b[?2026l';
 const ERASE_REST = '\x1b[K';
 /** Moves to the next row. In the last row, it does not scroll as a line feed does. */
 const NEXT_ROW = '\x1b[E';
-/** A row that Ink has changed: it moves to the first column, writes the text and erases the rest. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: sequences begin with Escape
-const CHANGED_ROW = /(?<=\x1b\[1G)([^\n]*?)\x1b\[K(?=\n)/g;
 
 export interface FullScreenOptions {
   readonly output: TerminalOutput;
   readonly isAscii: boolean;
-  /** Called when Ink must write all rows again, because frames were skipped for a slow terminal. */
-  readonly onSkipped: () => void;
   /** Writes synchronously, for the moment when the event loop no longer runs. */
   readonly writeNow?: (text: string) => void;
   /** Receives everything that is written. */
@@ -63,22 +59,20 @@ function writeToTerminal(text: string): void {
 
 /** Terminals disagree about the width of some characters. In a row with such characters, each edge of a frame is moved to its column. */
 const withPinnedEdges = (row: string): string =>
-  isSimple(row)
-    ? row
-    : row.replace(
-        /[│┃]/g,
-        (edge, at: number) => `\x1b[${textWidth(stripVTControlCharacters(row.slice(0, at))) + 1}G${edge}`,
-      );
+  row.replace(
+    /[│┃]/g,
+    (edge, at: number) => `\x1b[${textWidth(stripVTControlCharacters(row.slice(0, at))) + 1}G${edge}`,
+  );
 
 export class FullScreen extends EventEmitter {
-  /** The number of rows that Ink sees. */
-  readonly rows = Number.POSITIVE_INFINITY;
   readonly #options: FullScreenOptions;
   readonly #output: TerminalOutput;
   readonly #writeNow: (text: string) => void;
   readonly #onWrite: (text: string) => void;
-  /** What Ink has written in this turn. */
-  #frame = '';
+  /** The newest frame that the terminal has not received. */
+  #frame: string | null = null;
+  /** The rows on the screen. Null: the next frame clears the screen first. */
+  #shown: readonly string[] | null = [];
   #isOpen = false;
   #hasMouse = false;
   #isWaiting = false;
@@ -95,14 +89,19 @@ export class FullScreen extends EventEmitter {
     return this.#output.columns || 80;
   }
 
+  get rows(): number {
+    return this.#output.rows || 24;
+  }
+
   get size(): { readonly columns: number; readonly rows: number } {
-    return { columns: this.columns, rows: this.#output.rows || 24 };
+    return { columns: this.columns, rows: this.rows };
   }
 
   /** @param question query to the terminal; it is left out of a recording, because the player's terminal would reply to it */
   open(question = ''): void {
     if (this.#isOpen) return;
     this.#isOpen = true;
+    this.#shown = [];
     const mouse = this.#hasMouse ? MOUSE_ON : '';
     this.#onWrite(ENTER + CLEAR + mouse);
     this.#output.write(ENTER + question + CLEAR + mouse);
@@ -127,32 +126,42 @@ export class FullScreen extends EventEmitter {
     if (this.#isOpen) this.#output.write(sequence);
   }
 
-  /** Takes Ink's output. The terminal receives all output of one turn at once. */
-  write(text: string): boolean {
-    if (this.#frame === '') queueMicrotask(() => this.#flush());
-    this.#frame += text;
+  /**
+   * Takes a whole frame, which may begin with `CLEAR`. The terminal receives the last frame of each turn.
+   *
+   * @param onWritten Ink waits for this call before it reports the error of a component
+   */
+  write(text: string, onWritten?: () => void): boolean {
+    if (onWritten !== undefined) queueMicrotask(onWritten);
+    if (text === '') return true;
+    if (this.#frame === null) queueMicrotask(() => this.#flush());
+    if (text.startsWith(CLEAR)) this.#shown = null;
+    this.#frame = text.replace(CLEAR, '');
     return true;
   }
 
   #flush(): void {
     const frame = this.#frame;
-    this.#frame = '';
-    if (!this.#isOpen || frame === '' || this.#isWaiting) return;
-    if (this.#output.writableNeedDrain) {
+    if (frame === null || this.#isWaiting) return;
+    if (this.#isOpen && this.#output.writableNeedDrain) {
       this.#awaitDrain();
       return;
     }
-    const rows = (this.#options.isAscii ? asciiOutput(frame) : frame).replace(CHANGED_ROW, (_, row) =>
-      this.#replacing(row),
-    );
-    // Ink moves up to its first row. From the top of the screen, this arrives there wherever the cursor was.
-    this.#write(BEGIN + HOME + rows.split('\n').map(withPinnedEdges).join(NEXT_ROW) + END);
+    this.#frame = null;
+    if (!this.#isOpen) return;
+    const shown = this.#shown;
+    const rows = frame.split('\n');
+    this.#shown = rows;
+    const changes = rows.map((row, y) => (row === shown?.[y] ? '' : this.#replacing(row)));
+    if (changes.some(change => change !== ''))
+      this.#write(BEGIN + (shown === null ? CLEAR : HOME) + changes.join(NEXT_ROW) + END);
   }
 
   /** The cursor stays on the last cell of a full row, so erasing the rest would erase this cell. */
-  #replacing(row: string): string {
+  #replacing(inkRow: string): string {
+    const row = this.#options.isAscii ? asciiOutput(inkRow) : inkRow;
     const text = stripVTControlCharacters(row);
-    if (!isSimple(text)) return ERASE_REST + row;
+    if (!isSimple(text)) return ERASE_REST + withPinnedEdges(row);
     return text.length < this.columns ? row + ERASE_REST : row;
   }
 
@@ -161,12 +170,12 @@ export class FullScreen extends EventEmitter {
     this.#output.write(text);
   }
 
+  /** A slow terminal misses the frames until its buffer is empty, and then receives the newest one. */
   #awaitDrain(): void {
-    if (this.#isWaiting) return;
     this.#isWaiting = true;
     this.#output.once('drain', () => {
       this.#isWaiting = false;
-      this.#options.onSkipped();
+      this.#flush();
     });
   }
 }

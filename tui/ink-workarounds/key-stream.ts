@@ -3,8 +3,8 @@ import { EventEmitter } from 'node:events';
 /**
  * The `stdin` of Ink. It delivers one key at a time. `Terminal` switches the raw mode, also when the program is suspended.
  *
- * Reason: `useInput` of Ink 6 takes everything that arrives together for one key, and knows neither pastes nor the mouse.
- * Ends with: Ink 7 for pastes and suspending; no version yet for the mouse.
+ * Reason: `useInput` of Ink 8 takes letters that arrive together for one key, and drops the mouse and the terminal's replies.
+ * Ends with: no version is known to. `usePaste` and `suspendTerminal` would need Ink to read the terminal itself.
  */
 export class KeyStream extends EventEmitter {
   readonly isTTY = true;

@@ -1,17 +1,14 @@
 /**
  * Loads Ink.
  *
- * Reason: Ink 6 draws nothing if `CI` is set, and Yoga 3.2 loads Node's HTTP client.
- * Ends with: Ink 7 for `CI`, which has the option `interactive`; no version yet for Yoga.
+ * Reason: Ink 8 and React choose their development modes by the user's environment, and Yoga 3.2 loads Node's HTTP client.
+ * Ends with: no version is known to.
  *
  * @module
  */
 
-/** The environment in which Ink and React are loaded. They read these variables only then. */
+/** The environment in which Ink and React are loaded. */
 const WHILE_LOADING: Readonly<Record<string, string>> = {
-  // In CI, Ink draws nothing before the program ends.
-  CI: 'false',
-  CONTINUOUS_INTEGRATION: 'false',
   // Ink would look for React's developer tools.
   DEV: 'false',
   // The development build of React records every render and never frees the records.

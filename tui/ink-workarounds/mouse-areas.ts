@@ -1,12 +1,12 @@
 /**
  * Finds what is under the mouse pointer, from the boxes that Ink has laid out for the last frame.
  *
- * Reason: Ink 6 has no mouse events, and `measureElement` returns no position. This file reads the positions from Yoga.
- * Ends with: Ink 7, whose `useBoxMetrics` returns them.
+ * Reason: Ink 8 has no mouse events, and does not tell which box is at a position.
+ * Ends with: no version is known to.
  *
  * @module
  */
-import type { DOMElement } from 'ink';
+import { type DOMElement, measureElement } from 'ink';
 import type { Click, Pointed } from '../state/pointed.js';
 import type { PanelId } from '../state/state.js';
 
@@ -33,18 +33,14 @@ export function markArea(box: DOMElement | null, area: MouseArea): void {
 }
 
 /** Lists the areas in the order in which Ink draws them. Rows from `clippedFrom` on are hidden. */
-function placedIn(box: DOMElement, x: number, y: number, clippedFrom: number): readonly PlacedArea[] {
-  if (box.yogaNode === undefined) return [];
-  const layout = box.yogaNode.getComputedLayout();
-  const [left, top] = [x + layout.left, y + layout.top];
-  const bottom = Math.min(clippedFrom, top + layout.height);
+function placedIn(box: DOMElement, clippedFrom: number): readonly PlacedArea[] {
+  const { x: left, y: top, width, height } = measureElement(box);
+  const bottom = Math.min(clippedFrom, top + height);
   const area = areas.get(box);
   const inner = box.style.overflowY === 'hidden' ? bottom : clippedFrom;
   return [
-    ...(area === undefined ? [] : [{ ...area, left, top, right: left + layout.width, bottom }]),
-    ...box.childNodes.flatMap(child =>
-      child.nodeName === 'ink-box' ? placedIn(child, left, top, inner) : [],
-    ),
+    ...(area === undefined ? [] : [{ ...area, left, top, right: left + width, bottom }]),
+    ...box.childNodes.flatMap(child => (child.nodeName === 'ink-box' ? placedIn(child, inner) : [])),
   ];
 }
 
@@ -65,7 +61,7 @@ export class MouseAreas {
 
   /** Columns and rows start with 0 in the upper left corner. */
   pointedAt(column: number, row: number): Pointed {
-    this.#placed ??= this.#root === null ? [] : placedIn(this.#root, 0, 0, Number.POSITIVE_INFINITY);
+    this.#placed ??= this.#root === null ? [] : placedIn(this.#root, Number.POSITIVE_INFINITY);
     const area = this.#placed.findLast(
       ({ left, top, right, bottom }) => column >= left && column < right && row >= top && row < bottom,
     );

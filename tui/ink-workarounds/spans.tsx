@@ -1,10 +1,10 @@
 import chalk, { type ChalkInstance, type ForegroundColorName } from 'chalk';
 import { Text, Transform } from 'ink';
-import { memo, useContext } from 'react';
+import { memo } from 'react';
 import { useTheme } from '../hooks/use-app-state.js';
 import { fitRow, mergeSpans, type Row, rowWidth } from '../pictures/rows.js';
 import type { TextStyle } from '../theme/theme.js';
-import { CoveredContext, cellText } from './cell-text.js';
+import { cellText } from './cell-text.js';
 
 /** No terminal is wider. */
 const MAX_WIDTH = 1_000;
@@ -35,19 +35,18 @@ const isSameRow = (one: Row, other: Row): boolean =>
 /**
  * One row of a picture, or other text that keeps changing while the cluster runs. Put it into a box of one row.
  *
- * Reason: Ink 6 never frees a text that it has measured. So Ink lays out a placeholder of the same width, and `Transform` puts
- * the text in its place. A row that is too long ends with an ellipsis.
- * Ends with: no version yet. The cache of Ink 7.1 never shrinks either.
+ * Reason: Ink 8 measures each new text, lays out the boxes around it again, and keeps thousands of old texts in its caches. So Ink
+ * lays out a placeholder of the same width, and `Transform` puts the text in its place. A row that is too long ends with an ellipsis.
+ * Ends with: no version is known to.
  */
 export const Spans = memo(
   function Spans({ row }: { readonly row: Row }) {
     const { styles } = useTheme();
-    const isCovered = useContext(CoveredContext);
     const draw = (room: string): string =>
       mergeSpans(fitRow(row, room.length))
         .map(({ text, style, inverse }) => {
           const paint = painter(styles[style]);
-          return (inverse ? paint.inverse : paint)(cellText(text, isCovered));
+          return (inverse ? paint.inverse : paint)(cellText(text));
         })
         .join('');
     // Ink transforms every text for every frame, also if this component is not rendered again.

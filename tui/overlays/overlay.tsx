@@ -1,15 +1,10 @@
 import { useAppState } from '../hooks/use-app-state.js';
 import type { Size } from '../layout/frame-size.js';
-import type { State } from '../state/state.js';
 import { CallsWindow } from './calls-window.js';
 import { HelpWindow } from './help-window.js';
 import { MenuWindow } from './menu-window.js';
 import { QuestionWindow } from './question-window.js';
 import { TextWindow } from './text-window.js';
-
-/** Whether `Overlay` draws a window. */
-export const hasWindow = (state: State): boolean =>
-  !['panels', 'prompt', 'reverse-search', 'filter'].includes(state.mode.kind);
 
 /** The window of the current mode, if it has one. `area` is the size of all panels together. */
 export function Overlay({ area }: { readonly area: Size }) {

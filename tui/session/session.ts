@@ -110,7 +110,6 @@ export class UiSession {
     this.#screen = new FullScreen({
       output: process.stdout,
       isAscii: options.themes(options.look).ascii,
-      onSkipped: () => this.#happen({ kind: 'repaint' }, 'input'),
       ...(cast === null ? {} : { onWrite: text => cast.output(text) }),
     });
     this.#terminal = new Terminal(this.#screen, {

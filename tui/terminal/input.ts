@@ -1,6 +1,6 @@
 /**
  * Splits the input of the terminal. A chunk may contain many keys, half a key, or a paste. Keys go on to Ink one by one.
- * This file decodes only what Ink 6 does not know: the mouse, pastes, replies of the terminal, and function keys.
+ * This file decodes only what `useInput` does not report: the mouse, pastes, replies of the terminal, and function keys.
  *
  * @module
  */
@@ -57,20 +57,20 @@ const keyBytes = (bytes: string): KeyBytes => ({ kind: 'bytes', bytes });
 /** In the kitty protocol, Escape is no beginning of a sequence, so Ink does not wait for more. */
 const ESCAPE_KEY = keyBytes('\x1b[27u');
 
-/** Ink takes DEL, which terminals send for Backspace, for the Delete key, and a line feed for text. */
-const RESPELLED: Readonly<Record<string, string>> = { '\x7f': '\b', '\n': '\r' };
+/** Ink takes a line feed for text. */
+const respelled = (character: string): string => (character === '\n' ? '\r' : character);
 
 function plainKey(character: string): KeyBytes | KeyPress {
   const code = character.codePointAt(0) ?? 0;
-  // Ink would pass these control characters on as text.
+  // Ink would pass these control characters on as text, or as Ctrl with a sign.
   const isUnknown = code === 0 || (code >= 0x1b && code < 0x20) || (code >= 0x80 && code < 0xa0);
-  return isUnknown ? namedKey(`code-${code}`) : keyBytes(RESPELLED[character] ?? character);
+  return isUnknown ? namedKey(`code-${code}`) : keyBytes(respelled(character));
 }
 
-/** Ink knows Alt only with letters, digits, Backspace and Enter. */
+/** Ink decodes Alt with letters, digits, Backspace and Enter. After `O` or `[`, it would wait for the rest of a sequence. */
 function altKey(character: string): KeyBytes | KeyPress {
-  const spelled = RESPELLED[character] ?? character;
-  const isKnown = /^[\b\r\da-zA-NP-Z]$/.test(spelled);
+  const spelled = respelled(character);
+  const isKnown = /^[\b\x7f\r\da-zA-NP-Z]$/.test(spelled);
   return isKnown ? keyBytes(ESCAPE + spelled) : namedKey(`alt-${character === ' ' ? 'space' : character}`);
 }
 

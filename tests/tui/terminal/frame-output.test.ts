@@ -42,7 +42,9 @@ const write = fc.record({
   x: fc.nat(20),
   y: fc.nat(SIZE.height),
   lines: fc.array(line, { minLength: 1, maxLength: 3 }),
-  clip: fc.option(fc.record({ y1: fc.nat(1), y2: fc.integer({ min: 2, max: SIZE.height }) })),
+  clips: fc.array(fc.record({ y1: fc.nat(2), y2: fc.integer({ min: 2, max: SIZE.height }) }), {
+    maxLength: 2,
+  }),
 });
 
 /** Returns each character with the styles that a terminal gives it. */
@@ -68,10 +70,10 @@ test('each frame of a series has the characters and styles of Ink’s frame', ()
       for (let length = 0; length <= writes.length; length++) {
         const [own, inks] = [FrameOutput, InkOutput].map(Output => {
           const output = new Output(SIZE);
-          for (const { x, y, lines, clip } of writes.slice(0, length)) {
-            if (clip !== null) output.clip(clip);
+          for (const { x, y, lines, clips } of writes.slice(0, length)) {
+            for (const clip of clips) output.clip(clip);
             output.write(x, y, lines.join('\n'), { transformers: [text => text.replace('a', 'b')] });
-            if (clip !== null) output.unclip();
+            for (const _ of clips) output.unclip();
           }
           return cellsOf(output.get().output);
         });

@@ -53,7 +53,7 @@ test('the terminal gets the same screen as the text output, and no line feed tha
   withApp(STATE, async (_, first) => {
     assert.not.match(first, '\n');
     const rows = first.split('\x1b[E').map(row => stripVTControlCharacters(row).trimEnd());
-    assert.equal(rows.slice(0, -1), screenLines(STATE));
+    assert.equal(rows, screenLines(STATE));
   }));
 
 test('a frame writes only its changed rows, in one synchronized update, and does not clear the screen', () =>
@@ -78,7 +78,7 @@ test('after a repaint or a resize, all rows are written again', () =>
     change(app, { columns: 100, repaints: 1 });
     const [, after = ''] = (await outputWith(app, '\x1b[2J')).split('\x1b[2J');
     const rows = after.split('\x1b[E').map(row => stripVTControlCharacters(row).trimEnd());
-    assert.equal(rows.slice(0, -1), screenLines(app.store.state));
+    assert.equal(rows, screenLines(app.store.state));
   }));
 
 test('a slow terminal gets the newest frame, not all of them', () =>
@@ -91,8 +91,7 @@ test('a slow terminal gets the newest frame, not all of them', () =>
     assert.is(app.terminal.take(), '');
     app.terminal.writableNeedDrain = false;
     app.terminal.emit('drain');
-    const output = await outputWith(app, '\x1b[2J');
-    assert.match(output, 'the newer note');
+    const output = await outputWith(app, 'the newer note');
     assert.not.match(output, 'the older note');
   }));
 
@@ -113,13 +112,22 @@ test('an ASCII terminal gets no other characters, also from events', () =>
     true,
   ));
 
+test('the error of a component reaches the program', async () => {
+  const errors: unknown[] = [];
+  const broken = Object.defineProperty({ ...createTheme('dark', 0, false) }, 'styles', {
+    get: () => assert.unreachable('a broken theme'),
+  });
+  const app = runApp(STATE, { theme: broken, onError: error => errors.push(error) });
+  assert.match(String(await eventually('the error', async () => errors[0])), 'a broken theme');
+  app.unmount();
+});
+
 test('closing gives back the screen, the cursor, line wrap and paste, once, and nothing is drawn after it', async () => {
   const output = new FakeTerminal();
   const left: string[] = [];
   const screen = new FullScreen({
     output,
     isAscii: false,
-    onSkipped: () => {},
     writeNow: text => left.push(text),
   });
   screen.open();

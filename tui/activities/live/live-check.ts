@@ -79,7 +79,7 @@ export class LiveCheck {
       else if (message.kind === 'bug') addBug(message.bug);
       else void this.#answer(message.changed);
     });
-    this.#worker.on('error', error => update({ problem: error.message }));
+    this.#worker.on('error', (error: Error) => update({ problem: error.message }));
     show(this.#view);
   }
 
