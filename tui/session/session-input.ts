@@ -22,8 +22,9 @@ const BY_HAND_MS = 20;
 /** This many characters at once are a paste, also if the terminal does not mark pastes. A held key that moves the selection is none. */
 const PASTED_CHARACTERS = 1_000;
 
+/** Terminals send DEL for Backspace, so it is no text. */
 const textIn = (event: InputEvent): string =>
-  event.kind === 'bytes' && event.bytes >= ' ' ? event.bytes : '';
+  event.kind === 'bytes' && event.bytes >= ' ' && event.bytes !== '\x7f' ? event.bytes : '';
 
 export class SessionInput {
   readonly #context: InputContext;

@@ -58,6 +58,10 @@ test('keys that arrive together with Enter on a busy machine go to the panels', 
   assert.equal(play(':put a 1\rx', DOWN).sent, ['put a 1', 'kill 0']);
 });
 
+test('Backspace erases a character, also if it arrives together with other keys', () => {
+  assert.is(play(':put a 123\x7f\x7f4').state.line.text, 'put a 14');
+});
+
 test('the unfinished last line of a paste stays in the command line', () => {
   for (const [paste, text] of [
     [':put a 1\rxadd', 'xadd2'],
