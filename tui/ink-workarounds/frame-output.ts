@@ -1,7 +1,7 @@
 /**
  * Joins the texts of one frame into rows. The bundle uses this class in place of Ink's `Output`.
  *
- * Reason: Ink 8 segments every text and creates an object for every cell in every frame, which takes most of the time of a
+ * Reason: Ink 8 segments every text and creates an object for every cell in every frame, which takes a large part of a
  * frame. This class keeps the rows that have not changed, and copies simple text without segmenting it.
  * Ends with: no version is known to. Profile a frame at each upgrade.
  *
