@@ -49,6 +49,16 @@ export function applySharedChange(files: Map<string, SharedArrayBuffer>, change:
   }
 }
 
+/** @throws DiskError if `take` gets no memory for the file `name` */
+function allocate<T>(name: string, take: () => T): T {
+  try {
+    return take();
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new DiskError('disk-full', name, `no memory is left for file ${name}`);
+  }
+}
+
 interface FileSizes {
   readonly fileBytesMax?: number;
   readonly firstReserveBytes?: number;
@@ -128,12 +138,7 @@ export class SharedMemoryDisk implements Disk {
 
   #newContent(name: string, bytes: number, reserveBytes: number): SharedArrayBuffer {
     const maxByteLength = SIZE_BYTES + Math.min(reserveBytes, this.#fileBytesMax);
-    try {
-      return new SharedArrayBuffer(bytes, { maxByteLength });
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-      throw new DiskError('disk-full', name, `no memory is left for file ${name}`);
-    }
+    return allocate(name, () => new SharedArrayBuffer(bytes, { maxByteLength }));
   }
 
   /** Copies a file to a buffer with room for `size` bytes. The owner learns of the copy before the next write. */
@@ -269,8 +274,9 @@ class SharedMemoryFile implements DiskFile {
     const needed = SIZE_BYTES + size;
     if (needed > this.#content().maxByteLength) this.#enlarge(size);
     const content = this.#content();
-    if (needed > content.byteLength)
-      content.grow(Math.min(Math.max(needed, content.byteLength * 2), content.maxByteLength));
+    if (needed <= content.byteLength) return;
+    const bytes = Math.min(Math.max(needed, content.byteLength * 2), content.maxByteLength);
+    allocate(this.name, () => content.grow(bytes));
   }
 
   #view(start: number, end: number): Uint8Array {

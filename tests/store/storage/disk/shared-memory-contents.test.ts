@@ -274,12 +274,27 @@ test('the owner learns which buffers are reused, so that it counts their memory 
 needsPosix(test, 'Windows reserves memory for untouched pages')('a file can exceed 4 GiB', () => {
   const size = 2 ** 32 + KIB;
   // A file that the test has not filled takes no memory.
-  const content = new SharedArrayBuffer(size + KIB);
+  const content = new SharedArrayBuffer(size, { maxByteLength: size + KIB });
   new Float64Array(content, 0, 1)[0] = size;
   const file = new SharedMemoryDisk(new Map([['snapshot', content]]), () => {}).open('snapshot', 'bulk');
   file.write(ascii('end'), size);
   const read = new Uint8Array(3);
   assert.equal([file.read(read, size), [...read], file.size()], [3, [...ascii('end')], size + 3]);
+});
+
+test('a file that gets no memory to grow reports a full disk, and keeps its data', () => {
+  const content = new SharedArrayBuffer(KIB, { maxByteLength: 8 * KIB });
+  content.grow = () => {
+    throw new RangeError('Out of memory');
+  };
+  const disk = new SharedMemoryDisk(new Map([['a', content]]), () => {});
+  const file = disk.open('a', 'log');
+  file.write(ascii('kept'), 0);
+  assert.is(
+    codeOf(() => file.write(ascii('x'), 2 * KIB)),
+    'disk-full',
+  );
+  assert.equal(readWholeFile(disk, 'a'), ascii('kept'));
 });
 
 test.run();
