@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 /** Licence texts for the packages that are published without one. */
 const MISSING = join(import.meta.dirname, 'licences');
@@ -24,35 +24,12 @@ function noticesOf(folder) {
   return [`${name} ${version} (${license})\n`, ...files.map(file => readFileSync(file, 'utf8'))].join('\n');
 }
 
-/** A package that ships a file with this ending, as `tar` does, has bundled its dependencies itself. esbuild sees only that file. */
-const OWN_BUNDLE = /\.min\.[cm]?js$/;
-
-/** Returns the folder in which Node.js finds the package `name` for the package in `folder`. */
-function installedFolderOf(name, folder) {
-  const candidate = join(folder, 'node_modules', name);
-  if (existsSync(candidate)) return candidate;
-  if (dirname(folder) === folder) throw new Error(`${name} is not installed`);
-  return installedFolderOf(name, dirname(folder));
-}
-
-function addDependencies(folder, found) {
-  const { dependencies = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  for (const name of Object.keys(dependencies)) {
-    const dependency = relative('.', realpathSync(installedFolderOf(name, folder))).replaceAll('\\', '/');
-    if (found.has(dependency)) continue;
-    found.add(dependency);
-    addDependencies(dependency, found);
-  }
-}
-
 /** Returns the folders of the bundled packages. @param metafiles what esbuild reports about the bundles */
 export function packageFoldersOf(metafiles) {
   const folders = new Set();
   for (const path of metafiles.flatMap(({ inputs }) => Object.keys(inputs))) {
     const folder = PACKAGE_FOLDER.exec(path)?.[0];
-    if (folder === undefined) continue;
-    folders.add(folder);
-    if (OWN_BUNDLE.test(path)) addDependencies(folder, folders);
+    if (folder !== undefined) folders.add(folder);
   }
   return [...folders].sort();
 }

@@ -29,15 +29,6 @@ test('the bill of materials names every bundled package with its version', () =>
   for (const entry of entries) assert.ok(purls.includes(`pkg:npm/${entry.split(' ', 2).join('@')}`), entry);
 });
 
-test('the packages inside tar are listed', () => {
-  const { dependencies } = JSON.parse(readFileSync(shippedFile('node_modules/tar/package.json'), 'utf8'));
-  const listed = entries.map(entry => entry.split(' ', 1)[0]);
-  assert.equal(
-    Object.keys(dependencies).filter(name => !listed.includes(name)),
-    [],
-  );
-});
-
 test('a stack trace from the bundles has the names of the source', async () => {
   const { startCluster } = await import(pathToFileURL(shippedFile('dist/program/index.js')).href);
   const error = await startCluster({ nodes: -1 }).catch((thrown: unknown) => thrown);
