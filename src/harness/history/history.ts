@@ -191,7 +191,6 @@ export function parseOperation(
   }
   checkFields(raw, line);
   return {
-    // After a leading spread, Node.js 20 gives nearly each operation its own hidden class, which slows every later pass down.
     client: Number(client),
     ...(typeof client === 'string' && clientNamed(client)),
     op,

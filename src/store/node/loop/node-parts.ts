@@ -212,7 +212,6 @@ export function assembleParts(
     eachHeartbeat: [pipeline],
     eachHeartbeatOfLeader: [membership, logClock, proposer, checkpoints, roundTrips, diskLag, health],
   });
-  // On Node.js 20, an object that begins with a spread has a hidden class of its own, so no code stays optimized for the next node.
   return {
     environment,
     storage,
