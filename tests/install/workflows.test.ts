@@ -18,11 +18,11 @@ const PORTABLE = 'npm test -- --tiers portable';
 const commandsOf = (steps: readonly { run?: string }[]) => steps.map(({ run }) => run);
 const long = (...args: string[]) => spawnSync(shippedFile('.ci/long'), args, { encoding: 'utf8' });
 
-test('the tests run on Linux and macOS, from the oldest supported Node.js on', () => {
+test('the tests run on Linux and macOS, with the oldest supported Node.js', () => {
   const { strategy, steps } = parse(readFileSync(`${FOLDER}/test.yml`, 'utf8')).jobs.test;
   const { engines } = JSON.parse(readFileSync(shippedFile('package.json'), 'utf8'));
   assert.equal(strategy.matrix.os, ['ubuntu-latest', 'macos-latest']);
-  assert.is(`>=${strategy.matrix.node[0]}`, engines.node);
+  assert.is(`>=${steps[1].with['node-version']}`, engines.node);
   assert.equal(commandsOf(steps).slice(-2), ['npm cit', PORTABLE]);
 });
 
@@ -55,7 +55,8 @@ test('the long run refuses a mistyped part before it installs anything', () => {
 test('the long run uses the Node.js of the generated container', () => {
   const [, version] =
     /^FROM node:(\d+)/m.exec(readFileSync(shippedFile('src/ops/deploy/container-files.ts'), 'utf8')) ?? [];
-  assert.match(long('--list').stdout, `\nnode-${version}\n`);
+  const { image } = parse(readFileSync(`${FOLDER}/long.yml`, 'utf8')).jobs.long.container;
+  assert.is(image, `node:${version}-bookworm`);
 });
 
 (hasProgram('actionlint') ? test : test.skip)('actionlint accepts every workflow (needs actionlint)', () => {
