@@ -13,6 +13,17 @@ import { appendWords, Replica, type Words } from '../replica.js';
 import { extremeCommands, VALUE_BYTES } from './extreme-commands.js';
 import { extremeProgram } from './extreme-programs.js';
 
+/** Lists a value level by level. `deepStrictEqual` would overflow the small stack on a reply that is 1,000 levels deep. */
+function flattened(value: unknown): unknown[] {
+  const queue = [value];
+  for (const [at, one] of queue.entries()) {
+    if (typeof one !== 'object' || one === null) continue;
+    queue[at] = Array.isArray(one) ? { length: one.length } : Object.keys(one);
+    for (const part of Object.values(one)) queue.push(part);
+  }
+  return queue;
+}
+
 export interface ExtremeRun {
   readonly seed: number;
   readonly entries: number;
@@ -59,7 +70,7 @@ function apply(commands: readonly Words[], isTransaction: boolean): void {
     if (!busy.machine.isHalfDone && random.draw(50) === 0)
       busy.read('eval_ro', 'return tostring(redis.call)', '0');
   };
-  deepStrictEqual(busy.apply(quiet.lastBatch, read).replies, replies);
+  deepStrictEqual(flattened(busy.apply(quiet.lastBatch, read).replies), flattened(replies));
   strictEqual(busy.machine.hash(), quiet.machine.hash());
   strictEqual(busy.machine.byteSize, quiet.machine.byteSize);
   // The last command that finds room may copy all data, or create the longest string. SORT has a larger limit of its own.
