@@ -207,11 +207,13 @@ export async function runTrial(trial: Trial) {
   const short = await hold(trial, [SHORT_MS], () => new Map());
   const long = await holdLong(trial, SHORT_MS, estimateMemory);
   const allowedBytes = NOISE_BYTES + (trial.fault.queueBytes ?? 0);
-  // A leak continues in a second long period. Buffers that are allocated once, and queues that fill slowly, do not.
-  const { bytes, text } =
-    long.growth.bytes > allowedBytes
-      ? (await holdLong(trial, TIMES_LONGER * SHORT_MS, measureMemory)).growth
-      : long.growth;
+  let { bytes, text } = long.growth;
+  if (bytes > allowedBytes) {
+    // The first exact measurement leaves a buffer of 64 KiB behind.
+    measureMemory();
+    // A leak continues in a second long period. Buffers that are allocated once, and queues that fill slowly, do not.
+    ({ bytes, text } = (await holdLong(trial, TIMES_LONGER * SHORT_MS, measureMemory)).growth);
+  }
   assert.ok(
     bytes <= allowedBytes,
     `memory: the long fault leaves ${bytes} bytes more in each minute: ${text}`,
