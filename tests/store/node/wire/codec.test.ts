@@ -118,14 +118,13 @@ function encoded(given: NodeMessage): Uint8Array {
 }
 
 test('every message comes back as it was', async () => {
-  const seen = new Set<string>();
-  await fc.assert(
-    fc.property(message, given => {
-      seen.add(given.type);
-      assert.equal(decodeMessage(kindNumber(given.type), encoded(given)), given);
-    }),
-    { numRuns: 2000 },
-  );
+  const comesBack = (given: NodeMessage): void =>
+    assert.equal(decodeMessage(kindNumber(given.type), encoded(given)), given);
+  await fc.assert(fc.property(message, comesBack), { numRuns: 2000 });
+  // The short form of the property can miss a kind.
+  const samples = await fc.sample(message, { numRuns: 2000 });
+  const seen = new Map<string, NodeMessage>(samples.map(one => [one.type, one]));
+  for (const one of seen.values()) comesBack(one);
   assert.equal(
     MESSAGE_KINDS.filter(kind => !seen.has(kind)),
     ['Removed'],
