@@ -66,14 +66,19 @@ export function answerOfReplica(level: number): (words: Words) => Reply {
   };
 }
 
-const SIXTH_PLACE = /(?<=\.\d{5})\d/g;
+/** Only an odd multiple of 1/128 lies exactly between two numbers with six places. */
+function withEvenRounding(text: string, word: string): string {
+  const value = Number(word);
+  if (Math.abs((value * 128) % 2) !== 1) return text;
+  const truncated = value.toFixed(7).slice(0, -1);
+  return /[02468]$/.test(truncated) ? text.replace(value.toFixed(6), truncated) : text;
+}
 
 function isSame(words: Words, here: string, there: string): boolean {
   // A replica runs the command like a transaction, without blocking. Redis then returns another null than after a timeout.
   if (/^b(lmove|rpoplpush)$/i.test(words[0] ?? '') && here === '$-1\r\n' && there === '*-1\r\n') return true;
   // Redis rounds an exact half to an even digit, and this store rounds it up. A script can store the text, so a fix would need a format level.
-  if (here.startsWith('-ERR invalid longitude'))
-    return here.replace(SIXTH_PLACE, '') === there.replace(SIXTH_PLACE, '');
+  if (here.startsWith('-ERR invalid longitude')) return words.reduce(withEvenRounding, here) === there;
   const [a, b] = [here, there].map(text => JSON.stringify(comparable(words, parseReply(text))));
   return a === b;
 }
