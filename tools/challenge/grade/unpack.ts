@@ -46,6 +46,8 @@ export const isArchive = (name: string): boolean =>
 /** The programs that decompress what Node.js cannot, by the first bytes of a file. */
 const DECOMPRESSORS = { BZh: 'bzip2', '\xfd7zXZ': 'xz', '\x28\xb5\x2f\xfd': 'zstd' } as const;
 const OTHER_FORMATS = { '7z\xbc\xaf': '7z', 'Rar!': 'rar' } as const;
+const TAR_BLOCK = 512;
+const ZERO_BLOCK = Buffer.alloc(TAR_BLOCK);
 const UTF8_FLAG = 0x800;
 const UNIX = { type: 0o170000, file: 0o100000, executable: 0o111 } as const;
 
@@ -158,14 +160,23 @@ async function untar(tar: Readable, target: string, budget: Budget): Promise<voi
     return false;
   };
   let isFirst = true;
+  let rest = Buffer.alloc(0);
+  let wasZero = false;
   for await (const chunk of tar as AsyncIterable<Buffer>) {
     if (isFirst && /^(?:1f8b|28b52ffd)/.test(chunk.toString('hex', 0, 4)))
       throw new NotTestable('the archive is compressed twice');
     isFirst = false;
     budget.spend(chunk.length, 0);
-    parser.push(chunk);
-    if (writeFinished()) return;
+    for (rest = Buffer.concat([rest, chunk]); rest.length >= TAR_BLOCK; rest = rest.subarray(TAR_BLOCK)) {
+      const block = rest.subarray(0, TAR_BLOCK);
+      // Two zero blocks end an archive. The parser would drop the files behind a single one, and reject an archive without entries.
+      const isZero = parser.offset === parser.position && block.equals(ZERO_BLOCK);
+      if (!isZero) parser.push(block);
+      if (isZero ? wasZero : writeFinished()) return;
+      wasZero = isZero;
+    }
   }
+  parser.push(rest);
   parser.end();
   writeFinished();
 }

@@ -135,6 +135,30 @@ test('an archive that is too large, cut off or of another format is refused with
   assert.match(String(await unpacked('a.rar', Buffer.from('Rar!\x1a\x07'))), 'unpack this rar archive first');
 });
 
+test('only two zero blocks between entries end a tar archive', async () => {
+  // The first file is larger than a chunk of the stream, and consists of zero blocks itself.
+  const first = tarOf([{ name: 'data.bin', text: Buffer.alloc(100_000) }]);
+  const second = tarOf([{ name: 'node.py', text: 'x' }]);
+  const sizesIn = async (bytes: Buffer): Promise<readonly string[]> => {
+    const target = newFolder();
+    await unpack(join(writeFiles(newFolder(), { 'a.tar': bytes }), 'a.tar'), target, new Budget());
+    return filesIn(target).map(({ name, path }) => `${name}: ${readFileSync(path).length}`);
+  };
+  for (const pack of [(bytes: Buffer) => bytes, gzipSync]) {
+    assert.equal(await sizesIn(pack(Buffer.concat([first.subarray(0, -512), second]))), [
+      'data.bin: 100000',
+      'node.py: 1',
+    ]);
+    assert.equal(await sizesIn(pack(Buffer.concat([first, second]))), ['data.bin: 100000']);
+    assert.equal(await sizesIn(pack(second.subarray(0, -512))), ['node.py: 1']);
+  }
+});
+
+test('an archive without entries has no files, and is not damaged', async () => {
+  for (const bytes of [zipOf([]), tarOf([]), gzipSync(tarOf([]))])
+    assert.equal(await unpacked('a.tgz', bytes), []);
+});
+
 test('many small files and several archives share one limit', async () => {
   const budget = new Budget();
   budget.spend(UNPACKED.mib * 2 ** 20 - 3_000, 0);
