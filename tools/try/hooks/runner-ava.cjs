@@ -4,6 +4,7 @@
  * @module
  */
 'use strict';
+const { existsSync } = require('node:fs');
 const { pathToFileURL } = require('node:url');
 const link = require('./test-link.cjs');
 
@@ -90,10 +91,11 @@ function watchAva(isWanted, newest) {
   process.nextTick(async () => {
     const main = process.argv[1] ?? '';
     if (!main.endsWith('/ava/lib/worker/base.js')) return;
-    const state = await import(new URL('state.js', pathToFileURL(main)).href).catch(() => null);
-    if (state === null) return;
+    const state = new URL('state.js', pathToFileURL(main));
+    // Earlier versions have `state.cjs` instead.
+    if (!existsSync(state)) return;
     link.checkVersion(main, newest);
-    wrapAva(main, state, isWanted);
+    wrapAva(main, await import(state.href), isWanted);
   });
 }
 
