@@ -14,8 +14,11 @@ import type { NodePlace } from './node-place.js';
 
 /** A decision holds for this long. */
 const WINDOW_MS = 100;
-/** Share of the calls that must follow a reply at once. */
-const PROMPT_SHARE = 3 / 4;
+/**
+ * Share of the calls that must follow a reply at once. The share to begin is high, so that a short stall at a fixed rate starts no sharing.
+ * Busy clients often fall below it, because they wait for a processor too. So a lower share keeps the sharing on.
+ */
+const PROMPT_SHARE = { begin: 3 / 4, keep: 1 / 2 } as const;
 
 export class RoundSharing {
   readonly #place: Pick<NodePlace, 'spec' | 'links' | 'time' | 'load' | 'rig'>;
@@ -52,7 +55,8 @@ export class RoundSharing {
     const { spec, links, load, rig } = this.#place;
     if (rig !== undefined) return rig.sharesRounds(nowMs);
     const others = this.#addresses.filter(({ node, isUp }) => node !== spec.node && isUp !== false);
-    const isBusy = load?.wasLimit(nowMs) === true && this.#promptCalls > PROMPT_SHARE * this.#calls;
+    const share = this.#isOn ? PROMPT_SHARE.keep : PROMPT_SHARE.begin;
+    const isBusy = load?.wasLimit(nowMs) === true && this.#promptCalls > share * this.#calls;
     return isBusy && others.every(({ node }) => links.isDirect?.(node) === true);
   }
 }

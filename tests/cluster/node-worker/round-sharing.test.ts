@@ -44,13 +44,13 @@ test('writes wait only while the processors are the limit', () => {
   assert.is(decide(), false);
 });
 
-test('writes wait only while most calls follow a reply at once', () => {
+test('writes begin to wait when three in four calls follow a reply at once, and go on while most calls do', () => {
   const { state, decide } = busyNode();
-  const decisions = [8, 7, 10].map(promptCalls => {
+  const decisions = [7, 8, 6, 5, 7, 10].map(promptCalls => {
     state.promptCalls = promptCalls;
     return decide();
   });
-  assert.equal(decisions, [true, false, true]);
+  assert.equal(decisions, [false, true, true, false, false, true]);
 });
 
 test('no write waits while a link has a fault in either direction', () => {
