@@ -12,8 +12,8 @@
 import type { NodeAddress } from '../control/node-protocol.js';
 import type { NodePlace } from './node-place.js';
 
-/** A decision holds for this long. */
-const WINDOW_MS = 100;
+/** A decision holds for this long. The node looks more often while it does not share, so that it notices a burst of writes early. */
+const WINDOW_MS = { begin: 25, keep: 100 } as const;
 /**
  * Share of the calls that must follow a reply at once. The share to begin is high, so that a short stall at a fixed rate starts no sharing.
  * Busy clients often fall below it, because they wait for a processor too. So a lower share keeps the sharing on.
@@ -42,7 +42,7 @@ export class RoundSharing {
 
   readonly isOn = (): boolean => {
     const nowMs = this.#place.time.runningMs();
-    if (nowMs - this.#decidedAtMs >= WINDOW_MS) {
+    if (nowMs - this.#decidedAtMs >= (this.#isOn ? WINDOW_MS.keep : WINDOW_MS.begin)) {
       this.#decidedAtMs = nowMs;
       this.#isOn = this.#decide(nowMs);
       this.#calls = 0;

@@ -7,7 +7,7 @@ import { RoundSharing } from '../../../src/cluster/node-worker/round-sharing.js'
 import { Forwarder, type Peer } from '../../../src/cluster/router/forwarder.js';
 import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
 
-/** Node 0 with two peers in its process. `decide` lets enough time pass for a new decision. */
+/** Node 0 with two peers in its process. By default, `decide` lets enough time pass for a new decision. */
 function busyNode() {
   const shared = createForwardingTable();
   const table = new ForwardingTable(shared);
@@ -29,9 +29,9 @@ function busyNode() {
     links: { isDirect: (peer: number) => forwarder.isDirect(0, peer) },
   };
   const sharing = new RoundSharing(place as unknown as NodePlace, addresses);
-  const decide = (): boolean => {
+  const decide = (afterMs = 100): boolean => {
     for (let call = 0; call < 10; call++) sharing.countCall(call < state.promptCalls);
-    state.nowMs += 100;
+    state.nowMs += afterMs;
     return sharing.isOn();
   };
   return { table, link, addresses, state, decide };
@@ -51,6 +51,15 @@ test('writes begin to wait when three in four calls follow a reply at once, and 
     return decide();
   });
   assert.equal(decisions, [false, true, true, false, false, true]);
+});
+
+test('a node notices a burst of writes early, and a short gap does not end the sharing', () => {
+  const { state, decide } = busyNode();
+  const decisions = [false, true, false, false, false, false].map(isBusy => {
+    state.isBusy = isBusy;
+    return decide(25);
+  });
+  assert.equal(decisions, [false, true, true, true, true, false]);
 });
 
 test('no write waits while a link has a fault in either direction', () => {
