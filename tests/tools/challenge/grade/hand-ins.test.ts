@@ -145,8 +145,10 @@ test('only two zero blocks between entries end a tar archive', async () => {
     return filesIn(target).map(({ name, path }) => `${name}: ${readFileSync(path).length}`);
   };
   for (const pack of [(bytes: Buffer) => bytes, gzipSync]) {
-    assert.equal(await sizesIn(pack(Buffer.concat([first.subarray(0, -512), second]))), [
+    const withGaps = [first, tarOf([{ name: 'empty' }]), second].map(part => part.subarray(0, -512));
+    assert.equal(await sizesIn(pack(Buffer.concat(withGaps))), [
       'data.bin: 100000',
+      'empty: 0',
       'node.py: 1',
     ]);
     assert.equal(await sizesIn(pack(Buffer.concat([first, second]))), ['data.bin: 100000']);
