@@ -15,8 +15,8 @@ import type { NodePlace } from './node-place.js';
 /** A decision holds for this long. The node looks more often while it does not share, so that it notices a burst of writes early. */
 const WINDOW_MS = { begin: 25, keep: 100 } as const;
 /**
- * Share of the calls that must follow a reply at once. The share to begin is high, so that a short stall at a fixed rate starts no sharing.
- * Busy clients often fall below it, because they wait for a processor too. So a lower share keeps the sharing on.
+ * Share of the calls that must follow a reply at once. The share to begin is high, so that calls at a fixed rate rarely start the sharing.
+ * Busy clients often fall below that share, because they wait for a processor too. So a lower share keeps the sharing on.
  */
 const PROMPT_SHARE = { begin: 3 / 4, keep: 1 / 2 } as const;
 
