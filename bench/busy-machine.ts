@@ -7,7 +7,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ProcessTimes, processTimesOf } from './process-usage.js';
+import { type ProcessTimes, processTimesOf } from './process-usage.ts';
 
 /** Largest mean number of cores that other programs may use. */
 const MAX_OTHERS_CORES = 0.2;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { connect, plain } from '../src/base/client/index.js';
-import type { ClusterStatus } from '../src/contract/status/status.js';
+import { connect, plain } from '../src/base/client/index.ts';
+import type { ClusterStatus } from '../src/contract/status/status.ts';
 
 const ASK_TIMEOUT_MS = 2_000;
 

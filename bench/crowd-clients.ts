@@ -7,7 +7,7 @@
  * @module
  */
 import { connect, type Socket } from 'node:net';
-import { BAD_KINDS, BadClient } from '../tests/helpers/bad-clients.js';
+import { BAD_KINDS, BadClient } from '../tests/helpers/bad-clients.ts';
 
 export interface CrowdOptions {
   readonly ports: readonly number[];

@@ -4,19 +4,19 @@
  *
  * @module
  */
-import '../tests/helpers/virtual/clock.js';
+import '../tests/helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { watchCores } from '../src/sim/mutants/core-patches.js';
-import { Patches } from '../src/sim/mutants/mutant.js';
-import { NodeDriver } from '../src/store/node/driver.js';
-import { Outbox } from '../src/store/node/messages/outbox.js';
-import { AppendedBatches } from '../src/store/node/writes/appended-batches.js';
-import { EarlyBatches } from '../src/store/node/writes/early-batches.js';
-import type { RaftConfig } from '../src/store/raft/config.js';
-import { Raft } from '../src/store/raft/raft.js';
-import { RaftState } from '../src/store/raft/state.js';
-import { atRate, type LongLinks, withLongLinks } from '../tests/round-trips/long-links.js';
-import { Cluster } from '../tests/store/node/cluster.js';
+import { watchCores } from '../src/sim/mutants/core-patches.ts';
+import { Patches } from '../src/sim/mutants/mutant.ts';
+import { NodeDriver } from '../src/store/node/driver.ts';
+import { Outbox } from '../src/store/node/messages/outbox.ts';
+import { AppendedBatches } from '../src/store/node/writes/appended-batches.ts';
+import { EarlyBatches } from '../src/store/node/writes/early-batches.ts';
+import type { RaftConfig } from '../src/store/raft/config.ts';
+import { Raft } from '../src/store/raft/raft.ts';
+import { RaftState } from '../src/store/raft/state.ts';
+import { atRate, type LongLinks, withLongLinks } from '../tests/round-trips/long-links.ts';
+import { Cluster } from '../tests/store/node/cluster.ts';
 
 const CALLS = 1000;
 const FAILOVERS = 300;

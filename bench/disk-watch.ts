@@ -8,7 +8,7 @@
 import { closeSync, fdatasyncSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker, workerData } from 'node:worker_threads';
-import { scratchFolder } from './scratch.js';
+import { scratchFolder } from './scratch.ts';
 
 const PAUSE_MS = 5;
 const RECORD = new Uint8Array(300).fill(1);

@@ -8,13 +8,13 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchFlags } from './flags.js';
-import { say } from './results.js';
-import { prepareSavedCode } from './saved-code.js';
-import { scratchFolder } from './scratch.js';
-import { transpileSources } from './transpile.js';
+import type { BenchFlags } from './flags.ts';
+import { say } from './results.ts';
+import { prepareSavedCode } from './saved-code.ts';
+import { scratchFolder } from './scratch.ts';
+import { transpileSources } from './transpile.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 interface EarlierBuild {
   readonly commit: string;

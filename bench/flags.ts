@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { PeerName } from './peers/peer.js';
-import type { Targets } from './targets.js';
+import type { PeerName } from './peers/peer.ts';
+import type { Targets } from './targets.ts';
 
 export type LoadKind = readonly [command: 'set' | 'get', pipeline: number];
 

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { LoadOptions } from './loads/closed-loop.js';
-import { runLoadHere } from './run-load.js';
+import type { LoadOptions } from './loads/closed-loop.ts';
+import { runLoadHere } from './run-load.ts';
 
 const options = JSON.parse(process.argv[2] ?? '{}') as LoadOptions;
 const result = await runLoadHere(options);

@@ -12,41 +12,41 @@
 
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { busyText, coresInUse } from './busy-machine.js';
-import { endChildrenWithProgram } from './child.js';
-import type { BenchFlags, LoadKind } from './flags.js';
-import { benchBuild } from './modes/build.js';
-import { benchCalls } from './modes/calls.js';
-import { benchChecker } from './modes/checker.js';
-import { benchCommands } from './modes/commands.js';
-import { benchCompare } from './modes/compare.js';
-import { benchCourse } from './modes/course.js';
-import { benchCrowd } from './modes/crowd.js';
-import { benchDrops } from './modes/drops.js';
-import { benchFailover } from './modes/failover.js';
-import { benchFresh } from './modes/fresh.js';
-import { benchGiants } from './modes/giants.js';
-import { benchGrowth } from './modes/growth.js';
-import { benchHosts } from './modes/hosts.js';
-import { benchIdle } from './modes/idle.js';
-import { benchIdleLog } from './modes/idle-log.js';
-import { benchLab } from './modes/lab.js';
-import { benchLatency } from './modes/latency.js';
-import { benchLimits } from './modes/limits.js';
-import { benchMemory } from './modes/memory.js';
-import { benchModel } from './modes/model.js';
-import { benchNetwork } from './modes/network.js';
-import { benchOwnNodes } from './modes/own-nodes.js';
-import { benchAssertions, benchDepartures } from './modes/own-process.js';
-import { benchPeers } from './modes/peers.js';
-import { benchPubSub } from './modes/pubsub.js';
-import { benchRdbExport } from './modes/rdb-export.js';
-import { benchRelay } from './modes/relay.js';
-import { benchRest } from './modes/rest.js';
-import { benchRestarts } from './modes/restarts.js';
-import { benchScaling } from './modes/scaling.js';
-import { benchScreen } from './modes/screen.js';
-import { benchScripts } from './modes/scripts.js';
+import { busyText, coresInUse } from './busy-machine.ts';
+import { endChildrenWithProgram } from './child.ts';
+import type { BenchFlags, LoadKind } from './flags.ts';
+import { benchBuild } from './modes/build.ts';
+import { benchCalls } from './modes/calls.ts';
+import { benchChecker } from './modes/checker.ts';
+import { benchCommands } from './modes/commands.ts';
+import { benchCompare } from './modes/compare.ts';
+import { benchCourse } from './modes/course.ts';
+import { benchCrowd } from './modes/crowd.ts';
+import { benchDrops } from './modes/drops.ts';
+import { benchFailover } from './modes/failover.ts';
+import { benchFresh } from './modes/fresh.ts';
+import { benchGiants } from './modes/giants.ts';
+import { benchGrowth } from './modes/growth.ts';
+import { benchHosts } from './modes/hosts.ts';
+import { benchIdle } from './modes/idle.ts';
+import { benchIdleLog } from './modes/idle-log.ts';
+import { benchLab } from './modes/lab.ts';
+import { benchLatency } from './modes/latency.ts';
+import { benchLimits } from './modes/limits.ts';
+import { benchMemory } from './modes/memory.ts';
+import { benchModel } from './modes/model.ts';
+import { benchNetwork } from './modes/network.ts';
+import { benchOwnNodes } from './modes/own-nodes.ts';
+import { benchAssertions, benchDepartures } from './modes/own-process.ts';
+import { benchPeers } from './modes/peers.ts';
+import { benchPubSub } from './modes/pubsub.ts';
+import { benchRdbExport } from './modes/rdb-export.ts';
+import { benchRelay } from './modes/relay.ts';
+import { benchRest } from './modes/rest.ts';
+import { benchRestarts } from './modes/restarts.ts';
+import { benchScaling } from './modes/scaling.ts';
+import { benchScreen } from './modes/screen.ts';
+import { benchScripts } from './modes/scripts.ts';
 import {
   benchConnections,
   benchDisks,
@@ -54,24 +54,24 @@ import {
   benchPipelines,
   benchPromisedSeries,
   benchSizes,
-} from './modes/series.js';
-import { benchSettings } from './modes/settings.js';
-import { benchSimulator } from './modes/simulator.js';
-import { benchSoak } from './modes/soak.js';
-import { benchSpeedUp } from './modes/speed-up.js';
-import { benchStart } from './modes/start.js';
-import { benchStorage } from './modes/storage.js';
-import { benchStores } from './modes/stores.js';
-import { benchTable } from './modes/table.js';
-import { benchTestStore } from './modes/test-store.js';
-import { benchTui } from './modes/tui.js';
-import { benchWaiting } from './modes/waiting.js';
-import { benchWarmSeries } from './modes/warm-series.js';
-import { PEER_NAMES, type PeerName } from './peers/peer.js';
-import { keepResult, say } from './results.js';
-import { LOSS_ALLOWED } from './statistics/regression.js';
-import { Targets } from './targets.js';
-import { benchTry } from './try/search-speed.js';
+} from './modes/series.ts';
+import { benchSettings } from './modes/settings.ts';
+import { benchSimulator } from './modes/simulator.ts';
+import { benchSoak } from './modes/soak.ts';
+import { benchSpeedUp } from './modes/speed-up.ts';
+import { benchStart } from './modes/start.ts';
+import { benchStorage } from './modes/storage.ts';
+import { benchStores } from './modes/stores.ts';
+import { benchTable } from './modes/table.ts';
+import { benchTestStore } from './modes/test-store.ts';
+import { benchTui } from './modes/tui.ts';
+import { benchWaiting } from './modes/waiting.ts';
+import { benchWarmSeries } from './modes/warm-series.ts';
+import { PEER_NAMES, type PeerName } from './peers/peer.ts';
+import { keepResult, say } from './results.ts';
+import { LOSS_ALLOWED } from './statistics/regression.ts';
+import { Targets } from './targets.ts';
+import { benchTry } from './try/search-speed.ts';
 
 const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   table: benchTable,

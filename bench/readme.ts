@@ -6,8 +6,8 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { busyText, watchOthers } from './busy-machine.js';
-import { say } from './results.js';
+import { busyText, watchOthers } from './busy-machine.ts';
+import { say } from './results.ts';
 
 export const PAGES = {
   bench: 'bench/figures.md',
@@ -43,7 +43,7 @@ export function writeIntoReadme(place: keyof typeof PAGES, text: string, cores =
     process.exitCode = 1;
     return false;
   }
-  const file = fileURLToPath(new URL(`../../${PAGES[place]}`, import.meta.url));
+  const file = fileURLToPath(new URL(`../${PAGES[place]}`, import.meta.url));
   const page = readFileSync(file, 'utf8');
   const [beginMark, endMark] = [`<!-- ${place}:begin -->`, `<!-- ${place}:end -->`];
   const begin = page.indexOf(beginMark);

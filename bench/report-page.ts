@@ -6,8 +6,8 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Bar, Plot } from './statistics/plots.js';
-import { spreadOf } from './statistics/spread.js';
+import type { Bar, Plot } from './statistics/plots.ts';
+import { spreadOf } from './statistics/spread.ts';
 
 interface Kept {
   readonly kind: string;
@@ -24,7 +24,7 @@ const VALUE_WIDTH = 130;
 const ROW_HEIGHT = 22;
 const LINE_HEIGHT = 120;
 
-const STYLE = readFileSync(new URL('../../bench/report-page.css', import.meta.url), 'utf8');
+const STYLE = readFileSync(new URL('../bench/report-page.css', import.meta.url), 'utf8');
 
 /** @returns path of the page */
 export function writeReportPage(folder: string): string {

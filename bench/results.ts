@@ -7,11 +7,11 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { describeMachine } from './machine.js';
-import { writeReportPage } from './report-page.js';
-import type { Plot } from './statistics/plots.js';
+import { describeMachine } from './machine.ts';
+import { writeReportPage } from './report-page.ts';
+import type { Plot } from './statistics/plots.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 function commit(): string {
   try {

@@ -6,13 +6,13 @@
 
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { JobsOptions, JobsResult } from './loads/bullmq-jobs.js';
-import { ClosedLoop, type LoadOptions, type LoadResult } from './loads/closed-loop.js';
-import { EtcdLoad } from './peers/etcd-load.js';
-import { usageOf } from './process-usage.js';
+import type { JobsOptions, JobsResult } from './loads/bullmq-jobs.ts';
+import { ClosedLoop, type LoadOptions, type LoadResult } from './loads/closed-loop.ts';
+import { EtcdLoad } from './peers/etcd-load.ts';
+import { usageOf } from './process-usage.ts';
 
-const LOAD_PROGRAM = fileURLToPath(new URL('./load.js', import.meta.url));
-const JOBS_PROGRAM = fileURLToPath(new URL('./loads/bullmq-jobs.js', import.meta.url));
+const LOAD_PROGRAM = fileURLToPath(new URL('./load.ts', import.meta.url));
+const JOBS_PROGRAM = fileURLToPath(new URL('./loads/bullmq-jobs.ts', import.meta.url));
 const START_WITHIN_MS = 20_000;
 const JOBS_WITHIN_MS = 600_000;
 

@@ -7,9 +7,9 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { say } from './results.js';
-import { serve, THIS_BUILD } from './serve.js';
-import { shortTestSpeed } from './short-test.js';
+import { say } from './results.ts';
+import { serve, THIS_BUILD } from './serve.ts';
+import { shortTestSpeed } from './short-test.ts';
 
 /** A thread saves its code for the last time after about five seconds. */
 const RUN_SECONDS = 7;

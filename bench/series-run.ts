@@ -5,8 +5,8 @@
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { CellResult } from '../src/harness/series/series.js';
-import { say } from './results.js';
+import type { CellResult } from '../src/harness/series/series.ts';
+import { say } from './results.ts';
 
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 

@@ -9,8 +9,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { type Child, startChild } from './child.js';
-import { scratchFolder } from './scratch.js';
+import { type Child, startChild } from './child.ts';
+import { scratchFolder } from './scratch.ts';
 
 export interface ServeOptions {
   readonly nodes: number;
@@ -50,7 +50,7 @@ const LIFETIME_MS = 900_000;
 export const settingsOf = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(text.split(',').map(pair => pair.split('=', 2)));
 
-export const THIS_BUILD = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
+export const THIS_BUILD = fileURLToPath(new URL('../src/cli/main.ts', import.meta.url));
 
 export const ELECTION_TIMEOUT_END_MS = 600;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { runToEnd } from '../src/base/system/run-to-end.js';
+import { runToEnd } from '../src/base/system/run-to-end.ts';
 
 /**
  * Returns the calls per second that the test prints.

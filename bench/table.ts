@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LoadResult } from './loads/closed-loop.js';
+import type { LoadResult } from './loads/closed-loop.ts';
 
 export interface Row extends LoadResult {
   readonly nodes: number;

@@ -15,40 +15,40 @@
  * @module
  */
 
-import { provideFinder } from './cluster/library/finder.js';
+import { provideFinder } from './cluster/library/finder.ts';
 
-export type { Answer, ClientPort, MessageCounts } from '../tools/challenge/protocol/client-port.js';
-export type { Json, RpcBody } from '../tools/challenge/protocol/message.js';
-export { type OwnNodes, type OwnNodesOptions, startOwnNodes } from '../tools/challenge/start-own-nodes.js';
-export type { WorkloadOptions, WorkloadResult } from '../tools/challenge/workloads/run-workload.js';
-export { type ClusterConfig, DEFAULT_CONFIG } from './base/config/cluster-config.js';
-export type { DiskFault, KvResult, NodeSelector, StepEnd } from './cluster/common/actions/action.js';
-export { ControlError, type ControlErrorCode } from './cluster/common/rpc/control-error.js';
-export { NodeGone, RemoteError, RpcOverloaded, RpcTimeout } from './cluster/common/rpc/rpc.js';
+export type { Answer, ClientPort, MessageCounts } from '../tools/challenge/protocol/client-port.ts';
+export type { Json, RpcBody } from '../tools/challenge/protocol/message.ts';
+export { type OwnNodes, type OwnNodesOptions, startOwnNodes } from '../tools/challenge/start-own-nodes.ts';
+export type { WorkloadOptions, WorkloadResult } from '../tools/challenge/workloads/run-workload.ts';
+export { type ClusterConfig, DEFAULT_CONFIG } from './base/config/cluster-config.ts';
+export type { DiskFault, KvResult, NodeSelector, StepEnd } from './cluster/common/actions/action.ts';
+export { ControlError, type ControlErrorCode } from './cluster/common/rpc/control-error.ts';
+export { NodeGone, RemoteError, RpcOverloaded, RpcTimeout } from './cluster/common/rpc/rpc.ts';
 export type {
   ClientFaultStatus,
   ClientSelection,
   ClientsStatus,
   CommandSelection,
   ConnectedClient,
-} from './cluster/control/clients/client-api.js';
-export type { ClusterHandle, CommandResult, FaultTargets } from './cluster/control/handle.js';
-export { isConverged } from './cluster/control/status/conditions.js';
-export type { WaitOptions } from './cluster/control/status/status-waits.js';
-export { DataDirectoryError } from './cluster/data/data-directory-error.js';
-export { DirectoryLocked } from './cluster/data/directory-lock.js';
-export { Cluster } from './cluster/library/cluster.js';
-export type { ClusterOptions } from './cluster/library/cluster-options.js';
-export { startCluster } from './cluster/library/start-cluster.js';
-export type { TextEncoding } from './cluster/library/text-encoding.js';
-export type { Matrix } from './cluster/router/matrix.js';
-export type { RestartPolicy, RestartType } from './cluster/supervisor/restart-policy.js';
-export type { ErrorCode } from './contract/calls/client-fault.js';
-export type { Finding, FindingCall, FindingKind } from './contract/calls/finding.js';
-export type { RecordedCall, RecordedConnection, RecordedEvent } from './contract/calls/recorded-call.js';
-export type { RecordedReply } from './contract/calls/recorded-reply.js';
-export type { LinkFaults } from './contract/link-faults.js';
-export type { EventCode, EventDetail, Notice } from './contract/status/event-detail.js';
+} from './cluster/control/clients/client-api.ts';
+export type { ClusterHandle, CommandResult, FaultTargets } from './cluster/control/handle.ts';
+export { isConverged } from './cluster/control/status/conditions.ts';
+export type { WaitOptions } from './cluster/control/status/status-waits.ts';
+export { DataDirectoryError } from './cluster/data/data-directory-error.ts';
+export { DirectoryLocked } from './cluster/data/directory-lock.ts';
+export { Cluster } from './cluster/library/cluster.ts';
+export type { ClusterOptions } from './cluster/library/cluster-options.ts';
+export { startCluster } from './cluster/library/start-cluster.ts';
+export type { TextEncoding } from './cluster/library/text-encoding.ts';
+export type { Matrix } from './cluster/router/matrix.ts';
+export type { RestartPolicy, RestartType } from './cluster/supervisor/restart-policy.ts';
+export type { ErrorCode } from './contract/calls/client-fault.ts';
+export type { Finding, FindingCall, FindingKind } from './contract/calls/finding.ts';
+export type { RecordedCall, RecordedConnection, RecordedEvent } from './contract/calls/recorded-call.ts';
+export type { RecordedReply } from './contract/calls/recorded-reply.ts';
+export type { LinkFaults } from './contract/link-faults.ts';
+export type { EventCode, EventDetail, Notice } from './contract/status/event-detail.ts';
 export type {
   ClusterEvent,
   ClusterEventKind,
@@ -59,8 +59,8 @@ export type {
   NodeState,
   NodeStatus,
   RaftStatus,
-} from './contract/status/status.js';
-export { MESSAGE_KINDS, type MessageKind } from './store/node/wire/frame.js';
+} from './contract/status/status.ts';
+export { MESSAGE_KINDS, type MessageKind } from './store/node/wire/frame.ts';
 
 // Loaded only when needed, because it includes the nodes' code for executing commands.
-provideFinder(async () => (await import('../tools/try/verdict/findings/find.js')).findingsIn);
+provideFinder(async () => (await import('../tools/try/verdict/findings/find.ts')).findingsIn);

@@ -22,7 +22,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../src/base/config/load-config.js';
+import { shippedFile } from '../src/base/config/load-config.ts';
 
 const test = suite('the build');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-build-'));

@@ -6,8 +6,8 @@
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../src/base/config/load-config.js';
-import { readProjectText } from './helpers/project-text.js';
+import { shippedFile } from '../src/base/config/load-config.ts';
+import { readProjectText } from './helpers/project-text.ts';
 
 for (const page of ['ARCHITECTURE.md', 'tui/README.md']) {
   test(`a reader can open each step of ${page}`, () => {

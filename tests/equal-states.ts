@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeStatus } from '../src/contract/status/status.js';
+import type { NodeStatus } from '../src/contract/status/status.ts';
 
 /** Returns true if all nodes have applied the same entries, their reported state hashes are up to date, and the hashes are equal. */
 export function haveEqualStates(nodes: readonly NodeStatus[]): boolean {

@@ -12,9 +12,9 @@ import { join, posix, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readProjectText } from './helpers/project-text.js';
+import { readProjectText } from './helpers/project-text.ts';
 
-const ROOT = resolve(import.meta.dirname, '../..');
+const ROOT = resolve(import.meta.dirname, '..');
 const isSource = (file: string): boolean => /\.tsx?$/.test(file);
 const withoutEnding = (file: string): string => file.replace(/\.(tsx?|js)$/, '');
 

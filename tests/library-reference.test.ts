@@ -3,14 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { libraryReference } from '../scripts/generate/library-reference.js';
-import { ClusterClients } from '../src/cluster/control/clients/cluster-clients.js';
-import { ClusterActions } from '../src/cluster/library/cluster-actions.js';
-import * as checker from '../src/harness/check.js';
-import * as library from '../src/index.js';
-import { readProjectText } from './helpers/project-text.js';
+import { libraryReference } from '../scripts/generate/library-reference.ts';
+import { ClusterClients } from '../src/cluster/control/clients/cluster-clients.ts';
+import { ClusterActions } from '../src/cluster/library/cluster-actions.ts';
+import * as checker from '../src/harness/check.ts';
+import * as library from '../src/index.ts';
+import { readProjectText } from './helpers/project-text.ts';
 
-const ROOT = resolve(import.meta.dirname, '../..');
+const ROOT = resolve(import.meta.dirname, '..');
 const PAGE = join(ROOT, 'docs/reference/library.md');
 
 const generated = libraryReference(ROOT);

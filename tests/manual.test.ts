@@ -3,10 +3,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, posix, resolve, sep } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PAGES } from '../bench/readme.js';
-import { readProjectText } from './helpers/project-text.js';
+import { PAGES } from '../bench/readme.ts';
+import { readProjectText } from './helpers/project-text.ts';
 
-const ROOT = resolve(import.meta.dirname, '../..');
+const ROOT = resolve(import.meta.dirname, '..');
 const MANUAL = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
   .filter(name => name.endsWith('.md'))
   .map(name => `docs/${name.replaceAll(sep, '/')}`);

@@ -20,11 +20,11 @@ import { type AnyNode, parse } from 'acorn';
 import { Redis } from 'ioredis';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SAMPLES, sampleData, sampleWords } from '../bench/loads/command-samples.js';
-import { shippedFile } from '../src/base/config/load-config.js';
-import type { Cluster } from '../src/cluster/library/cluster.js';
-import { startCluster } from '../src/cluster/library/start-cluster.js';
-import { DEBUG_VARIABLES } from '../src/store/node/status/debug.js';
+import { SAMPLES, sampleData, sampleWords } from '../bench/loads/command-samples.ts';
+import { shippedFile } from '../src/base/config/load-config.ts';
+import type { Cluster } from '../src/cluster/library/cluster.ts';
+import { startCluster } from '../src/cluster/library/start-cluster.ts';
+import { DEBUG_VARIABLES } from '../src/store/node/status/debug.ts';
 
 const { withPlainFields } = (await import(pathToFileURL(shippedFile('scripts/plain-fields.js')).href)) as {
   withPlainFields(text: string): string;

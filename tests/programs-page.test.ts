@@ -10,7 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 
 const test = suite('docs/develop/programs.md');
-const root = new URL('../../', import.meta.url);
+const root = new URL('../', import.meta.url);
 const page = new URL('docs/develop/programs.md', root);
 
 /** Paths below `tests/`. */

@@ -11,16 +11,16 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { controlAnswer } from '../src/cluster/chaos/harness-controls.js';
-import { AttachedControls } from '../src/cluster/chaos/remote/attached-controls.js';
-import { faultPeriods } from '../src/cluster/chaos/script/fault-periods.js';
-import { runScript, type ScriptStep } from '../src/cluster/chaos/script/run-script.js';
-import { parseScript } from '../src/cluster/chaos/script/script.js';
-import { eventOf } from '../src/cluster/common/events/event-text.js';
-import { parseTrace } from '../src/explain/replay/trace-events.js';
-import { TraceProjector } from '../src/explain/replay/trace-projector.js';
-import { splitTerms } from '../src/explain/tour/split-vote.js';
-import { Nemesis } from '../src/harness/nemesis.js';
+import { controlAnswer } from '../src/cluster/chaos/harness-controls.ts';
+import { AttachedControls } from '../src/cluster/chaos/remote/attached-controls.ts';
+import { faultPeriods } from '../src/cluster/chaos/script/fault-periods.ts';
+import { runScript, type ScriptStep } from '../src/cluster/chaos/script/run-script.ts';
+import { parseScript } from '../src/cluster/chaos/script/script.ts';
+import { eventOf } from '../src/cluster/common/events/event-text.ts';
+import { parseTrace } from '../src/explain/replay/trace-events.ts';
+import { TraceProjector } from '../src/explain/replay/trace-projector.ts';
+import { splitTerms } from '../src/explain/tour/split-vote.ts';
+import { Nemesis } from '../src/harness/nemesis.ts';
 import {
   type Cluster,
   type ClusterEvent,
@@ -29,14 +29,14 @@ import {
   type EventCode,
   type Notice,
   startCluster,
-} from '../src/index.js';
-import { isCertain, type Summary } from '../tools/challenge/grade/judge-workload.js';
-import { TIMED_OUT } from '../tools/challenge/own-node-error.js';
-import { findingsIn } from '../tools/try/verdict/findings/find.js';
-import { userCommand } from '../tui/activities/live/user-command.js';
-import { explainEvent } from '../tui/explain/explain-event.js';
-import { Recording } from './tools/try/verdict/findings/recording.js';
-import { stateWith } from './tui/fixtures.js';
+} from '../src/index.ts';
+import { isCertain, type Summary } from '../tools/challenge/grade/judge-workload.ts';
+import { TIMED_OUT } from '../tools/challenge/own-node-error.ts';
+import { findingsIn } from '../tools/try/verdict/findings/find.ts';
+import { userCommand } from '../tui/activities/live/user-command.ts';
+import { explainEvent } from '../tui/explain/explain-event.ts';
+import { Recording } from './tools/try/verdict/findings/recording.ts';
+import { stateWith } from './tui/fixtures.ts';
 
 const test = suite('reworded texts');
 

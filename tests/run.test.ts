@@ -19,12 +19,12 @@ import {
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { freePorts } from './helpers/free-ports.js';
-import { HANG_MS } from './helpers/hang-limit.js';
-import { withSourcePlaces } from './runner/source-places.js';
-import { TestQueue } from './runner/test-queue.js';
-import { isTier, LIST, parseTiers } from './runner/tiers.js';
-import { readTimes, type Times } from './runner/times.js';
+import { freePorts } from './helpers/free-ports.ts';
+import { HANG_MS } from './helpers/hang-limit.ts';
+import { withSourcePlaces } from './runner/source-places.ts';
+import { TestQueue } from './runner/test-queue.ts';
+import { isTier, LIST, parseTiers } from './runner/tiers.ts';
+import { readTimes, type Times } from './runner/times.ts';
 
 interface Run {
   readonly code: number | null;
@@ -78,8 +78,8 @@ async function run(
       .filter(name => name !== 'stray')
       .map(name => `${name} ${isTier(name) ? name : 'quick'}\n`);
     writeFileSync(join(project, LIST), tiers.join(''));
-    copyFileSync(join(import.meta.dirname, 'run.js'), join(directory, 'run.js'));
-    cpSync(join(import.meta.dirname, 'helpers/hang-limit.js'), join(directory, 'helpers/hang-limit.js'));
+    copyFileSync(join(import.meta.dirname, 'run.ts'), join(directory, 'run.js'));
+    cpSync(join(import.meta.dirname, 'helpers/hang-limit.ts'), join(directory, 'helpers/hang-limit.js'));
     cpSync(join(import.meta.dirname, 'runner'), join(directory, 'runner'), {
       recursive: true,
       // The tests of the runner itself do not belong to the run.

@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../src/base/config/load-config.js';
-import { readProjectText } from './helpers/project-text.js';
-import { placementOf, readTiers, testFilesIn, unusedPaths } from './runner/tiers.js';
+import { shippedFile } from '../src/base/config/load-config.ts';
+import { readProjectText } from './helpers/project-text.ts';
+import { placementOf, readTiers, testFilesIn, unusedPaths } from './runner/tiers.ts';
 
 const test = suite('the test files');
 

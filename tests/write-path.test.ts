@@ -15,21 +15,21 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { openGateway } from '../src/cluster/gateway/open-gateway.js';
-import { RequestParser } from '../src/cluster/gateway/resp/parser.js';
-import { resolveOptions } from '../src/cluster/library/cluster-options.js';
-import { launchInThread } from '../src/cluster/node-worker/one-thread/launch-in-thread.js';
-import { ClusterRuntime } from '../src/cluster/runtime/cluster-runtime.js';
-import { openPlacement } from '../src/cluster/runtime/placement.js';
-import { BatchBuilder } from '../src/store/kv/batch/batch-builder.js';
-import { EntryLog } from '../src/store/kv/store/entry-log.js';
-import { RaftLog } from '../src/store/raft/log/log.js';
-import { RaftState } from '../src/store/raft/state.js';
-import type { PeerMessage } from '../src/store/raft/types/message.js';
-import { until } from './cluster/echo-process.js';
-import { STABLE_ELECTIONS } from './helpers/stable-elections.js';
+import { openGateway } from '../src/cluster/gateway/open-gateway.ts';
+import { RequestParser } from '../src/cluster/gateway/resp/parser.ts';
+import { resolveOptions } from '../src/cluster/library/cluster-options.ts';
+import { launchInThread } from '../src/cluster/node-worker/one-thread/launch-in-thread.ts';
+import { ClusterRuntime } from '../src/cluster/runtime/cluster-runtime.ts';
+import { openPlacement } from '../src/cluster/runtime/placement.ts';
+import { BatchBuilder } from '../src/store/kv/batch/batch-builder.ts';
+import { EntryLog } from '../src/store/kv/store/entry-log.ts';
+import { RaftLog } from '../src/store/raft/log/log.ts';
+import { RaftState } from '../src/store/raft/state.ts';
+import type { PeerMessage } from '../src/store/raft/types/message.ts';
+import { until } from './cluster/echo-process.ts';
+import { STABLE_ELECTIONS } from './helpers/stable-elections.ts';
 
-const ROOT = resolve(import.meta.dirname, '../..');
+const ROOT = resolve(import.meta.dirname, '..');
 const SETS = 20;
 
 /** Returns the folder of a part, such as `src/store/raft`. */

@@ -5,10 +5,10 @@
  *
  * @module
  */
-import { isNodeRecent } from '../src/base/config/node-version.js';
+import { isNodeRecent } from '../src/base/config/node-version.ts';
 
 if (isNodeRecent('raftkv-tui')) {
-  void import('../src/base/system/start-program.js').then(({ startProgram }) =>
-    startProgram(new URL('../program/raftkv-tui.js', import.meta.url), () => import('./raftkv-tui.js')),
+  void import('../src/base/system/start-program.ts').then(({ startProgram }) =>
+    startProgram(new URL('../dist/program/raftkv-tui.js', import.meta.url), () => import('./raftkv-tui.ts')),
   );
 }

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { grouped } from '../src/base/display/format.js';
-import { bindingsOf } from './keys/key-sections.js';
-import { type KeyScope, PROMPT_KEYS, shownKeys } from './keys/keys.js';
-import { MIN_COLUMNS, MIN_ROWS } from './layout/bands.js';
-import { LOCAL_HELP } from './prompt/local-commands.js';
-import { MAX_EVENT_LINES } from './state/event-lines.js';
-import { THEME_CHOICES } from './state/look.js';
-import { MAX_LINE } from './state/prompt/line-editor.js';
-import { MAX_SAMPLES, STEP_MS } from './state/samples.js';
-import { MAX_RUNNING } from './state/send.js';
-import { digitOf, PANEL_TITLES, PANELS, type PanelId } from './state/state.js';
+import { grouped } from '../src/base/display/format.ts';
+import { bindingsOf } from './keys/key-sections.ts';
+import { type KeyScope, PROMPT_KEYS, shownKeys } from './keys/keys.ts';
+import { MIN_COLUMNS, MIN_ROWS } from './layout/bands.ts';
+import { LOCAL_HELP } from './prompt/local-commands.ts';
+import { MAX_EVENT_LINES } from './state/event-lines.ts';
+import { THEME_CHOICES } from './state/look.ts';
+import { MAX_LINE } from './state/prompt/line-editor.ts';
+import { MAX_SAMPLES, STEP_MS } from './state/samples.ts';
+import { MAX_RUNNING } from './state/send.ts';
+import { digitOf, PANEL_TITLES, PANELS, type PanelId } from './state/state.ts';
 
 const KEPT_SECONDS = (MAX_SAMPLES * STEP_MS) / 1000;
 

@@ -6,26 +6,26 @@
  */
 
 import { basename } from 'node:path';
-import { clientAccess } from '../src/base/config/client-access.js';
-import { programVersion } from '../src/base/config/program-version.js';
-import { printable } from '../src/base/display/text.js';
-import { endWithin } from '../src/base/system/end-within.js';
-import { bugCount, reportIfBug } from '../src/base/text/bug-log.js';
-import { messageOf } from '../src/base/text/errors.js';
-import { guardOutput } from '../src/base/text/output.js';
-import { textFor } from '../src/base/text/printable.js';
-import type { ClusterHandle } from '../src/cluster/control/handle.js';
-import { versionText } from '../src/store/version-text.js';
-import { ReplayPlayer } from './activities/replay/recorded-cluster.js';
-import type { HeadlessTour } from './headless/headless-tour.js';
-import { type ScriptWithTests, scriptOf, tourOf } from './prompt/command-lines.js';
-import { HistoryFile, historyPath } from './prompt/history-file.js';
-import { type Arguments, isProven, parseArguments } from './start/arguments.js';
-import { type ClusterPlan, planCluster, type SessionSource } from './start/open-cluster.js';
-import { guessBackground } from './state/look.js';
-import type { SessionFacts } from './state/state.js';
-import { CastFile } from './terminal/cast-file.js';
-import { createTheme, detectColorLevel, needsAscii, themesFor } from './theme/theme.js';
+import { clientAccess } from '../src/base/config/client-access.ts';
+import { programVersion } from '../src/base/config/program-version.ts';
+import { printable } from '../src/base/display/text.ts';
+import { endWithin } from '../src/base/system/end-within.ts';
+import { bugCount, reportIfBug } from '../src/base/text/bug-log.ts';
+import { messageOf } from '../src/base/text/errors.ts';
+import { guardOutput } from '../src/base/text/output.ts';
+import { textFor } from '../src/base/text/printable.ts';
+import type { ClusterHandle } from '../src/cluster/control/handle.ts';
+import { versionText } from '../src/store/version-text.ts';
+import { ReplayPlayer } from './activities/replay/recorded-cluster.ts';
+import type { HeadlessTour } from './headless/headless-tour.ts';
+import { type ScriptWithTests, scriptOf, tourOf } from './prompt/command-lines.ts';
+import { HistoryFile, historyPath } from './prompt/history-file.ts';
+import { type Arguments, isProven, parseArguments } from './start/arguments.ts';
+import { type ClusterPlan, planCluster, type SessionSource } from './start/open-cluster.ts';
+import { guessBackground } from './state/look.ts';
+import type { SessionFacts } from './state/state.ts';
+import { CastFile } from './terminal/cast-file.ts';
+import { createTheme, detectColorLevel, needsAscii, themesFor } from './theme/theme.ts';
 
 function complain(reason: string): void {
   process.stderr.write(textFor(process.stderr, `raftkv-tui: ${reason}\n`));
@@ -74,8 +74,8 @@ async function openSource(source: SessionSource, signal: AbortSignal): Promise<C
 }
 
 async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Promise<number> {
-  const { runHeadless } = await import('./headless/headless.js');
-  const { CHAOS_LANGUAGE } = await import('./prompt/chaos-language.js');
+  const { runHeadless } = await import('./headless/headless.ts');
+  const { CHAOS_LANGUAGE } = await import('./prompt/chaos-language.ts');
   const signalled = untilSignal();
   const start = new AbortController();
   let isOpen = false;
@@ -98,7 +98,7 @@ async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Pro
     const theme = createTheme('mono', 0, args.ascii || needsAscii(process.env));
     const print = (text: string): void => void process.stdout.write(textFor(process.stdout, `${text}\n`));
     if (tour !== null) {
-      const { playTour } = await import('./headless/headless-tour.js');
+      const { playTour } = await import('./headless/headless-tour.ts');
       return await playTour({ handle, args, scene: tour.scene, json: args.json, print, ended });
     }
     return await runHeadless({ args, handle, facts, theme, script, print, ended, language: CHAOS_LANGUAGE });
@@ -108,9 +108,9 @@ async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Pro
 }
 
 async function runInTerminal({ args, plan, facts, script }: Run): Promise<number> {
-  const { UiSession } = await import('./session/session.js');
-  const { CHAOS_LANGUAGE } = await import('./prompt/chaos-language.js');
-  const { loadSettings, settingsPath } = await import('./prompt/settings-file.js');
+  const { UiSession } = await import('./session/session.ts');
+  const { CHAOS_LANGUAGE } = await import('./prompt/chaos-language.ts');
+  const { loadSettings, settingsPath } = await import('./prompt/settings-file.ts');
   const settingsFile = settingsPath(process.env);
   const { settings, mistakes } = loadSettings(settingsFile);
   const level = args.color ? detectColorLevel(process.env) : 0;

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import './pass-bugs.js';
+import './pass-bugs.ts';
 import { workerData } from 'node:worker_threads';
-import { exposeRpc } from '../src/cluster/common/rpc/rpc.js';
-import type { BackupThreadApi, BackupThreadData } from '../src/ops/backup/backup-thread.js';
-import { largestIn } from '../src/ops/backup/data-size.js';
-import { foundCluster } from '../src/ops/backup/found-cluster.js';
-import { loadBackup } from '../src/ops/backup/load-backup.js';
-import { LoadMemory } from '../src/ops/backup/load-memory.js';
-import { AppliedState } from '../src/store/kv/applied-state.js';
-import { StateMachine } from '../src/store/kv/state-machine.js';
+import { exposeRpc } from '../src/cluster/common/rpc/rpc.ts';
+import type { BackupThreadApi, BackupThreadData } from '../src/ops/backup/backup-thread.ts';
+import { largestIn } from '../src/ops/backup/data-size.ts';
+import { foundCluster } from '../src/ops/backup/found-cluster.ts';
+import { loadBackup } from '../src/ops/backup/load-backup.ts';
+import { LoadMemory } from '../src/ops/backup/load-memory.ts';
+import { AppliedState } from '../src/store/kv/applied-state.ts';
+import { StateMachine } from '../src/store/kv/state-machine.ts';
 
 const { port, plan } = workerData as BackupThreadData;
 let loaded = new AppliedState();

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { checkShard } from '../src/harness/check-shard.js';
-import { findLostWrites } from '../src/harness/lost-writes.js';
-import { poolTask } from './pass-bugs.js';
+import { checkShard } from '../src/harness/check-shard.ts';
+import { findLostWrites } from '../src/harness/lost-writes.ts';
+import { poolTask } from './pass-bugs.ts';
 
 // biome-ignore lint/style/noDefaultExport: the pool calls the default export
 export default poolTask(checkShard);

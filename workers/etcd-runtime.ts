@@ -4,10 +4,10 @@
  * @module
  */
 import { workerData } from 'node:worker_threads';
-import { createInterpreter } from '../src/cluster/chaos/interpreter.js';
-import type { EtcdClusterData } from '../src/cluster/external/etcd/etcd-cluster-spec.js';
-import { hostEtcd } from '../src/cluster/external/etcd/host-etcd.js';
-import { controlPortOpener, workloadOpener } from './later-parts.js';
+import { createInterpreter } from '../src/cluster/chaos/interpreter.ts';
+import type { EtcdClusterData } from '../src/cluster/external/etcd/etcd-cluster-spec.ts';
+import { hostEtcd } from '../src/cluster/external/etcd/host-etcd.ts';
+import { controlPortOpener, workloadOpener } from './later-parts.ts';
 
 const data = workerData as EtcdClusterData;
 

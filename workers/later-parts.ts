@@ -4,18 +4,18 @@
  * @module
  */
 
-import { type ClientAccess, clientAccess } from '../src/base/config/client-access.js';
-import type { ClusterConfig } from '../src/base/config/cluster-config.js';
-import { writerIn } from '../src/base/config/users.js';
-import type { OpenWorkload } from '../src/cluster/chaos/language/workload.js';
-import { ControlError } from '../src/cluster/common/rpc/control-error.js';
-import type { OpenControlPort } from '../src/cluster/control/control-port.js';
+import { type ClientAccess, clientAccess } from '../src/base/config/client-access.ts';
+import type { ClusterConfig } from '../src/base/config/cluster-config.ts';
+import { writerIn } from '../src/base/config/users.ts';
+import type { OpenWorkload } from '../src/cluster/chaos/language/workload.ts';
+import { ControlError } from '../src/cluster/common/rpc/control-error.ts';
+import type { OpenControlPort } from '../src/cluster/control/control-port.ts';
 
 /** The harness is loaded on first use, because most clusters never need it. */
 export const workloadOpener =
   (config: ClusterConfig): OpenWorkload =>
   async (members, seed) => {
-    const { ScriptWorkload } = await import('../src/harness/script-workload.js');
+    const { ScriptWorkload } = await import('../src/harness/script-workload.ts');
     return new ScriptWorkload({ members, seed, access: () => workloadAccess(config) });
   };
 
@@ -31,10 +31,10 @@ function workloadAccess(config: ClusterConfig): ClientAccess {
   );
 }
 
-type ControlPortSpec = Parameters<typeof import('../src/cluster/gateway/control-port.js').openControlPort>[0];
+type ControlPortSpec = Parameters<typeof import('../src/cluster/gateway/control-port.ts').openControlPort>[0];
 
 /** Loaded while the nodes start, and only if there is a control port. */
 export const controlPortOpener =
   (spec: ControlPortSpec): OpenControlPort =>
   async (admin, say, tls) =>
-    (await import('../src/cluster/gateway/control-port.js')).openControlPort(spec, admin, say, tls);
+    (await import('../src/cluster/gateway/control-port.ts')).openControlPort(spec, admin, say, tls);

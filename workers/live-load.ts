@@ -5,9 +5,9 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { passBugsTo } from '../src/base/text/bug-log.js';
-import type { LoadAnswer, LoadMessage } from '../tui/activities/live/live-check.js';
-import { LiveLoad, type LiveLoadOptions } from '../tui/activities/live/live-load.js';
+import { passBugsTo } from '../src/base/text/bug-log.ts';
+import type { LoadAnswer, LoadMessage } from '../tui/activities/live/live-check.ts';
+import { LiveLoad, type LiveLoadOptions } from '../tui/activities/live/live-load.ts';
 
 const port = parentPort;
 if (port === null) throw new Error('this is the entry of a thread');

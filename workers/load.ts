@@ -4,8 +4,8 @@
  * @module
  */
 
-import { runLoad } from '../src/harness/load/load-task.js';
-import { poolTask } from './pass-bugs.js';
+import { runLoad } from '../src/harness/load/load-task.ts';
+import { poolTask } from './pass-bugs.ts';
 
 // biome-ignore lint/style/noDefaultExport: the pool calls the default export
 export default poolTask(runLoad);

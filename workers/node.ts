@@ -4,12 +4,12 @@
  * @module
  */
 
-import { serveTasks } from '../src/cluster/common/threads/kept-thread.js';
-import type { NodeSpec } from '../src/cluster/control/node-protocol.js';
-import { openGateway } from '../src/cluster/gateway/open-gateway.js';
-import { DirectSockets } from '../src/cluster/hosts/direct-sockets.js';
-import { hostNode } from '../src/cluster/node-worker/host-thread.js';
-import type { NodeWorkerData } from '../src/cluster/supervisor/node-worker.js';
+import { serveTasks } from '../src/cluster/common/threads/kept-thread.ts';
+import type { NodeSpec } from '../src/cluster/control/node-protocol.ts';
+import { openGateway } from '../src/cluster/gateway/open-gateway.ts';
+import { DirectSockets } from '../src/cluster/hosts/direct-sockets.ts';
+import { hostNode } from '../src/cluster/node-worker/host-thread.ts';
+import type { NodeWorkerData } from '../src/cluster/supervisor/node-worker.ts';
 
 serveTasks<NodeWorkerData<NodeSpec>>((data, signals) =>
   hostNode(data, signals, openGateway, parts => new DirectSockets(parts)),

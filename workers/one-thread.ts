@@ -4,4 +4,4 @@
  *
  * @module
  */
-import './runtime.js';
+import './runtime.ts';

@@ -4,12 +4,12 @@
  * @module
  */
 import { workerData } from 'node:worker_threads';
-import { createInterpreter } from '../src/cluster/chaos/interpreter.js';
-import type { OpenWorkload } from '../src/cluster/chaos/language/workload.js';
-import type { ClusterControl } from '../src/cluster/control/cluster-control.js';
-import { hostOwnNodes, type OwnNodesData } from '../tools/challenge/host-own-nodes.js';
-import type { ClientPort } from '../tools/challenge/protocol/client-port.js';
-import { controlPortOpener, workloadOpener } from './later-parts.js';
+import { createInterpreter } from '../src/cluster/chaos/interpreter.ts';
+import type { OpenWorkload } from '../src/cluster/chaos/language/workload.ts';
+import type { ClusterControl } from '../src/cluster/control/cluster-control.ts';
+import { hostOwnNodes, type OwnNodesData } from '../tools/challenge/host-own-nodes.ts';
+import type { ClientPort } from '../tools/challenge/protocol/client-port.ts';
+import { controlPortOpener, workloadOpener } from './later-parts.ts';
 
 const data = workerData as OwnNodesData;
 
@@ -17,7 +17,7 @@ const data = workerData as OwnNodesData;
 const openWorkload =
   (control: ClusterControl, clients: ClientPort): OpenWorkload =>
   async (members, seed) => {
-    const { ScriptWorkloads } = await import('../tools/challenge/workloads/script-workloads.js');
+    const { ScriptWorkloads } = await import('../tools/challenge/workloads/script-workloads.ts');
     const openStoreLoad = async () => workloadOpener(data.spec.config)(members, seed);
     return new ScriptWorkloads({
       clients,

@@ -4,9 +4,9 @@
  * @module
  */
 import { parentPort } from 'node:worker_threads';
-import type { PassedBug } from '../src/base/text/bug.js';
-import { passBugsTo } from '../src/base/text/bug-log.js';
-import { describeError } from '../src/cluster/common/rpc/rpc.js';
+import type { PassedBug } from '../src/base/text/bug.ts';
+import { passBugsTo } from '../src/base/text/bug-log.ts';
+import { describeError } from '../src/cluster/common/rpc/rpc.ts';
 
 passBugsTo(passedBug => parentPort?.postMessage({ passedBug } satisfies PassedBug));
 

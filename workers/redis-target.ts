@@ -4,10 +4,10 @@
  * @module
  */
 import { workerData } from 'node:worker_threads';
-import { createInterpreter } from '../src/cluster/chaos/interpreter.js';
-import { hostTarget } from '../tools/try/proxy/host-target.js';
-import type { TargetData } from '../tools/try/proxy/target-spec.js';
-import { controlPortOpener, workloadOpener } from './later-parts.js';
+import { createInterpreter } from '../src/cluster/chaos/interpreter.ts';
+import { hostTarget } from '../tools/try/proxy/host-target.ts';
+import type { TargetData } from '../tools/try/proxy/target-spec.ts';
+import { controlPortOpener, workloadOpener } from './later-parts.ts';
 
 const data = workerData as TargetData;
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { type ReplayTask, replayHere } from '../src/cluster/data/replayed-state.js';
+import { type ReplayTask, replayHere } from '../src/cluster/data/replayed-state.ts';
 
 const replayed = replayHere(workerData as ReplayTask);
 parentPort?.postMessage(

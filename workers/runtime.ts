@@ -5,18 +5,18 @@
  * @module
  */
 
-import { createInterpreter } from '../src/cluster/chaos/interpreter.js';
-import { isKeptThread, serveTasks } from '../src/cluster/common/threads/kept-thread.js';
-import { MACHINE_TIME } from '../src/cluster/common/time/cluster-time.js';
-import { openGateway } from '../src/cluster/gateway/open-gateway.js';
-import { hostRuntime } from '../src/cluster/library/runtime-host.js';
-import { drawHashKey } from '../src/cluster/node-worker/hash-key.js';
-import { launchInThread } from '../src/cluster/node-worker/one-thread/launch-in-thread.js';
-import { firstCandidateOf, type RuntimeWorkerData } from '../src/cluster/runtime/runtime-protocol.js';
-import { KeptNodeThreads } from '../src/cluster/supervisor/kept-node-threads.js';
-import { launchThreads } from '../src/cluster/supervisor/launch-thread.js';
-import type { LaunchNode } from '../src/cluster/supervisor/running-node.js';
-import { controlPortOpener, workloadOpener } from './later-parts.js';
+import { createInterpreter } from '../src/cluster/chaos/interpreter.ts';
+import { isKeptThread, serveTasks } from '../src/cluster/common/threads/kept-thread.ts';
+import { MACHINE_TIME } from '../src/cluster/common/time/cluster-time.ts';
+import { openGateway } from '../src/cluster/gateway/open-gateway.ts';
+import { hostRuntime } from '../src/cluster/library/runtime-host.ts';
+import { drawHashKey } from '../src/cluster/node-worker/hash-key.ts';
+import { launchInThread } from '../src/cluster/node-worker/one-thread/launch-in-thread.ts';
+import { firstCandidateOf, type RuntimeWorkerData } from '../src/cluster/runtime/runtime-protocol.ts';
+import { KeptNodeThreads } from '../src/cluster/supervisor/kept-node-threads.ts';
+import { launchThreads } from '../src/cluster/supervisor/launch-thread.ts';
+import type { LaunchNode } from '../src/cluster/supervisor/running-node.ts';
+import { controlPortOpener, workloadOpener } from './later-parts.ts';
 
 /** A kept runtime also keeps the threads of its nodes. */
 const keptThreads = isKeptThread() ? new KeptNodeThreads() : null;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { runSeed as run } from '../src/cli/run/seed-search.js';
-import { poolTask } from './pass-bugs.js';
+import { runSeed as run } from '../src/cli/run/seed-search.ts';
+import { poolTask } from './pass-bugs.ts';
 
 export const runSeed = poolTask(run);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { runSimulatedCell as run } from '../src/sim/cluster/simulated-run.js';
-import { poolTask } from './pass-bugs.js';
+import { runSimulatedCell as run } from '../src/sim/cluster/simulated-run.ts';
+import { poolTask } from './pass-bugs.ts';
 
 export const runSimulatedCell = poolTask(run);

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { tokenizer } from 'acorn';
 import { build } from 'esbuild';
-import type { LOADS } from './assertion-loads.js';
+import type { LOADS } from './assertion-loads.ts';
 
 const GOAL = 1.03;
 /** The optimizer makes other choices in each copy of a program, so each pair of copies gives one ratio. */
@@ -33,7 +33,7 @@ function withoutAssertions(text: string): string {
 async function bundle(name: string, change: (text: string) => string): Promise<string> {
   const outfile = join(import.meta.dirname, `assertion-loads-${name}.mjs`);
   await build({
-    entryPoints: [join(import.meta.dirname, 'assertion-loads.js')],
+    entryPoints: [join(import.meta.dirname, 'assertion-loads.ts')],
     outfile,
     bundle: true,
     format: 'esm',

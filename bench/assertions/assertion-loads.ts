@@ -4,10 +4,10 @@
  * @module
  */
 
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { WAIT_OPCODES } from '../../src/store/kv/commands/log-commands.js';
-import { Replica } from '../../tests/store/kv/replica.js';
-import { Cluster } from '../../tests/store/node/cluster.js';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { WAIT_OPCODES } from '../../src/store/kv/commands/log-commands.ts';
+import { Replica } from '../../tests/store/kv/replica.ts';
+import { Cluster } from '../../tests/store/node/cluster.ts';
 
 /** Above the size up to which the test cluster checks its whole state. */
 const KEYS = 1000;

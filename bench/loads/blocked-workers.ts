@@ -4,10 +4,10 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientConnection, connect, plain } from '../../src/base/client/index.js';
-import { usageOf } from '../process-usage.js';
-import type { QueueRun } from '../run-load.js';
-import { spreadOf } from '../statistics/spread.js';
+import { type ClientConnection, connect, plain } from '../../src/base/client/index.ts';
+import { usageOf } from '../process-usage.ts';
+import type { QueueRun } from '../run-load.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 export const IDLE_WORKERS = 200;
 export const IDLE_TIMEOUT_MS = 2_000;

@@ -9,7 +9,7 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientConnection, connect } from '../../src/base/client/index.js';
+import { type ClientConnection, connect } from '../../src/base/client/index.ts';
 
 export interface Waits {
   readonly operations: number;

@@ -6,9 +6,9 @@
 
 import type { Socket } from 'node:net';
 import { createHistogram } from 'node:perf_hooks';
-import { leanSocket } from './lean-socket.js';
-import { LOAD_COMMANDS, type LoadCommand, onTheWire } from './load-commands.js';
-import { ReplyCounter } from './reply-counter.js';
+import { leanSocket } from './lean-socket.ts';
+import { LOAD_COMMANDS, type LoadCommand, onTheWire } from './load-commands.ts';
+import { ReplyCounter } from './reply-counter.ts';
 
 export interface LoadOptions {
   /** For etcd. Default: RESP. */

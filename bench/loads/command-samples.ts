@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { sha1 } from '../../src/store/kv/scripts/sha1.js';
+import { sha1 } from '../../src/store/kv/scripts/sha1.ts';
 
 type Words = readonly string[];
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { BenchFlags } from '../flags.js';
-import { measureJobs, type QueueRun, type Run } from '../run-load.js';
-import type { Served, ServeOptions } from '../serve.js';
-import { IDLE_WORKERS, measureIdleWorkers, measureWakeUps } from './blocked-workers.js';
-import { measureSidekiq } from './sidekiq-jobs.js';
+import type { BenchFlags } from '../flags.ts';
+import { measureJobs, type QueueRun, type Run } from '../run-load.ts';
+import type { Served, ServeOptions } from '../serve.ts';
+import { IDLE_WORKERS, measureIdleWorkers, measureWakeUps } from './blocked-workers.ts';
+import { measureSidekiq } from './sidekiq-jobs.ts';
 
 interface Fault {
   readonly name: string;

@@ -6,9 +6,9 @@
  */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { leanSocket } from './lean-socket.js';
-import { onTheWire } from './load-commands.js';
-import { ReplyCounter } from './reply-counter.js';
+import { leanSocket } from './lean-socket.ts';
+import { onTheWire } from './load-commands.ts';
+import { ReplyCounter } from './reply-counter.ts';
 
 export interface FixedRate {
   readonly host: string;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClientConnection } from '../../src/base/client/index.js';
+import type { ClientConnection } from '../../src/base/client/index.ts';
 
 type Words = readonly string[];
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { SCRIPT_NAME } from './rate-limiter.js';
+import { SCRIPT_NAME } from './rate-limiter.ts';
 
 export interface Drawn {
   readonly key: number;

@@ -4,7 +4,7 @@
  * @module
  */
 import { connect, type Socket } from 'node:net';
-import { ReplyCounter } from './reply-counter.js';
+import { ReplyCounter } from './reply-counter.ts';
 
 export class RawClient {
   /** Texts of the error replies. */

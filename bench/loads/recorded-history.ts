@@ -5,8 +5,8 @@
  * @module
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { LoadRandom } from '../../src/base/load-random.js';
-import { formatOperation, type Operation } from '../../src/harness/check.js';
+import { LoadRandom } from '../../src/base/load-random.ts';
+import { formatOperation, type Operation } from '../../src/harness/check.ts';
 
 export interface RecordedHistoryOptions {
   readonly operations: number;

@@ -8,9 +8,9 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { usageOf } from '../process-usage.js';
-import type { Run } from '../run-load.js';
-import { scratchFolder } from '../scratch.js';
+import { usageOf } from '../process-usage.ts';
+import type { Run } from '../run-load.ts';
+import { scratchFolder } from '../scratch.ts';
 
 export interface QueuePorts {
   readonly producer: number;

@@ -10,8 +10,8 @@
  */
 import { connect, type Socket } from 'node:net';
 import { createHistogram } from 'node:perf_hooks';
-import { onTheWire } from './load-commands.js';
-import { ReplyCounter } from './reply-counter.js';
+import { onTheWire } from './load-commands.ts';
+import { ReplyCounter } from './reply-counter.ts';
 
 export interface SteadyOptions {
   readonly host: string;

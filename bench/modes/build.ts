@@ -9,14 +9,14 @@ import { once } from 'node:events';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { coresInUse } from '../busy-machine.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
+import { coresInUse } from '../busy-machine.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 interface Step {
   readonly step: string;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { startCluster } from '../../src/index.js';
-import { countCalls, type FunctionCalls } from '../count-calls.js';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD } from '../run-load.js';
-import { scratchFolder } from '../scratch.js';
-import { measureRound } from '../stores/round.js';
+import { startCluster } from '../../src/index.ts';
+import { countCalls, type FunctionCalls } from '../count-calls.ts';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD } from '../run-load.ts';
+import { scratchFolder } from '../scratch.ts';
+import { measureRound } from '../stores/round.ts';
 
 const NODES = 5;
 const CLIENTS = 20;

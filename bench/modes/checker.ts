@@ -8,13 +8,13 @@ import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchFlags } from '../flags.js';
-import { type RecordedHistoryOptions, writeRecordedHistory } from '../loads/recorded-history.js';
-import { keepResult, say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
-import { spreadOf } from '../statistics/spread.js';
+import type { BenchFlags } from '../flags.ts';
+import { type RecordedHistoryOptions, writeRecordedHistory } from '../loads/recorded-history.ts';
+import { keepResult, say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
-const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+const RAFTKV = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
 const MEMORY_INTERVAL_MS = 20;
 const GOAL_MB = 1_536;
 /** The default duration of `concurrent-test`. */

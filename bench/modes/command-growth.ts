@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { encodeRequest } from '../../src/base/client/request.js';
-import type { BenchFlags } from '../flags.js';
-import { SAMPLES, sampleData, sampleWords } from '../loads/command-samples.js';
-import { RawClient } from '../loads/raw-client.js';
-import { startRedis } from '../peers/redis-server.js';
-import { keepResult, say } from '../results.js';
-import { serve } from '../serve.js';
+import { encodeRequest } from '../../src/base/client/request.ts';
+import type { BenchFlags } from '../flags.ts';
+import { SAMPLES, sampleData, sampleWords } from '../loads/command-samples.ts';
+import { RawClient } from '../loads/raw-client.ts';
+import { startRedis } from '../peers/redis-server.ts';
+import { keepResult, say } from '../results.ts';
+import { serve } from '../serve.ts';
 
 const SMALL = 2000;
 const LARGE = 200_000;

@@ -9,17 +9,17 @@
  *
  * @module
  */
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import type { LoadCommand } from '../loads/load-commands.js';
-import { describeMachine } from '../machine.js';
-import { versionOf } from '../peers/peer.js';
-import { startRedis } from '../peers/redis-server.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.js';
-import { serve } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
-import { benchCommandGrowth } from './command-growth.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { LoadCommand } from '../loads/load-commands.ts';
+import { describeMachine } from '../machine.ts';
+import { versionOf } from '../peers/peer.ts';
+import { startRedis } from '../peers/redis-server.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.ts';
+import { serve } from '../serve.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
+import { benchCommandGrowth } from './command-growth.ts';
 
 /** SET comes first, because the other commands are compared with it. ZRANGEBYSCORE reads the elements that ZADD has added. */
 const COMMANDS: readonly LoadCommand[] = [

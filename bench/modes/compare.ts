@@ -8,12 +8,12 @@
  * @module
  */
 import { join } from 'node:path';
-import { NoEarlierBuild, withEarlierBuild } from '../earlier-build.js';
-import type { BenchFlags } from '../flags.js';
-import { type LoadSuite, NAMED_SUITES, usualSuite } from '../loads/compared-loads.js';
-import { keepResult, say } from '../results.js';
-import { type Comparison, compareBuilds, plotsOf, showComparison } from '../statistics/comparison.js';
-import { exitCodeOf, type Outcome, outcomeOf, type Verdict } from '../statistics/regression.js';
+import { NoEarlierBuild, withEarlierBuild } from '../earlier-build.ts';
+import type { BenchFlags } from '../flags.ts';
+import { type LoadSuite, NAMED_SUITES, usualSuite } from '../loads/compared-loads.ts';
+import { keepResult, say } from '../results.ts';
+import { type Comparison, compareBuilds, plotsOf, showComparison } from '../statistics/comparison.ts';
+import { exitCodeOf, type Outcome, outcomeOf, type Verdict } from '../statistics/regression.ts';
 
 /** Compares this build with the earlier commit in `flags.names`, or with the build in the output folder `flags.build`. */
 export async function benchCompare(flags: BenchFlags): Promise<void> {

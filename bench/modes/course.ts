@@ -7,10 +7,10 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
 
-const CLI = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+const CLI = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
 const ROUNDS = 100;
 /** The target for an efficient lab on two cores is five minutes for 100 rounds. */
 const MAX_SECONDS_PER_ROUND = 3;

@@ -12,11 +12,11 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { startChild } from '../child.js';
-import type { CrowdOptions } from '../crowd-clients.js';
-import type { BenchFlags } from '../flags.js';
-import type { LoadOptions, LoadResult } from '../loads/closed-loop.js';
-import { serve } from '../serve.js';
+import { startChild } from '../child.ts';
+import type { CrowdOptions } from '../crowd-clients.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { LoadOptions, LoadResult } from '../loads/closed-loop.ts';
+import { serve } from '../serve.ts';
 
 const MAX_RATIO = 2;
 const LIFETIME_MS = 600_000;
@@ -26,7 +26,7 @@ const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta
 function startCrowd(options: CrowdOptions) {
   return startChild({
     command: process.execPath,
-    args: [pathOf('../crowd-clients.js'), JSON.stringify(options)],
+    args: [pathOf('../crowd-clients.ts'), JSON.stringify(options)],
     readyText: /^ready/m,
     readyWithinMs: 60_000,
     lifetimeMs: LIFETIME_MS,
@@ -45,7 +45,7 @@ async function load(ports: readonly number[], busy: number, durationMs: number):
     warmupMs: 500,
     durationMs,
   };
-  const { stdout } = await run(process.execPath, [pathOf('../load.js'), JSON.stringify(options)]);
+  const { stdout } = await run(process.execPath, [pathOf('../load.ts'), JSON.stringify(options)]);
   return JSON.parse(stdout) as LoadResult;
 }
 

@@ -5,31 +5,31 @@
  * @module
  */
 
-import { realRunner } from '../../src/cli/series/cell-runners.js';
-import { warmUpText } from '../../src/cli/series/warm-up.js';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import type { RunResult, SeriesLoad } from '../../src/harness/series/cell-run.js';
-import { cellName, cellsOf } from '../../src/harness/series/cells.js';
-import { type ClientPlace, parseParameters } from '../../src/harness/series/parameters.js';
-import { verdictSentence } from '../../src/harness/series/presentation.js';
+import { realRunner } from '../../src/cli/series/cell-runners.ts';
+import { warmUpText } from '../../src/cli/series/warm-up.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import type { RunResult, SeriesLoad } from '../../src/harness/series/cell-run.ts';
+import { cellName, cellsOf } from '../../src/harness/series/cells.ts';
+import { type ClientPlace, parseParameters } from '../../src/harness/series/parameters.ts';
+import { verdictSentence } from '../../src/harness/series/presentation.ts';
 import {
   type CellResult,
   runSeries,
   type SeriesRunner,
   seriesVerdict,
-} from '../../src/harness/series/series.js';
+} from '../../src/harness/series/series.ts';
 import {
   DEFAULT_FAULT_INTERVAL_MS,
   DEFAULT_TIMEOUT_MS,
   DEFAULT_VALUE_BYTES,
   SERIES,
-} from '../../src/harness/test-kinds.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
+} from '../../src/harness/test-kinds.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
 
 /** Least share of their throughput without loss that clients at the followers must keep. */
 const LEAST_SHARES: ReadonlyMap<number, number> = new Map([

@@ -9,12 +9,12 @@
  * @module
  */
 
-import { type ClientConnection, ClientError, connect } from '../../src/base/client/index.js';
-import { leaderOf } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { ELECTION_TIMEOUT_END_MS, serve } from '../serve.js';
-import { spreadOf } from '../statistics/spread.js';
+import { type ClientConnection, ClientError, connect } from '../../src/base/client/index.ts';
+import { leaderOf } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { ELECTION_TIMEOUT_END_MS, serve } from '../serve.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 const NODES = 3;
 const KILLS = 30;

@@ -4,15 +4,15 @@
  *
  * @module
  */
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { versionNumberOf } from '../peers/peer.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { prepareSavedCode } from '../saved-code.js';
-import { thousands } from '../statistics/spread.js';
-import { type FreshStore, measureFreshStart, type StoreRounds } from '../stores/fresh-start.js';
-import { figureTable, freshReadmeLines, type Row, ratiosOf } from '../stores/tables.js';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { versionNumberOf } from '../peers/peer.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { prepareSavedCode } from '../saved-code.ts';
+import { thousands } from '../statistics/spread.ts';
+import { type FreshStore, measureFreshStart, type StoreRounds } from '../stores/fresh-start.ts';
+import { figureTable, freshReadmeLines, type Row, ratiosOf } from '../stores/tables.ts';
 
 const NODES = 5;
 const STARTS = 3;

@@ -8,18 +8,18 @@
  */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { connect, plain } from '../../src/base/client/index.js';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import type { Waits } from '../loads/bystanders.js';
-import { GIANTS, type Giant, makeCollections } from '../loads/giants.js';
-import { onTheWire } from '../loads/load-commands.js';
-import { RawClient } from '../loads/raw-client.js';
-import { describeMachine } from '../machine.js';
-import { keepResult, say } from '../results.js';
-import { serve } from '../serve.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { Waits } from '../loads/bystanders.ts';
+import { GIANTS, type Giant, makeCollections } from '../loads/giants.ts';
+import { onTheWire } from '../loads/load-commands.ts';
+import { RawClient } from '../loads/raw-client.ts';
+import { describeMachine } from '../machine.ts';
+import { keepResult, say } from '../results.ts';
+import { serve } from '../serve.ts';
 
-const BYSTANDERS = fileURLToPath(new URL('../loads/bystanders.js', import.meta.url));
+const BYSTANDERS = fileURLToPath(new URL('../loads/bystanders.ts', import.meta.url));
 const ELEMENTS = 1_000_000;
 const ELEMENTS_QUICK = 100_000;
 const TIMEOUT_MS = 60_000;

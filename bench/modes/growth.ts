@@ -7,15 +7,15 @@
  */
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { connect } from '../../src/base/client/index.js';
-import { leaderPort } from '../cluster-leader.js';
-import { watchDisk } from '../disk-watch.js';
-import type { BenchFlags } from '../flags.js';
-import { usageOf } from '../process-usage.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, runFill } from '../run-load.js';
-import { type Served, serve } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
+import { connect } from '../../src/base/client/index.ts';
+import { leaderPort } from '../cluster-leader.ts';
+import { watchDisk } from '../disk-watch.ts';
+import type { BenchFlags } from '../flags.ts';
+import { usageOf } from '../process-usage.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, runFill } from '../run-load.ts';
+import { type Served, serve } from '../serve.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
 
 const NODES = 3;
 const FEW_KEYS = 1_000;

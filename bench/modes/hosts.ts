@@ -6,15 +6,15 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, plain } from '../../src/base/client/index.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { type Child, startChild } from '../child.js';
-import type { BenchFlags, LoadKind } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad } from '../run-load.js';
-import { scratchFolder } from '../scratch.js';
-import { THIS_BUILD } from '../serve.js';
-import { showSpread, spreadOf } from '../statistics/spread.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { type Child, startChild } from '../child.ts';
+import type { BenchFlags, LoadKind } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, type MeasuredLoad, measureLoad } from '../run-load.ts';
+import { scratchFolder } from '../scratch.ts';
+import { THIS_BUILD } from '../serve.ts';
+import { showSpread, spreadOf } from '../statistics/spread.ts';
 
 const HOSTS = ['127.0.0.2', '127.0.0.3', '127.0.0.4'] as const;
 const NODES = 6;

@@ -7,10 +7,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BenchFlags } from '../flags.js';
-import { IDLE_TIMEOUT_MS, IDLE_WORKERS, startIdleWorkers } from '../loads/blocked-workers.js';
-import { keepResult, say } from '../results.js';
-import { serve } from '../serve.js';
+import type { BenchFlags } from '../flags.ts';
+import { IDLE_TIMEOUT_MS, IDLE_WORKERS, startIdleWorkers } from '../loads/blocked-workers.ts';
+import { keepResult, say } from '../results.ts';
+import { serve } from '../serve.ts';
 
 const NODES = 3;
 const PERIODS = 6;

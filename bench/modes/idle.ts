@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { BenchFlags } from '../flags.js';
-import { type ProcessUsage, usageOf } from '../process-usage.js';
-import { keepResult, say } from '../results.js';
-import { serve } from '../serve.js';
-import type { Plot } from '../statistics/plots.js';
+import type { BenchFlags } from '../flags.ts';
+import { type ProcessUsage, usageOf } from '../process-usage.ts';
+import { keepResult, say } from '../results.ts';
+import { serve } from '../serve.ts';
+import type { Plot } from '../statistics/plots.ts';
 
 const NODE_COUNTS = [1, 10] as const;
 /**

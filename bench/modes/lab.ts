@@ -6,10 +6,10 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { firstPictureMs, hasLabBrowser, LabBrowser, until } from '../../tests/tools/lab/page.js';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { spreadOf } from '../statistics/spread.js';
+import { firstPictureMs, hasLabBrowser, LabBrowser, until } from '../../tests/tools/lab/page.ts';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 const MAX_TO_PICTURE_MS = 1_000;
 /** Browsers draw at most 60 pictures a second. A few may be late. */

@@ -7,15 +7,15 @@
  *
  * @module
  */
-import { withEarlierBuild } from '../earlier-build.js';
-import type { BenchFlags } from '../flags.js';
-import { writeAtFixedRate } from '../loads/fixed-rate.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD } from '../run-load.js';
-import { type Served, serve } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
-import { programOf } from '../stores/contenders.js';
-import { measureRound } from '../stores/round.js';
+import { withEarlierBuild } from '../earlier-build.ts';
+import type { BenchFlags } from '../flags.ts';
+import { writeAtFixedRate } from '../loads/fixed-rate.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD } from '../run-load.ts';
+import { type Served, serve } from '../serve.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
+import { programOf } from '../stores/contenders.ts';
+import { measureRound } from '../stores/round.ts';
 
 const NODES = 5;
 const CLIENTS = 20;

@@ -6,12 +6,12 @@
  */
 
 import { Redis } from 'ioredis';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { BUILT_IN_CALLS, CALL_DATA } from '../loads/built-in-calls.js';
-import { say } from '../results.js';
-import { type Served, serve } from '../serve.js';
-import { spreadOf } from '../statistics/spread.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { BUILT_IN_CALLS, CALL_DATA } from '../loads/built-in-calls.ts';
+import { say } from '../results.ts';
+import { type Served, serve } from '../serve.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 const MAX_DELAY_SECONDS = 5;
 

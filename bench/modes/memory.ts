@@ -9,18 +9,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { appendCommand } from '../../src/store/kv/admission.js';
-import { AppliedState } from '../../src/store/kv/applied-state.js';
-import { stampTime } from '../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
-import { StateMachine } from '../../src/store/kv/state-machine.js';
-import { DATABASE_COUNT, Databases } from '../../src/store/kv/store/databases.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
+import { appendCommand } from '../../src/store/kv/admission.ts';
+import { AppliedState } from '../../src/store/kv/applied-state.ts';
+import { stampTime } from '../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import { StateMachine } from '../../src/store/kv/state-machine.ts';
+import { DATABASE_COUNT, Databases } from '../../src/store/kv/store/databases.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
 
 /** Length of every key, value, member and field. */
 const TEXT_BYTES = 10;

@@ -5,17 +5,17 @@
  * @module
  */
 
-import { cellName } from '../../src/harness/series/cells.js';
-import type { Figure } from '../../src/harness/series/figures.js';
-import type { CellResult } from '../../src/harness/series/series.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { seriesOf } from '../series-run.js';
-import { THIS_BUILD } from '../serve.js';
-import { thousands } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
+import { cellName } from '../../src/harness/series/cells.ts';
+import type { Figure } from '../../src/harness/series/figures.ts';
+import type { CellResult } from '../../src/harness/series/series.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { seriesOf } from '../series-run.ts';
+import { THIS_BUILD } from '../serve.ts';
+import { thousands } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
 
 const SERIES = 'concurrent-test static --clients 4 --seed 1 --vary clients_at=followers';
 /** Each word after the mode is the argument of a `--vary`. Without any, these apply. */

@@ -5,19 +5,19 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { DelayedNetwork } from '../network/delayed-network.js';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { DelayedNetwork } from '../network/delayed-network.ts';
 import {
   type DistantStore,
   MEMBERS,
   startDistantEtcd,
   startDistantHosts,
-} from '../network/distant-stores.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { spreadOf } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
+} from '../network/distant-stores.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { spreadOf } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
 
 /** Each word after the mode is a delay in milliseconds. Without any, these apply. */
 const USUAL_DELAYS_MS = [1, 20, 80];

@@ -7,12 +7,12 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { ClientPort } from '../../tools/challenge/protocol/client-port.js';
-import { startOwnNodes } from '../../tools/challenge/start-own-nodes.js';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
+import type { ClientPort } from '../../tools/challenge/protocol/client-port.ts';
+import { startOwnNodes } from '../../tools/challenge/start-own-nodes.ts';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
 
-const PROGRAM = fileURLToPath(new URL('../echo-node.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../echo-node.ts', import.meta.url));
 const NODES = 5;
 const CLIENTS = 64;
 const SINGLE_REQUESTS = 3_000;

@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { BenchFlags } from '../flags.js';
+import type { BenchFlags } from '../flags.ts';
 
 const succeeds = (program: string, ...flags: string[]): boolean =>
   spawnSync(process.execPath, [...flags, join(import.meta.dirname, '..', program)], { stdio: 'inherit' })

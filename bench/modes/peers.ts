@@ -12,11 +12,11 @@
  * @module
  */
 
-import { AwakeCores, canKeepAwake, LATENCY_FILE } from '../../src/cluster/node-worker/awake-cores.js';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { startEtcd } from '../peers/etcd-cluster.js';
+import { AwakeCores, canKeepAwake, LATENCY_FILE } from '../../src/cluster/node-worker/awake-cores.ts';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { startEtcd } from '../peers/etcd-cluster.ts';
 import {
   ALONE,
   ASLEEP,
@@ -26,14 +26,14 @@ import {
   NO_CORE_ASLEEP,
   type Target,
   type Unpromised,
-} from '../peers/measures.js';
-import { endedProcess, type Peer, type PeerName, versionOf, whileItRuns } from '../peers/peer.js';
-import { benchRealWork } from '../peers/real-work.js';
-import { startRedis, startReplicatedRedis } from '../peers/redis-server.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.js';
-import { type Served, serve } from '../serve.js';
-import { type Spread, showSpread, spreadOf, thousands } from '../statistics/spread.js';
+} from '../peers/measures.ts';
+import { endedProcess, type Peer, type PeerName, versionOf, whileItRuns } from '../peers/peer.ts';
+import { benchRealWork } from '../peers/real-work.ts';
+import { startRedis, startReplicatedRedis } from '../peers/redis-server.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.ts';
+import { type Served, serve } from '../serve.ts';
+import { type Spread, showSpread, spreadOf, thousands } from '../statistics/spread.ts';
 
 const NODES = 3;
 const PEER_PORT_OFFSET = 20;

@@ -6,16 +6,16 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { RawClient } from '../loads/raw-client.js';
-import { describeMachine } from '../machine.js';
-import { versionOf } from '../peers/peer.js';
-import { startReplicatedRedis } from '../peers/redis-server.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { serve } from '../serve.js';
-import { spreadOf, thousands } from '../statistics/spread.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { RawClient } from '../loads/raw-client.ts';
+import { describeMachine } from '../machine.ts';
+import { versionOf } from '../peers/peer.ts';
+import { startReplicatedRedis } from '../peers/redis-server.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { serve } from '../serve.ts';
+import { spreadOf, thousands } from '../statistics/spread.ts';
 
 const CONNECTIONS = 8;
 const PIPELINE = 100;

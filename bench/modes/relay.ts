@@ -8,17 +8,17 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { startTarget } from '../../tools/try/proxy/start-target.js';
-import { withEarlierBuild } from '../earlier-build.js';
-import type { BenchFlags } from '../flags.js';
-import { versionOf } from '../peers/peer.js';
-import { startRedis } from '../peers/redis-server.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad } from '../run-load.js';
-import { spreadOf } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
-import { measureRestoring, restoringTable } from '../try/relay-restoring.js';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { startTarget } from '../../tools/try/proxy/start-target.ts';
+import { withEarlierBuild } from '../earlier-build.ts';
+import type { BenchFlags } from '../flags.ts';
+import { versionOf } from '../peers/peer.ts';
+import { startRedis } from '../peers/redis-server.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoad } from '../run-load.ts';
+import { spreadOf } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
+import { measureRestoring, restoringTable } from '../try/relay-restoring.ts';
 
 const MANY_CLIENTS = 64;
 /** Without other options, the benchmark ends after about three minutes. */
@@ -41,7 +41,7 @@ export async function benchRelay(flags: BenchFlags): Promise<void> {
   const wantedRounds = flags.roundsGiven ? flags.rounds : ROUNDS;
   const durationMs = flags.secondsGiven ? flags.durationMs : PIECE_MS;
   const redis = await startRedis(flags.port);
-  const bare = new Worker(new URL('../bare-relay.js', import.meta.url), { workerData: { port: redis.port } });
+  const bare = new Worker(new URL('../bare-relay.ts', import.meta.url), { workerData: { port: redis.port } });
   const [{ port: barePort }] = (await once(bare, 'message')) as [AddressInfo];
   const { cluster } = await startTarget({
     target: { host: '127.0.0.1', port: redis.port },

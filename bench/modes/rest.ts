@@ -5,15 +5,15 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { NoEarlierBuild, withEarlierBuild } from '../earlier-build.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { usageOf } from '../process-usage.js';
-import { keepResult, say } from '../results.js';
-import { showSpread, spreadOf } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
-import { startProgram, THIS_BUILD } from '../terminal-program.js';
-import { programUnder } from './tui.js';
+import { NoEarlierBuild, withEarlierBuild } from '../earlier-build.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { usageOf } from '../process-usage.ts';
+import { keepResult, say } from '../results.ts';
+import { showSpread, spreadOf } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
+import { startProgram, THIS_BUILD } from '../terminal-program.ts';
+import { programUnder } from './tui.ts';
 
 const MINUTE_MS = 60_000;
 const PAIRS = 3;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { BenchFlags } from '../flags.js';
+import type { BenchFlags } from '../flags.ts';
 
 export async function benchRestarts({
   names,
@@ -13,8 +13,8 @@ export async function benchRestarts({
   targets,
 }: BenchFlags): Promise<void> {
   // These modules need the libraries of the tests, which most modes do without.
-  const { QUEUE_PROGRAMS } = await import('../restarts/queue-programs.js');
-  const { isInstalled, rollingRestarts, USUAL_RESTARTS } = await import('../restarts/rolling-restarts.js');
+  const { QUEUE_PROGRAMS } = await import('../restarts/queue-programs.ts');
+  const { isInstalled, rollingRestarts, USUAL_RESTARTS } = await import('../restarts/rolling-restarts.ts');
   const wanted = names.filter(name => name !== 'redis');
   const programs = QUEUE_PROGRAMS.filter(({ name }) => wanted.length === 0 || wanted.includes(name)).filter(
     isInstalled,

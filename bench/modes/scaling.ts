@@ -4,17 +4,17 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientConnection, connect, plain } from '../../src/base/client/index.js';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { versionOf } from '../peers/peer.js';
-import { startRedis } from '../peers/redis-server.js';
-import { usageOf } from '../process-usage.js';
-import { keepResult, say } from '../results.js';
-import { serve } from '../serve.js';
-import { thousands } from '../statistics/spread.js';
-import { startProgram } from '../terminal-program.js';
-import { programUnder } from './tui.js';
+import { type ClientConnection, connect, plain } from '../../src/base/client/index.ts';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { versionOf } from '../peers/peer.ts';
+import { startRedis } from '../peers/redis-server.ts';
+import { usageOf } from '../process-usage.ts';
+import { keepResult, say } from '../results.ts';
+import { serve } from '../serve.ts';
+import { thousands } from '../statistics/spread.ts';
+import { startProgram } from '../terminal-program.ts';
+import { programUnder } from './tui.ts';
 
 const TIMEOUT_MS = 120_000;
 const AT_ONCE = 100;

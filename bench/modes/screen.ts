@@ -9,12 +9,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { BenchFlags } from '../flags.js';
-import { usageOf } from '../process-usage.js';
-import { keepResult, say } from '../results.js';
-import { spreadOf } from '../statistics/spread.js';
-import { startProgram } from '../terminal-program.js';
-import { programUnder } from './tui.js';
+import type { BenchFlags } from '../flags.ts';
+import { usageOf } from '../process-usage.ts';
+import { keepResult, say } from '../results.ts';
+import { spreadOf } from '../statistics/spread.ts';
+import { startProgram } from '../terminal-program.ts';
+import { programUnder } from './tui.ts';
 
 /** Columns, rows, and the time before the keys. Only the first size runs for the whole minute. */
 const SCREENS = [

@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { connect, plain } from '../../src/base/client/index.js';
-import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { StateMachine } from '../../src/store/kv/state-machine.js';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { SCRIPT, SCRIPT_NAME } from '../loads/rate-limiter.js';
-import { startRedis } from '../peers/redis-server.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad } from '../run-load.js';
-import { serve } from '../serve.js';
-import { showSpread, spreadOf } from '../statistics/spread.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { StateMachine } from '../../src/store/kv/state-machine.ts';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { SCRIPT, SCRIPT_NAME } from '../loads/rate-limiter.ts';
+import { startRedis } from '../peers/redis-server.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoad } from '../run-load.ts';
+import { serve } from '../serve.ts';
+import { showSpread, spreadOf } from '../statistics/spread.ts';
 
 const REDIS_PORT_OFFSET = 20;
 const ENDLESS_SCRIPTS = 20;

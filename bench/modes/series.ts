@@ -5,13 +5,13 @@
  * @module
  */
 
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import type { LoadOptions } from '../loads/closed-loop.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.js';
-import { type Served, type ServeOptions, serve } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { LoadOptions } from '../loads/closed-loop.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.ts';
+import { type Served, type ServeOptions, serve } from '../serve.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
 
 interface Setting {
   readonly name: string;

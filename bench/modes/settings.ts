@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { BenchFlags } from '../flags.js';
-import { loadsAtLeader } from '../loads/compared-loads.js';
-import { keepResult, say } from '../results.js';
-import { type ServeOptions, settingsOf } from '../serve.js';
-import { compareInTurn, plotsOf, showComparison } from '../statistics/comparison.js';
+import type { BenchFlags } from '../flags.ts';
+import { loadsAtLeader } from '../loads/compared-loads.ts';
+import { keepResult, say } from '../results.ts';
+import { type ServeOptions, settingsOf } from '../serve.ts';
+import { compareInTurn, plotsOf, showComparison } from '../statistics/comparison.ts';
 
 const NODES = 3;
 

@@ -7,10 +7,10 @@
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { runSeed } from '../../src/sim/campaign/seed-report.js';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { spreadOf } from '../statistics/spread.js';
+import { runSeed } from '../../src/sim/campaign/seed-report.ts';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 const WARMUP_SEEDS = 4;
 const SEEDS_PER_ROUND = 12;

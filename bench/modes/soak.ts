@@ -10,11 +10,11 @@
  *
  * @module
  */
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { type Sample, type SoakResult, soak } from '../soak/soak.js';
-import { type Drift, driftOf, FEWEST_SAMPLES } from '../statistics/drift.js';
-import { spreadOf } from '../statistics/spread.js';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { type Sample, type SoakResult, soak } from '../soak/soak.ts';
+import { type Drift, driftOf, FEWEST_SAMPLES } from '../statistics/drift.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 /** Larger data would have so few snapshots that none would happen within an hour. */
 const MAX_KEYS = 1_000_000;

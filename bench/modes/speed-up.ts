@@ -5,19 +5,19 @@
  * @module
  */
 import { join } from 'node:path';
-import { leaderPort } from '../cluster-leader.js';
-import { withEarlierBuild } from '../earlier-build.js';
-import type { BenchFlags } from '../flags.js';
-import { BULLMQ, FOLLOWERS, type LoadSuite, SET_AT_ALL_FOLLOWERS } from '../loads/compared-loads.js';
-import { describeMachine } from '../machine.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoadHere } from '../run-load.js';
-import { seriesOf } from '../series-run.js';
-import { serve, THIS_BUILD } from '../serve.js';
-import { shortTestSpeed } from '../short-test.js';
-import { compareBuilds } from '../statistics/comparison.js';
-import { judge } from '../statistics/regression.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
+import { leaderPort } from '../cluster-leader.ts';
+import { withEarlierBuild } from '../earlier-build.ts';
+import type { BenchFlags } from '../flags.ts';
+import { BULLMQ, FOLLOWERS, type LoadSuite, SET_AT_ALL_FOLLOWERS } from '../loads/compared-loads.ts';
+import { describeMachine } from '../machine.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoadHere } from '../run-load.ts';
+import { seriesOf } from '../series-run.ts';
+import { serve, THIS_BUILD } from '../serve.ts';
+import { shortTestSpeed } from '../short-test.ts';
+import { compareBuilds } from '../statistics/comparison.ts';
+import { judge } from '../statistics/regression.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
 
 /** Operations per second. The earlier build has one run more, so that each of ours lies between two of its runs. */
 interface Runs {

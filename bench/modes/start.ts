@@ -9,12 +9,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import type { BenchFlags } from '../flags.js';
-import { keepResult, say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
-import { spreadOf } from '../statistics/spread.js';
+import type { BenchFlags } from '../flags.ts';
+import { keepResult, say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
 const NODES = 10;
 const MAX_TO_FRAME_MS = 1_000;
 const MAX_TO_LEADER_MS = 3_000;

@@ -8,19 +8,19 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { keepResult, say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
-import type { CatchUp } from '../storage/catch-up.js';
-import type { SnapshotMade } from '../storage/make-snapshot.js';
-import type { Recovery } from '../storage/recover.js';
-import type { UndoTimes } from '../storage/undo.js';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { keepResult, say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
+import type { CatchUp } from '../storage/catch-up.ts';
+import type { SnapshotMade } from '../storage/make-snapshot.ts';
+import type { Recovery } from '../storage/recover.ts';
+import type { UndoTimes } from '../storage/undo.ts';
 
 const MILLION = 1_000_000;
 const LIMIT_MS = 180_000;
 const CATCH_UP_ROUNDS = 3;
-const measureProgram = fileURLToPath(new URL('../storage/measure.js', import.meta.url));
+const measureProgram = fileURLToPath(new URL('../storage/measure.ts', import.meta.url));
 
 /** A measured figure and its target. */
 interface Promised {

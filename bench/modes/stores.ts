@@ -4,23 +4,23 @@
  *
  * @module
  */
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { DelayedNetwork } from '../network/delayed-network.js';
-import { versionNumberOf } from '../peers/peer.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD } from '../run-load.js';
-import { prepareSavedCode } from '../saved-code.js';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { DelayedNetwork } from '../network/delayed-network.ts';
+import { versionNumberOf } from '../peers/peer.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD } from '../run-load.ts';
+import { prepareSavedCode } from '../saved-code.ts';
 import {
   type Contender,
   etcdMembers,
   oneProcess,
   replicatedRedis,
   threeHosts,
-} from '../stores/contenders.js';
-import { measureRound, type Round } from '../stores/round.js';
-import { figureTable, type Row, ratiosOf, type StoreName } from '../stores/tables.js';
+} from '../stores/contenders.ts';
+import { measureRound, type Round } from '../stores/round.ts';
+import { figureTable, type Row, ratiosOf, type StoreName } from '../stores/tables.ts';
 
 const CLIENTS = 64;
 const ROUNDS = 5;

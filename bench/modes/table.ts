@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad, warmUp } from '../run-load.js';
-import { serve } from '../serve.js';
-import type { Plot } from '../statistics/plots.js';
-import { markdownTable, type Row } from '../table.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoad, warmUp } from '../run-load.ts';
+import { serve } from '../serve.ts';
+import type { Plot } from '../statistics/plots.ts';
+import { markdownTable, type Row } from '../table.ts';
 
 /** `npm run bench -- nodes` measures other sizes. */
 const NODES = 3;

@@ -9,16 +9,16 @@ import type { AddressInfo } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { Redis } from 'ioredis';
 import { startRedis } from 'raftkv-tui/test';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import { jobsPerSecond } from '../loads/serial-jobs.js';
-import { versionOf } from '../peers/peer.js';
-import { startRedis as startPeer, startReplicatedRedis } from '../peers/redis-server.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad } from '../run-load.js';
-import { serve } from '../serve.js';
-import { spreadOf } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import { jobsPerSecond } from '../loads/serial-jobs.ts';
+import { versionOf } from '../peers/peer.ts';
+import { startRedis as startPeer, startReplicatedRedis } from '../peers/redis-server.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoad } from '../run-load.ts';
+import { serve } from '../serve.ts';
+import { spreadOf } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
 
 const REDIS = 'Redis';
 const CALLS = 500;
@@ -87,7 +87,7 @@ async function measure(start: () => Promise<Store>, isQuick: boolean): Promise<C
 }
 
 async function startOk(): Promise<Store> {
-  const worker = new Worker(new URL('../ok-worker.js', import.meta.url));
+  const worker = new Worker(new URL('../ok-worker.ts', import.meta.url));
   const [{ port }] = (await once(worker, 'message')) as [AddressInfo];
   return {
     port,

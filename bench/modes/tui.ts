@@ -11,16 +11,16 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Child, startChild } from '../child.js';
-import { leaderOf } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import type { LoadOptions } from '../loads/closed-loop.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad, warmUp } from '../run-load.js';
-import { scratchFolder } from '../scratch.js';
-import { spreadOf, thousands } from '../statistics/spread.js';
+import { type Child, startChild } from '../child.ts';
+import { leaderOf } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { LoadOptions } from '../loads/closed-loop.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoad, warmUp } from '../run-load.ts';
+import { scratchFolder } from '../scratch.ts';
+import { spreadOf, thousands } from '../statistics/spread.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
 const READY_WITHIN_MS = 30_000;
 const LIFETIME_MS = 300_000;
 const MIN_RATIO = 0.9;

@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BenchFlags } from '../flags.js';
-import { usageOf } from '../process-usage.js';
-import { keepResult, say } from '../results.js';
-import { serve, THIS_BUILD } from '../serve.js';
+import type { BenchFlags } from '../flags.ts';
+import { usageOf } from '../process-usage.ts';
+import { keepResult, say } from '../results.ts';
+import { serve, THIS_BUILD } from '../serve.ts';
 
 const CLIENTS = 10_000;
 const AT_ONCE = 100;

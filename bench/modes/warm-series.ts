@@ -6,17 +6,17 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCluster } from '../../src/cluster/library/start-cluster.js';
-import { Load } from '../../src/harness/load/load.js';
-import { DEFAULT_NODES, DEFAULT_TIMEOUT_MS, SERIES } from '../../src/harness/test-kinds.js';
-import type { BenchFlags } from '../flags.js';
-import { describeMachine } from '../machine.js';
-import { keepResult, say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
-import { seriesOf } from '../series-run.js';
-import { THIS_BUILD } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
+import { startCluster } from '../../src/cluster/library/start-cluster.ts';
+import { Load } from '../../src/harness/load/load.ts';
+import { DEFAULT_NODES, DEFAULT_TIMEOUT_MS, SERIES } from '../../src/harness/test-kinds.ts';
+import type { BenchFlags } from '../flags.ts';
+import { describeMachine } from '../machine.ts';
+import { keepResult, say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
+import { seriesOf } from '../series-run.ts';
+import { THIS_BUILD } from '../serve.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
 
 const CLIENTS = 4;
 const CELL = `concurrent-test static --clients ${CLIENTS} --ratio 0 --seed 1 --vary clients_at=followers`;

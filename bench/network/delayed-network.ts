@@ -6,8 +6,8 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { NodeAddress } from '../../src/base/client/index.js';
-import { spreadOf } from '../statistics/spread.js';
+import type { NodeAddress } from '../../src/base/client/index.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 /** A relay stops reading from a connection while it holds this many chunks of it. */
 const MAX_HELD_CHUNKS = 4096;

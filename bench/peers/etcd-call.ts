@@ -4,7 +4,7 @@
  * @module
  */
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
-import { frame, unframe } from './etcd-protocol.js';
+import { frame, unframe } from './etcd-protocol.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
 

@@ -4,11 +4,11 @@
  * @module
  */
 import { join } from 'node:path';
-import { type ChildOptions, startChildren } from '../child.js';
-import { scratchFolder } from '../scratch.js';
-import { callEtcd } from './etcd-call.js';
-import { decodeStatus, STATUS_PATH } from './etcd-protocol.js';
-import type { Peer } from './peer.js';
+import { type ChildOptions, startChildren } from '../child.ts';
+import { scratchFolder } from '../scratch.ts';
+import { callEtcd } from './etcd-call.ts';
+import { decodeStatus, STATUS_PATH } from './etcd-protocol.ts';
+import type { Peer } from './peer.ts';
 
 const LIFETIME_MS = 900_000;
 

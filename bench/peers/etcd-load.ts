@@ -5,9 +5,9 @@
  * @module
  */
 import { createHistogram } from 'node:perf_hooks';
-import type { LoadOptions, LoadResult } from '../loads/closed-loop.js';
-import { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from './etcd-protocol.js';
-import { GrpcConnection } from './grpc-connection.js';
+import type { LoadOptions, LoadResult } from '../loads/closed-loop.ts';
+import { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from './etcd-protocol.ts';
+import { GrpcConnection } from './grpc-connection.ts';
 
 export class EtcdLoad {
   readonly #options: LoadOptions;

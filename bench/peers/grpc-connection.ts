@@ -5,8 +5,8 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import { leanSocket } from '../loads/lean-socket.js';
-import { frame as grpcFrame } from './etcd-protocol.js';
+import { leanSocket } from '../loads/lean-socket.ts';
+import { frame as grpcFrame } from './etcd-protocol.ts';
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const HEAD_BYTES = 9;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PeerName } from './peer.js';
+import type { PeerName } from './peer.ts';
 
 export interface Measure {
   readonly name: string;

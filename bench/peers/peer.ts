@@ -4,7 +4,7 @@
  * @module
  */
 import { execFileSync } from 'node:child_process';
-import { say } from '../results.js';
+import { say } from '../results.ts';
 
 /** `replicated` is a Redis with two replicas. */
 export const PEER_NAMES = ['replicated', 'redis', 'etcd'] as const;

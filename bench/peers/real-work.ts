@@ -6,18 +6,18 @@
  * @module
  */
 import { join } from 'node:path';
-import { leaderPort } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import type { LoadOptions } from '../loads/closed-loop.js';
-import { describeMachine } from '../machine.js';
-import { writeIntoReadme } from '../readme.js';
-import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureJobs, measureLoad, type Run, warmUp } from '../run-load.js';
-import { serve } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
-import { boundCell } from '../targets.js';
-import { versionOf } from './peer.js';
-import { startRedis, startReplicatedRedis } from './redis-server.js';
+import { leaderPort } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { LoadOptions } from '../loads/closed-loop.ts';
+import { describeMachine } from '../machine.ts';
+import { writeIntoReadme } from '../readme.ts';
+import { keepResult, say } from '../results.ts';
+import { DEFAULT_LOAD, measureJobs, measureLoad, type Run, warmUp } from '../run-load.ts';
+import { serve } from '../serve.ts';
+import { showSpread, spreadOf, thousands } from '../statistics/spread.ts';
+import { boundCell } from '../targets.ts';
+import { versionOf } from './peer.ts';
+import { startRedis, startReplicatedRedis } from './redis-server.ts';
 
 const REDIS_PORT_OFFSET = 20;
 const ROUNDS = 3;

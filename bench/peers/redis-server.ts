@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { connect, plain } from '../../src/base/client/index.js';
-import { type Child, startChild } from '../child.js';
-import { scratchFolder } from '../scratch.js';
-import type { Peer } from './peer.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { type Child, startChild } from '../child.ts';
+import { scratchFolder } from '../scratch.ts';
+import type { Peer } from './peer.ts';
 
 const LIFETIME_MS = 3_600_000;
 const REPLICAS = 2;

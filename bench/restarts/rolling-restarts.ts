@@ -9,12 +9,12 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hasProgram } from '../../tests/helpers/serve.js';
-import { type Child, startChild } from '../child.js';
-import { say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
-import { THIS_BUILD } from '../serve.js';
-import type { QueueProgram } from './queue-programs.js';
+import { hasProgram } from '../../tests/helpers/serve.ts';
+import { type Child, startChild } from '../child.ts';
+import { say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
+import { THIS_BUILD } from '../serve.ts';
+import type { QueueProgram } from './queue-programs.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 /** Time without a finished job after which the others count as lost. BullMQ recovers a stalled job within a minute. */

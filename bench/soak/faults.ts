@@ -6,9 +6,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ClusterStatus, RaftStatus } from '../../src/contract/status/status.js';
-import { THIS_BUILD } from '../serve.js';
-import type { Monitor } from './monitor.js';
+import type { ClusterStatus, RaftStatus } from '../../src/contract/status/status.ts';
+import { THIS_BUILD } from '../serve.ts';
+import type { Monitor } from './monitor.ts';
 
 export interface Stage {
   readonly monitor: Monitor;

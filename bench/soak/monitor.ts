@@ -4,9 +4,9 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ClientConnection, connect, plain } from '../../src/base/client/index.js';
-import type { EventCode } from '../../src/contract/status/event-detail.js';
-import type { ClusterEvent, ClusterStatus } from '../../src/contract/status/status.js';
+import { type ClientConnection, connect, plain } from '../../src/base/client/index.ts';
+import type { EventCode } from '../../src/contract/status/event-detail.ts';
+import type { ClusterEvent, ClusterStatus } from '../../src/contract/status/status.ts';
 
 const HOST = '127.0.0.1';
 const ANSWER_WITHIN_MS = 900_000;

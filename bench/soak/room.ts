@@ -5,10 +5,10 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { connect, plain } from '../../src/base/client/index.js';
-import { isHistoryName } from '../../src/store/storage/disk/history-names.js';
-import { usageOf } from '../process-usage.js';
-import type { Served } from '../serve.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { isHistoryName } from '../../src/store/storage/disk/history-names.ts';
+import { usageOf } from '../process-usage.ts';
+import type { Served } from '../serve.ts';
 
 const MEBIBYTE = 2 ** 20;
 

@@ -6,22 +6,22 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { connect } from '../../src/base/client/index.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { isConverged } from '../../src/cluster/control/status/conditions.js';
-import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.js';
-import type { SteadyOptions, SteadyResult } from '../loads/steady-load.js';
-import { othersCpuSeconds, usageOf } from '../process-usage.js';
-import { DEFAULT_LOAD, runFill, runProgram } from '../run-load.js';
-import { type Served, serve } from '../serve.js';
-import { FAULTS, type Fault, RECOVERS_WITHIN_MS, untilCaughtUp } from './faults.js';
-import { Monitor } from './monitor.js';
-import { type Room, removedOpenFiles, roomOf } from './room.js';
+import { connect } from '../../src/base/client/index.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { isConverged } from '../../src/cluster/control/status/conditions.ts';
+import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.ts';
+import type { SteadyOptions, SteadyResult } from '../loads/steady-load.ts';
+import { othersCpuSeconds, usageOf } from '../process-usage.ts';
+import { DEFAULT_LOAD, runFill, runProgram } from '../run-load.ts';
+import { type Served, serve } from '../serve.ts';
+import { FAULTS, type Fault, RECOVERS_WITHIN_MS, untilCaughtUp } from './faults.ts';
+import { Monitor } from './monitor.ts';
+import { type Room, removedOpenFiles, roomOf } from './room.ts';
 
 const NODES = 3;
 const CONNECTIONS = 32;
 const LARGE_VALUE_BYTES = 10_000;
-const STEADY_PROGRAM = fileURLToPath(new URL('../loads/steady-load.js', import.meta.url));
+const STEADY_PROGRAM = fileURLToPath(new URL('../loads/steady-load.ts', import.meta.url));
 /** Without a fault, a busy machine must cause neither an election nor a timeout. */
 const TIMEOUTS = { election_timeout_start: 1.5, election_timeout_end: 3, rpc_timeout: 20 };
 

@@ -6,15 +6,15 @@
  *
  * @module
  */
-import { leaderPort, messagesSent } from '../cluster-leader.js';
-import type { BenchFlags } from '../flags.js';
-import type { ComparedLoad, LoadSuite } from '../loads/compared-loads.js';
-import { say } from '../results.js';
-import { DEFAULT_LOAD, measureLoadHere, type QueueRun, type Run } from '../run-load.js';
-import { type Served, type ServeOptions, serve, THIS_BUILD } from '../serve.js';
-import type { Plot } from './plots.js';
-import { judge, type Verdict } from './regression.js';
-import { showSpread, spreadOf } from './spread.js';
+import { leaderPort, messagesSent } from '../cluster-leader.ts';
+import type { BenchFlags } from '../flags.ts';
+import type { ComparedLoad, LoadSuite } from '../loads/compared-loads.ts';
+import { say } from '../results.ts';
+import { DEFAULT_LOAD, measureLoadHere, type QueueRun, type Run } from '../run-load.ts';
+import { type Served, type ServeOptions, serve, THIS_BUILD } from '../serve.ts';
+import type { Plot } from './plots.ts';
+import { judge, type Verdict } from './regression.ts';
+import { showSpread, spreadOf } from './spread.ts';
 
 /** The speed of a machine drifts within seconds, so many short pairs are more precise than a few long ones. */
 const PAIRS = 30;

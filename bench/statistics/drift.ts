@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { spreadOf } from './spread.js';
+import { spreadOf } from './spread.ts';
 
 export interface Drift {
   /** Slope of the least-squares line, per minute. */

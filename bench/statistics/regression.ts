@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { type Spread, spreadOf } from './spread.js';
+import { type Spread, spreadOf } from './spread.ts';
 
 /** Largest slowdown that the guard accepts by default. */
 export const LOSS_ALLOWED = 0.2;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { connect } from '../../src/base/client/index.js';
-import { type Cluster, type ClusterStatus, startCluster } from '../../src/index.js';
+import { connect } from '../../src/base/client/index.ts';
+import { type Cluster, type ClusterStatus, startCluster } from '../../src/index.ts';
 
 export interface CatchUpOptions {
   readonly directory: string;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.js';
-import { NONE } from '../../src/store/raft/types/ids.js';
-import { RealDisk } from '../../src/store/storage/disk/real-disk.js';
-import { NodeStorage } from '../../src/store/storage/node-storage.js';
-import type { StoreDone } from '../../src/store/storage/segment-writer.js';
+import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.ts';
+import { NONE } from '../../src/store/raft/types/ids.ts';
+import { RealDisk } from '../../src/store/storage/disk/real-disk.ts';
+import { NodeStorage } from '../../src/store/storage/node-storage.ts';
+import type { StoreDone } from '../../src/store/storage/segment-writer.ts';
 
 export const SELF = raftIdOf(nodeIndex(0), 0);
 export const MEMBERS = { voters: [SELF], outgoing: [], learners: [], learnersNext: [], autoLeave: false };

@@ -6,10 +6,10 @@
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
-import { StateMachine } from '../../src/store/kv/state-machine.js';
-import { DEFAULT_DRIVER_LIMITS } from '../../src/store/node/driver-options.js';
-import { MEMBERS, openNode, setBatch, settled, TERM } from './directory.js';
+import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
+import { StateMachine } from '../../src/store/kv/state-machine.ts';
+import { DEFAULT_DRIVER_LIMITS } from '../../src/store/node/driver-options.ts';
+import { MEMBERS, openNode, setBatch, settled, TERM } from './directory.ts';
 
 export interface SnapshotMade {
   readonly keys: number;

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { measureCatchUp } from './catch-up.js';
-import { fillLog } from './directory.js';
-import { makeSnapshot } from './make-snapshot.js';
-import { recover } from './recover.js';
-import { measureUndo } from './undo.js';
+import { measureCatchUp } from './catch-up.ts';
+import { fillLog } from './directory.ts';
+import { makeSnapshot } from './make-snapshot.ts';
+import { recover } from './recover.ts';
+import { measureUndo } from './undo.ts';
 
 /** Ratio of log entries to keys. */
 const ENTRIES_PER_KEY = 10;

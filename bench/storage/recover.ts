@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { NodeDriver } from '../../src/store/node/driver.js';
-import type { Environment } from '../../src/store/node/environment.js';
-import { loadMachine } from '../../src/store/node/load-machine.js';
-import { nodeIndex } from '../../src/store/node/peer-id.js';
-import { openNode, SELF } from './directory.js';
+import { NodeDriver } from '../../src/store/node/driver.ts';
+import type { Environment } from '../../src/store/node/environment.ts';
+import { loadMachine } from '../../src/store/node/load-machine.ts';
+import { nodeIndex } from '../../src/store/node/peer-id.ts';
+import { openNode, SELF } from './directory.ts';
 
 export interface Recovery {
   readonly openMs: number;

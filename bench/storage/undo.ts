@@ -4,12 +4,12 @@
  * @module
  */
 import { join } from 'node:path';
-import { DataDirectory } from '../../src/cluster/data/data-directory.js';
-import { HostLog } from '../../src/cluster/data/host-log.js';
-import { searchLog } from '../../src/cluster/data/stored-entry.js';
-import { exportData } from '../../src/ops/backup/export-data.js';
-import { fillLog } from './directory.js';
-import { processorMsSince } from './recover.js';
+import { DataDirectory } from '../../src/cluster/data/data-directory.ts';
+import { HostLog } from '../../src/cluster/data/host-log.ts';
+import { searchLog } from '../../src/cluster/data/stored-entry.ts';
+import { exportData } from '../../src/ops/backup/export-data.ts';
+import { fillLog } from './directory.ts';
+import { processorMsSince } from './recover.ts';
 
 /** CPU time of all threads. */
 export interface UndoTimes {

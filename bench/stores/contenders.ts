@@ -4,18 +4,18 @@
  * @module
  */
 import { join } from 'node:path';
-import type { NodeAddress } from '../../src/base/client/index.js';
-import { leaderPort } from '../cluster-leader.js';
-import type { LoadOptions } from '../loads/closed-loop.js';
-import type { DelayedNetwork } from '../network/delayed-network.js';
+import type { NodeAddress } from '../../src/base/client/index.ts';
+import { leaderPort } from '../cluster-leader.ts';
+import type { LoadOptions } from '../loads/closed-loop.ts';
+import type { DelayedNetwork } from '../network/delayed-network.ts';
 import {
   COMPARED_SETTINGS,
   type DistantStore,
   startDistantEtcd,
   startDistantHosts,
-} from '../network/distant-stores.js';
-import { startReplicatedRedis } from '../peers/redis-server.js';
-import { serve, THIS_BUILD } from '../serve.js';
+} from '../network/distant-stores.ts';
+import { startReplicatedRedis } from '../peers/redis-server.ts';
+import { serve, THIS_BUILD } from '../serve.ts';
 
 const LOOPBACK = '127.0.0.1';
 

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { startEtcd } from '../peers/etcd-cluster.js';
-import { DEFAULT_LOAD } from '../run-load.js';
-import { serve } from '../serve.js';
-import { programOf } from './contenders.js';
-import { measureRound, type Round } from './round.js';
+import { startEtcd } from '../peers/etcd-cluster.ts';
+import { DEFAULT_LOAD } from '../run-load.ts';
+import { serve } from '../serve.ts';
+import { programOf } from './contenders.ts';
+import { measureRound, type Round } from './round.ts';
 
 const CLIENTS = 20;
 const ROUND_WITHIN_MS = 300_000;

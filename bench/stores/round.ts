@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { LoadOptions } from '../loads/closed-loop.js';
-import { type MeasuredLoad, measureLoadHere } from '../run-load.js';
+import type { LoadOptions } from '../loads/closed-loop.ts';
+import { type MeasuredLoad, measureLoadHere } from '../run-load.ts';
 
 export interface Round extends MeasuredLoad {
   /** CPU time of the load generator per operation. With a delay, it includes the relays. */

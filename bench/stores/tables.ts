@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Spread, showSpread, spreadOf, thousands } from '../statistics/spread.js';
-import { Targets } from '../targets.js';
-import type { Round } from './round.js';
+import { type Spread, showSpread, spreadOf, thousands } from '../statistics/spread.ts';
+import { Targets } from '../targets.ts';
+import type { Round } from './round.ts';
 
 const LOAD_TITLES = {
   writes: 'writes, 64 clients',

@@ -6,13 +6,13 @@
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { byCause, placeText } from '../../tools/try/session/summary-text.js';
-import type { TryFinding, TryResult } from '../../tools/try/session/try-result.js';
-import { verdictText } from '../../tools/try/session/verdict-text.js';
-import { fileOf, sourceOf } from '../../tools/try/verdict/acceptance.js';
-import { failsJob } from '../../tools/try/verdict/status.js';
-import { say } from '../results.js';
-import { tryCommand } from './run-try.js';
+import { byCause, placeText } from '../../tools/try/session/summary-text.ts';
+import type { TryFinding, TryResult } from '../../tools/try/session/try-result.ts';
+import { verdictText } from '../../tools/try/session/verdict-text.ts';
+import { fileOf, sourceOf } from '../../tools/try/verdict/acceptance.ts';
+import { failsJob } from '../../tools/try/verdict/status.ts';
+import { say } from '../results.ts';
+import { tryCommand } from './run-try.ts';
 
 export const STEPS = ['first', 'changes', 'repeats'] as const;
 const REPEATS = 3;

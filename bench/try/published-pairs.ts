@@ -6,12 +6,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { FindingKind } from '../../src/contract/calls/finding.js';
-import type { TryFinding } from '../../tools/try/session/try-result.js';
-import { say } from '../results.js';
-import { runTry } from './run-try.js';
+import type { FindingKind } from '../../src/contract/calls/finding.ts';
+import type { TryFinding } from '../../tools/try/session/try-result.ts';
+import { say } from '../results.ts';
+import { runTry } from './run-try.ts';
 
-const FOLDER = fileURLToPath(new URL('../../../bench/try/published', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../../bench/try/published', import.meta.url));
 
 interface Pair {
   /** The packages of the folder are `NAME-before` and `NAME-after`. */

@@ -7,12 +7,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { connect } from '../../src/base/client/index.js';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { startTarget } from '../../tools/try/proxy/start-target.js';
-import { startRedis } from '../peers/redis-server.js';
-import { DEFAULT_LOAD, measureLoad } from '../run-load.js';
-import { spreadOf } from '../statistics/spread.js';
+import { connect } from '../../src/base/client/index.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { startTarget } from '../../tools/try/proxy/start-target.ts';
+import { startRedis } from '../peers/redis-server.ts';
+import { DEFAULT_LOAD, measureLoad } from '../run-load.ts';
+import { spreadOf } from '../statistics/spread.ts';
 
 /** So many that almost every SET creates a key. */
 const NEW_KEYS = 100_000_000;

@@ -7,10 +7,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import type { TryResult } from '../../tools/try/session/try-result.js';
-import { scratchFolder } from '../scratch.js';
+import type { TryResult } from '../../tools/try/session/try-result.ts';
+import { scratchFolder } from '../scratch.ts';
 
-export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
 
 interface Setting {
   readonly folder: string;

@@ -8,21 +8,21 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { say } from '../results.js';
-import { scratchFolder } from '../scratch.js';
-import { spreadOf } from '../statistics/spread.js';
-import type { Targets } from '../targets.js';
-import { measureLargeSuites } from './large-suites.js';
-import { type ProjectScore, STEPS, scoreProject } from './projects.js';
-import { scorePairs } from './published-pairs.js';
-import { runTry } from './run-try.js';
-import { FAMILIES, twinsOf } from './twins/generate.js';
-import { brokenRules, type JudgedTwins, judgeTwins, pairText, processRunners } from './twins/judge-twins.js';
+import { say } from '../results.ts';
+import { scratchFolder } from '../scratch.ts';
+import { spreadOf } from '../statistics/spread.ts';
+import type { Targets } from '../targets.ts';
+import { measureLargeSuites } from './large-suites.ts';
+import { type ProjectScore, STEPS, scoreProject } from './projects.ts';
+import { scorePairs } from './published-pairs.ts';
+import { runTry } from './run-try.ts';
+import { FAMILIES, twinsOf } from './twins/generate.ts';
+import { brokenRules, type JudgedTwins, judgeTwins, pairText, processRunners } from './twins/judge-twins.ts';
 
 /** @param wanted names of programs; all if it is empty */
 type Score = (targets: Targets, wanted: readonly string[]) => Promise<void>;
 
-const PROGRAMS = fileURLToPath(new URL('../../../bench/try/programs', import.meta.url));
+const PROGRAMS = fileURLToPath(new URL('../../bench/try/programs', import.meta.url));
 const WRITE_ROUNDS = 9;
 
 /** @param goal the share of the items that should count; null if the count is only reported */

@@ -4,7 +4,7 @@
  * @module
  */
 import { writeFileSync } from 'node:fs';
-import { commandNames, commandReference } from '../../src/cluster/gateway/documentation.js';
+import { commandNames, commandReference } from '../../src/cluster/gateway/documentation.ts';
 
-writeFileSync(new URL('../../../docs/reference/commands.md', import.meta.url), commandReference());
-writeFileSync(new URL('../../../src/base/command-names.ts', import.meta.url), commandNames());
+writeFileSync(new URL('../../docs/reference/commands.md', import.meta.url), commandReference());
+writeFileSync(new URL('../../src/base/command-names.ts', import.meta.url), commandNames());

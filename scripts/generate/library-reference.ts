@@ -5,8 +5,8 @@
  */
 import { join } from 'node:path';
 import * as ts from 'typescript/ast';
-import { type Declaration, DeclarationReader } from './declaration-reader.js';
-import { codeBlock, commentParagraphs, isInternal, signatureOf, typeText } from './declaration-text.js';
+import { type Declaration, DeclarationReader } from './declaration-reader.ts';
+import { codeBlock, commentParagraphs, isInternal, signatureOf, typeText } from './declaration-text.ts';
 
 const ENTRIES = {
   'raftkv-tui': 'src/index.ts',

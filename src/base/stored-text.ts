@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { READABLE } from './text/printable.js';
+import { READABLE } from './text/printable.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 

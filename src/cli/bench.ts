@@ -8,9 +8,9 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
-import { OperationFailed } from '../base/console/cli-error.js';
+import { OperationFailed } from '../base/console/cli-error.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../bench/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../bench/main.ts', import.meta.url));
 
 interface BenchCommandFlags {
   readonly against?: string;

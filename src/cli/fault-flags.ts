@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { RefusedOption } from '../base/console/cli-error.js';
+import { RefusedOption } from '../base/console/cli-error.ts';
 import {
   BASIC_FAULT_KINDS,
   FAULT_KINDS,
@@ -11,8 +11,8 @@ import {
   isExternalFault,
   possibleKinds,
   type RandomFaultKind,
-} from '../contract/faults/fault-kinds.js';
-import type { FaultMix } from '../harness/nemesis.js';
+} from '../contract/faults/fault-kinds.ts';
+import type { FaultMix } from '../harness/nemesis.ts';
 
 export interface FaultFlags {
   readonly faults?: readonly RandomFaultKind[];

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { READ_COMMANDS, WRITE_COMMANDS } from '../base/command-names.js';
-import { shellCommand } from '../base/text/shell.js';
-import { isCommandName } from '../cluster/chaos/language/command-table.js';
-import { EXPERIMENTS } from '../harness/experiments.js';
+import { READ_COMMANDS, WRITE_COMMANDS } from '../base/command-names.ts';
+import { shellCommand } from '../base/text/shell.ts';
+import { isCommandName } from '../cluster/chaos/language/command-table.ts';
+import { EXPERIMENTS } from '../harness/experiments.ts';
 
 /** The words of other tools, by the command line that replaces them. Their arguments mean something else here. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {

@@ -6,10 +6,10 @@
  */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { InvalidOperation } from '../base/console/cli-error.js';
-import { textOfBytes } from '../base/stored-text.js';
-import { readProc } from '../base/system/proc-files.js';
-import { closest } from '../base/text/closest.js';
+import { InvalidOperation } from '../base/console/cli-error.ts';
+import { textOfBytes } from '../base/stored-text.ts';
+import { readProc } from '../base/system/proc-files.ts';
+import { closest } from '../base/text/closest.ts';
 
 /** Options of redis-cli and its relatives that choose the server, the database or the user, with what replaces them here. Each takes a value. */
 const OF_REDIS_CLI: ReadonlyMap<string, string> = new Map([
@@ -111,7 +111,7 @@ async function isData(operation: readonly string[], at: number): Promise<boolean
   // SET rejects every word after its value that is not one of its own options.
   if (name === 'set' && at === 2) return true;
   // This module is loaded late, because it imports the whole store.
-  const { commandNamed } = await import('../store/kv/commands/all-commands.js');
+  const { commandNamed } = await import('../store/kv/commands/all-commands.ts');
   return operation.length === Math.abs(OWN_ARITIES.get(name) ?? commandNamed(name)?.arity ?? 0);
 }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { demandPosix } from '../base/system/windows.js';
+import { demandPosix } from '../base/system/windows.ts';
 
 /** These commands start other programs in process groups, or through a POSIX shell. */
 const POSIX_ONLY: ReadonlySet<string> = new Set(['try', 'challenge', 'grade', 'deploy']);

@@ -6,7 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import { type Command, CommanderError } from 'commander';
-import { ConfigError } from '../base/config/config-error.js';
+import { ConfigError } from '../base/config/config-error.ts';
 import {
   EXIT_FAILED,
   EXIT_OK,
@@ -14,15 +14,15 @@ import {
   InvalidOperation,
   RefusedOption,
   UnusableFile,
-} from '../base/console/cli-error.js';
-import { print, printError, releaseVerdict } from '../base/console/terminal.js';
-import { noteBug, reportIfBug } from '../base/text/bug-log.js';
-import { codeOf, messageOf, systemErrorText } from '../base/text/errors.js';
-import { shellCommand } from '../base/text/shell.js';
-import { sourceStack } from '../base/text/source-stack.js';
-import { TextError } from '../base/text/text-error.js';
-import { shortHelp } from './help.js';
-import { takesOperation, withOptionsFirst } from './operation-words.js';
+} from '../base/console/cli-error.ts';
+import { print, printError, releaseVerdict } from '../base/console/terminal.ts';
+import { noteBug, reportIfBug } from '../base/text/bug-log.ts';
+import { codeOf, messageOf, systemErrorText } from '../base/text/errors.ts';
+import { shellCommand } from '../base/text/shell.ts';
+import { sourceStack } from '../base/text/source-stack.ts';
+import { TextError } from '../base/text/text-error.ts';
+import { shortHelp } from './help.ts';
+import { takesOperation, withOptionsFirst } from './operation-words.ts';
 
 /** Adds `--verbose` to every command, and makes commander throw errors instead of ending the process. */
 const prepare = (command: Command, isHelpShort: boolean): void => {
@@ -113,7 +113,7 @@ async function usageText(error: Error, program: Command, argv: readonly string[]
   const code = error instanceof CommanderError ? error.code : null;
   if (code === 'commander.unknownCommand') {
     // This module is loaded late, because it imports the whole command language.
-    const meant = (await import('./guessed-command.js')).guessedCommand(argv.slice(2));
+    const meant = (await import('./guessed-command.ts')).guessedCommand(argv.slice(2));
     return meant === null ? text : `unknown command '${argv[2]}'; did you mean: ${meant}`;
   }
   if (code !== 'commander.missingArgument') return text;

@@ -5,15 +5,15 @@
  */
 
 import { Command } from 'commander';
-import { EXIT_FAILED, EXIT_USAGE } from '../base/console/cli-error.js';
-import { honourNohup } from '../base/system/interrupts.js';
-import { bugCount } from '../base/text/bug-log.js';
-import { guardOutput } from '../base/text/output.js';
-import { versionText } from '../store/version-text.js';
-import { allCommandsHelp, FIRST_HELP } from './help.js';
-import { checkSystem } from './posix-only.js';
-import { runProgram } from './program.js';
-import { isCommand, loadCommands } from './registry.js';
+import { EXIT_FAILED, EXIT_USAGE } from '../base/console/cli-error.ts';
+import { honourNohup } from '../base/system/interrupts.ts';
+import { bugCount } from '../base/text/bug-log.ts';
+import { guardOutput } from '../base/text/output.ts';
+import { versionText } from '../store/version-text.ts';
+import { allCommandsHelp, FIRST_HELP } from './help.ts';
+import { checkSystem } from './posix-only.ts';
+import { runProgram } from './program.ts';
+import { isCommand, loadCommands } from './registry.ts';
 
 // For `check`, status 1 means "not linearizable", so a crash needs another status.
 const crashStatus = process.argv[2] === 'check' ? EXIT_USAGE : EXIT_FAILED;

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Command } from 'commander';
-import { INTRODUCTIONS, introduced } from './help.js';
+import { INTRODUCTIONS, introduced } from './help.ts';
 
 /** Creates the command. Its action throws `OperationFailed` or `InvalidOperation`, or sets `process.exitCode`. */
 export type CommandFactory = () => Command;
@@ -13,39 +13,39 @@ export type CommandFactory = () => Command;
 /** Selects between two commands, because Maelstrom's command has the same name. */
 const loadTest = async (): Promise<CommandFactory> => {
   const { isMaelstromLine, maelstromTestCommand } = await import(
-    '../../tools/challenge/commands/maelstrom-test.js'
+    '../../tools/challenge/commands/maelstrom-test.ts'
   );
   return isMaelstromLine(process.argv)
     ? maelstromTestCommand
-    : (await import('./commands/test.js')).testCommand;
+    : (await import('./commands/test.ts')).testCommand;
 };
 
 /** Commands by name, in the order of the help text. */
 const COMMANDS: ReadonlyMap<string, () => Promise<CommandFactory>> = new Map([
-  ['serve', async () => (await import('./commands/serve.js')).serveCommand],
-  ['client', async () => (await import('./commands/client.js')).clientCommand],
-  ['chaos', async () => (await import('./commands/chaos.js')).chaosCommand],
-  ['status', async () => (await import('./commands/status.js')).statusCommand],
-  ['hosts', async () => (await import('./commands/hosts.js')).hostsCommand],
-  ['deploy', async () => (await import('./commands/deploy.js')).deployCommand],
+  ['serve', async () => (await import('./commands/serve.ts')).serveCommand],
+  ['client', async () => (await import('./commands/client.ts')).clientCommand],
+  ['chaos', async () => (await import('./commands/chaos.ts')).chaosCommand],
+  ['status', async () => (await import('./commands/status.ts')).statusCommand],
+  ['hosts', async () => (await import('./commands/hosts.ts')).hostsCommand],
+  ['deploy', async () => (await import('./commands/deploy.ts')).deployCommand],
   ['test', loadTest],
-  ['concurrent-test', async () => (await import('./commands/test.js')).concurrentTestCommand],
-  ['try', async () => (await import('../../tools/try/commands/try.js')).tryCommand],
-  ['run', async () => (await import('./commands/run.js')).runCommand],
-  ['replay', async () => (await import('./commands/replay.js')).replayCommand],
-  ['lab', async () => (await import('../../tools/lab/commands/lab.js')).labCommand],
-  ['sim', async () => (await import('./commands/sim.js')).simCommand],
-  ['check', async () => (await import('./commands/check.js')).checkCommand],
-  ['challenge', async () => (await import('../../tools/challenge/commands/challenge.js')).challengeCommand],
-  ['grade', async () => (await import('../../tools/challenge/commands/grade.js')).gradeCommand],
-  ['bench', async () => (await import('./bench.js')).benchCommand],
-  ['inspect', async () => (await import('./commands/inspect.js')).inspectCommand],
-  ['repair', async () => (await import('./commands/repair.js')).repairCommand],
-  ['readdress', async () => (await import('./commands/readdress.js')).readdressCommand],
-  ['backup', async () => (await import('./commands/backup.js')).backupCommand],
-  ['restore', async () => (await import('./commands/restore.js')).restoreCommand],
-  ['restore-keys', async () => (await import('../../tools/try/commands/restore-keys.js')).restoreKeysCommand],
-  ['migrate', async () => (await import('./commands/migrate.js')).migrateCommand],
+  ['concurrent-test', async () => (await import('./commands/test.ts')).concurrentTestCommand],
+  ['try', async () => (await import('../../tools/try/commands/try.ts')).tryCommand],
+  ['run', async () => (await import('./commands/run.ts')).runCommand],
+  ['replay', async () => (await import('./commands/replay.ts')).replayCommand],
+  ['lab', async () => (await import('../../tools/lab/commands/lab.ts')).labCommand],
+  ['sim', async () => (await import('./commands/sim.ts')).simCommand],
+  ['check', async () => (await import('./commands/check.ts')).checkCommand],
+  ['challenge', async () => (await import('../../tools/challenge/commands/challenge.ts')).challengeCommand],
+  ['grade', async () => (await import('../../tools/challenge/commands/grade.ts')).gradeCommand],
+  ['bench', async () => (await import('./bench.ts')).benchCommand],
+  ['inspect', async () => (await import('./commands/inspect.ts')).inspectCommand],
+  ['repair', async () => (await import('./commands/repair.ts')).repairCommand],
+  ['readdress', async () => (await import('./commands/readdress.ts')).readdressCommand],
+  ['backup', async () => (await import('./commands/backup.ts')).backupCommand],
+  ['restore', async () => (await import('./commands/restore.ts')).restoreCommand],
+  ['restore-keys', async () => (await import('../../tools/try/commands/restore-keys.ts')).restoreKeysCommand],
+  ['migrate', async () => (await import('./commands/migrate.ts')).migrateCommand],
 ]);
 
 /** Headings of the help text. */

@@ -4,29 +4,29 @@
  * @module
  */
 
-import type { ClusterConfig } from '../base/config/cluster-config.js';
-import { InvalidOperation } from '../base/console/cli-error.js';
-import { withoutPassword } from '../base/console/without-password.js';
-import { found } from '../base/text/found.js';
-import { shellCommand } from '../base/text/shell.js';
-import type { Threads } from '../cluster/common/threads/threads.js';
-import { LOCAL_CONFIG } from '../cluster/library/cluster-options.js';
-import { withRealTimes } from '../cluster/node-worker/driver-settings.js';
-import { namesIn } from '../flags/arguments.js';
-import type { ExperimentName } from '../harness/experiments.js';
-import { type Cell, type CellRules, type CellSettings, cellsOf } from '../harness/series/cells.js';
-import { type Change, configChange, matrixChange, type Parameter } from '../harness/series/parameters.js';
-import { DEFAULT_NODES, DEFAULT_RATIO, type TestKind } from '../harness/test-kinds.js';
-import type { KeyDistribution } from '../harness/workloads/key-space.js';
+import type { ClusterConfig } from '../base/config/cluster-config.ts';
+import { InvalidOperation } from '../base/console/cli-error.ts';
+import { withoutPassword } from '../base/console/without-password.ts';
+import { found } from '../base/text/found.ts';
+import { shellCommand } from '../base/text/shell.ts';
+import type { Threads } from '../cluster/common/threads/threads.ts';
+import { LOCAL_CONFIG } from '../cluster/library/cluster-options.ts';
+import { withRealTimes } from '../cluster/node-worker/driver-settings.ts';
+import { namesIn } from '../flags/arguments.ts';
+import type { ExperimentName } from '../harness/experiments.ts';
+import { type Cell, type CellRules, type CellSettings, cellsOf } from '../harness/series/cells.ts';
+import { type Change, configChange, matrixChange, type Parameter } from '../harness/series/parameters.ts';
+import { DEFAULT_NODES, DEFAULT_RATIO, type TestKind } from '../harness/test-kinds.ts';
+import type { KeyDistribution } from '../harness/workloads/key-space.ts';
 import {
   type AnyWorkloadName,
   CHOOSABLE,
   DEFAULT_WORKLOADS,
   MIXABLE,
-} from '../harness/workloads/workload-names.js';
-import type { FaultFlags } from './fault-flags.js';
-import { withFreshOutputs } from './fresh-outputs.js';
-import type { TargetFlags } from './test-target.js';
+} from '../harness/workloads/workload-names.ts';
+import type { FaultFlags } from './fault-flags.ts';
+import { withFreshOutputs } from './fresh-outputs.ts';
+import type { TargetFlags } from './test-target.ts';
 
 export interface TestFlags extends TargetFlags, FaultFlags {
   readonly seconds?: number;

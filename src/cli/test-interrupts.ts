@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ProgressLine } from '../base/console/progress-line.js';
-import { printError } from '../base/console/terminal.js';
-import { onEachInterrupt } from '../base/system/interrupts.js';
-import type { TestRun } from '../harness/test-run.js';
+import type { ProgressLine } from '../base/console/progress-line.ts';
+import { printError } from '../base/console/terminal.ts';
+import { onEachInterrupt } from '../base/system/interrupts.ts';
+import type { TestRun } from '../harness/test-run.ts';
 
 export class TestInterrupts {
   readonly #ending = new AbortController();

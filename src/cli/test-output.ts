@@ -5,17 +5,17 @@
  */
 
 import { join } from 'node:path';
-import { EXIT_FAILED } from '../base/console/cli-error.js';
-import { printJson, printResult } from '../base/console/terminal.js';
-import { writeJsonFile, writeOutputFile } from '../base/text/output-file.js';
-import { shortestFirst } from '../harness/guarantees/findings.js';
-import { namedProofs } from '../harness/guarantees/verdict-text.js';
-import { reportPage } from '../harness/report/page.js';
-import { resultScreen } from '../harness/screen/result-screen.js';
-import { summaryJson, summaryText, type TestDescription, verdictLine } from '../harness/summary.js';
-import type { TestResult } from '../harness/test-run.js';
-import { type TestFlags, wantsScreen } from './test-flags.js';
-import { violationText } from './violation-text.js';
+import { EXIT_FAILED } from '../base/console/cli-error.ts';
+import { printJson, printResult } from '../base/console/terminal.ts';
+import { writeJsonFile, writeOutputFile } from '../base/text/output-file.ts';
+import { shortestFirst } from '../harness/guarantees/findings.ts';
+import { namedProofs } from '../harness/guarantees/verdict-text.ts';
+import { reportPage } from '../harness/report/page.ts';
+import { resultScreen } from '../harness/screen/result-screen.ts';
+import { summaryJson, summaryText, type TestDescription, verdictLine } from '../harness/summary.ts';
+import type { TestResult } from '../harness/test-run.ts';
+import { type TestFlags, wantsScreen } from './test-flags.ts';
+import { violationText } from './violation-text.ts';
 
 /** The report and the JSON have more. */
 const MAX_VIOLATIONS = 2;

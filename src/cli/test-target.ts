@@ -11,30 +11,30 @@ import {
   findNode,
   type NodeAddress,
   plain,
-} from '../base/client/index.js';
-import { targetAddressOf } from '../base/client/target-address.js';
-import { clientAccess } from '../base/config/client-access.js';
-import { controlEndpointsOf, endpointsOf } from '../base/config/cluster-config.js';
-import { InvalidOperation, OperationFailed } from '../base/console/cli-error.js';
-import { bugError } from '../base/text/bug-log.js';
-import { plainCount } from '../base/text/count.js';
-import { messageOf } from '../base/text/errors.js';
-import { controlsOf } from '../cluster/chaos/harness-controls.js';
-import { AttachedControls } from '../cluster/chaos/remote/attached-controls.js';
-import { holdLease } from '../cluster/chaos/remote/hold-lease.js';
-import { seriesRunnerOf } from '../cluster/chaos/script/series-runner.js';
-import type { ClusterOptions } from '../cluster/library/cluster-options.js';
-import type { ClusterThreads } from '../cluster/library/cluster-threads.js';
-import type { Access } from '../contract/faults/controls.js';
-import type { ClusterStatus } from '../contract/status/status.js';
-import { addressOf, configOf } from '../flags/arguments.js';
-import type { ClusterUnderTest } from '../harness/cluster-under-test.js';
-import { setFaults } from '../harness/series/cell-faults.js';
-import type { CellCluster } from '../harness/series/cell-run.js';
-import type { CellSettings } from '../harness/series/cells.js';
-import { type GuardOptions, TargetGuard } from '../harness/target/target-guard.js';
-import { TargetServer } from '../harness/target/target-server.js';
-import { isClusterStatus, parseStatus } from './remote/gateway-status.js';
+} from '../base/client/index.ts';
+import { targetAddressOf } from '../base/client/target-address.ts';
+import { clientAccess } from '../base/config/client-access.ts';
+import { controlEndpointsOf, endpointsOf } from '../base/config/cluster-config.ts';
+import { InvalidOperation, OperationFailed } from '../base/console/cli-error.ts';
+import { bugError } from '../base/text/bug-log.ts';
+import { plainCount } from '../base/text/count.ts';
+import { messageOf } from '../base/text/errors.ts';
+import { controlsOf } from '../cluster/chaos/harness-controls.ts';
+import { AttachedControls } from '../cluster/chaos/remote/attached-controls.ts';
+import { holdLease } from '../cluster/chaos/remote/hold-lease.ts';
+import { seriesRunnerOf } from '../cluster/chaos/script/series-runner.ts';
+import type { ClusterOptions } from '../cluster/library/cluster-options.ts';
+import type { ClusterThreads } from '../cluster/library/cluster-threads.ts';
+import type { Access } from '../contract/faults/controls.ts';
+import type { ClusterStatus } from '../contract/status/status.ts';
+import { addressOf, configOf } from '../flags/arguments.ts';
+import type { ClusterUnderTest } from '../harness/cluster-under-test.ts';
+import { setFaults } from '../harness/series/cell-faults.ts';
+import type { CellCluster } from '../harness/series/cell-run.ts';
+import type { CellSettings } from '../harness/series/cells.ts';
+import { type GuardOptions, TargetGuard } from '../harness/target/target-guard.ts';
+import { TargetServer } from '../harness/target/target-server.ts';
+import { isClusterStatus, parseStatus } from './remote/gateway-status.ts';
 
 export interface TargetFlags {
   readonly config?: string;
@@ -99,8 +99,8 @@ export interface OwnTarget extends OpenTarget {
 
 const loadStart = async (engine: CellSettings['engine'], threads?: ClusterThreads) =>
   engine === 'etcd'
-    ? (await import('../cluster/external/etcd/start-etcd-cluster.js')).startEtcdCluster
-    : (threads?.startCluster ?? (await import('../cluster/library/start-cluster.js')).startCluster);
+    ? (await import('../cluster/external/etcd/start-etcd-cluster.ts')).startEtcdCluster
+    : (threads?.startCluster ?? (await import('../cluster/library/start-cluster.ts')).startCluster);
 
 /**
  * Starts a new cluster with these settings, but without their faults.

@@ -6,14 +6,14 @@
  */
 import { connect } from 'node:net';
 import { resolve } from 'node:path';
-import { isLoopback } from '../base/addresses/listen-addresses.js';
-import { type Endpoint, endpointsOf } from '../base/config/cluster-config.js';
-import { ConfigError } from '../base/config/config-error.js';
-import { loadConfig, loadMatrix } from '../base/config/load-config.js';
-import { print, printError } from '../base/console/terminal.js';
-import { isFile } from '../base/system/search-path.js';
-import { type TestFlags, wantsScreen } from './test-flags.js';
-import { namesTarget } from './test-target.js';
+import { isLoopback } from '../base/addresses/listen-addresses.ts';
+import { type Endpoint, endpointsOf } from '../base/config/cluster-config.ts';
+import { ConfigError } from '../base/config/config-error.ts';
+import { loadConfig, loadMatrix } from '../base/config/load-config.ts';
+import { print, printError } from '../base/console/terminal.ts';
+import { isFile } from '../base/system/search-path.ts';
+import { type TestFlags, wantsScreen } from './test-flags.ts';
+import { namesTarget } from './test-target.ts';
 
 const CONFIG = 'config.txt';
 const MATRIX = 'matrix';

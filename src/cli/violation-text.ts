@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Violation } from '../harness/check.js';
-import { isProbeCall } from '../harness/history/history.js';
-import { drawOperations } from '../harness/history/picture.js';
+import type { Violation } from '../harness/check.ts';
+import { isProbeCall } from '../harness/history/history.ts';
+import { drawOperations } from '../harness/history/picture.ts';
 
 export const violationText = ({ explanation, operations }: Violation): string =>
   operations.some(({ op }) => isProbeCall(op))

@@ -7,11 +7,11 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { OperationFailed, UnusableFile } from '../base/console/cli-error.js';
-import { print } from '../base/console/terminal.js';
-import { messageOf } from '../base/text/errors.js';
-import { type Readers, writeOutputFile } from '../base/text/output-file.js';
-import { nameOfFile } from '../base/text/read-text.js';
+import { OperationFailed, UnusableFile } from '../base/console/cli-error.ts';
+import { print } from '../base/console/terminal.ts';
+import { messageOf } from '../base/text/errors.ts';
+import { type Readers, writeOutputFile } from '../base/text/output-file.ts';
+import { nameOfFile } from '../base/text/read-text.ts';
 
 export interface PageFile {
   readonly trace: string;
@@ -34,7 +34,7 @@ export const writePage = async ({
   readers = 'umask',
 }: PageFile): Promise<void> => {
   terminalProgram();
-  const { pageOfTrace, titleOf } = await import('./trace-page/trace-page.js');
+  const { pageOfTrace, titleOf } = await import('./trace-page/trace-page.ts');
   const name = basename(nameOfFile(source));
   const page = await unusableIfDamaged(pageOfTrace(trace, title ?? titleOf(name), name));
   try {
@@ -51,7 +51,7 @@ const unusableIfDamaged = async <Result>(made: Promise<Result>): Promise<Result>
   try {
     return await made;
   } catch (error) {
-    const { TraceError } = await import('./replay/trace-events.js');
+    const { TraceError } = await import('./replay/trace-events.ts');
     throw error instanceof TraceError ? new UnusableFile(error.message) : error;
   }
 };
@@ -62,7 +62,7 @@ const unusableIfDamaged = async <Result>(made: Promise<Result>): Promise<Result>
  * @throws OperationFailed if it is missing, because `raftkv deploy` installs only the files that a server needs
  */
 export function terminalProgram(): string {
-  const program = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+  const program = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
   if (existsSync(program)) return program;
   throw new OperationFailed('this installation has no terminal UI, which replays recordings');
 }

@@ -5,12 +5,12 @@
  */
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
-import { parseHostPort } from '../base/addresses/host-port.js';
-import type { NodeAddress } from '../base/client/index.js';
-import { type ClusterConfig, nodeCountOf } from '../base/config/cluster-config.js';
-import { ConfigError } from '../base/config/config-error.js';
-import { type LoadedConfig, loadConfig, loadMatrix } from '../base/config/load-config.js';
-import { InvalidOperation } from '../base/console/cli-error.js';
+import { parseHostPort } from '../base/addresses/host-port.ts';
+import type { NodeAddress } from '../base/client/index.ts';
+import { type ClusterConfig, nodeCountOf } from '../base/config/cluster-config.ts';
+import { ConfigError } from '../base/config/config-error.ts';
+import { type LoadedConfig, loadConfig, loadMatrix } from '../base/config/load-config.ts';
+import { InvalidOperation } from '../base/console/cli-error.ts';
 
 /** Returns a commander parser for integers in a range. */
 export const wholeNumber =

@@ -4,9 +4,9 @@
  * @module
  */
 import { InvalidArgumentError } from 'commander';
-import { found } from '../base/text/found.js';
-import { FAULT_KINDS, faultKindNamed, type RandomFaultKind } from '../contract/faults/fault-kinds.js';
-import { namesIn } from './arguments.js';
+import { found } from '../base/text/found.ts';
+import { FAULT_KINDS, faultKindNamed, type RandomFaultKind } from '../contract/faults/fault-kinds.ts';
+import { namesIn } from './arguments.ts';
 
 /** These faults damage files or change the members, so no test injects them into a real cluster. */
 const SIMULATOR_KINDS = ['bit-flip', 'add', 'remove'] as const;

@@ -4,9 +4,9 @@
  * @module
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { UnusableFile } from '../base/console/cli-error.js';
-import { isStandardInput, nameOfFile, readText } from '../base/text/read-text.js';
-import { formatPlan, type PlanFile, PlanFileError, parsePlan } from '../sim/plan/plan-file.js';
+import { UnusableFile } from '../base/console/cli-error.ts';
+import { isStandardInput, nameOfFile, readText } from '../base/text/read-text.ts';
+import { formatPlan, type PlanFile, PlanFileError, parsePlan } from '../sim/plan/plan-file.ts';
 
 /** @throws UnusableFile if the file does not exist or is not a plan, TextError if it cannot be read */
 export function readPlan(path: string): PlanFile {

@@ -5,11 +5,11 @@
  */
 
 import { type Command, InvalidArgumentError } from 'commander';
-import { type AnyWorkloadName, DEFAULT_WORKLOADS } from '../harness/workloads/workload-names.js';
-import { MUTANTS, mutantNamed } from '../sim/mutants/mutants.js';
-import type { ChosenFault, PlanOptions } from '../sim/plan/draw-plan.js';
-import { wholeNumber } from './arguments.js';
-import { kindsIn, SIMULATED_KINDS } from './fault-list.js';
+import { type AnyWorkloadName, DEFAULT_WORKLOADS } from '../harness/workloads/workload-names.ts';
+import { MUTANTS, mutantNamed } from '../sim/mutants/mutants.ts';
+import type { ChosenFault, PlanOptions } from '../sim/plan/draw-plan.ts';
+import { wholeNumber } from './arguments.ts';
+import { kindsIn, SIMULATED_KINDS } from './fault-list.ts';
 
 export interface RunFlags {
   readonly seed?: number;

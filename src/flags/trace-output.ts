@@ -9,9 +9,9 @@
 import { mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { reserveStandardOutput } from '../base/console/terminal.js';
-import { codeOf } from '../base/text/errors.js';
-import { keepPrivate, outputFile } from '../base/text/output-file.js';
+import { reserveStandardOutput } from '../base/console/terminal.ts';
+import { codeOf } from '../base/text/errors.ts';
+import { keepPrivate, outputFile } from '../base/text/output-file.ts';
 
 const STANDARD_OUTPUT = 1;
 const PASS_EVERY_MS = 100;

@@ -7,22 +7,22 @@
 
 import { availableParallelism } from 'node:os';
 import type { Piscina } from 'piscina';
-import type { CheckResult, Verdict } from './check.js';
-import { type CheckProgress, SharedProgress } from './check-progress.js';
+import type { CheckResult, Verdict } from './check.ts';
+import { type CheckProgress, SharedProgress } from './check-progress.ts';
 import {
   type CheckLimits,
   checkShard,
   type ShardResult,
   type ShardTask,
   undecidedShare,
-} from './check-shard.js';
-import { HistoryError } from './history/history.js';
-import { readOperations } from './history/history-file.js';
-import { type HistorySource, openHistory } from './history/history-source.js';
-import { Judge, type Judgement, unfinishedJudgement } from './judge.js';
-import { ModelError } from './linearizability/effect.js';
-import { runStepsUntil, type Steps } from './steps.js';
-import { openThreadPool } from './thread-pool.js';
+} from './check-shard.ts';
+import { HistoryError } from './history/history.ts';
+import { readOperations } from './history/history-file.ts';
+import { type HistorySource, openHistory } from './history/history-source.ts';
+import { Judge, type Judgement, unfinishedJudgement } from './judge.ts';
+import { ModelError } from './linearizability/effect.ts';
+import { runStepsUntil, type Steps } from './steps.ts';
+import { openThreadPool } from './thread-pool.ts';
 
 export interface CheckFileOptions extends Partial<CheckLimits> {
   readonly threads?: number;
@@ -164,7 +164,7 @@ async function runShards(
   { onProgress, onViolation, signal }: CheckFileOptions,
 ): Promise<readonly ShardResult[]> {
   const pool = openThreadPool<ShardTask, ShardResult>({
-    filename: new URL('../../workers/check.js', import.meta.url).href,
+    filename: new URL('../../workers/check.ts', import.meta.url).href,
     maxThreads: Math.min(threads, tasks.length),
     minThreads: 1,
   });

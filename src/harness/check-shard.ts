@@ -4,19 +4,19 @@
  * @module
  */
 import { isUtf8 } from 'node:buffer';
-import { type CheckResult, checkLinearizable } from './check.js';
-import { SharedProgress } from './check-progress.js';
-import { HistoryError, isProbeCall, type Operation, parseOperation } from './history/history.js';
-import { HistoryClock } from './history/history-clock.js';
-import { readLineBytes, readLines } from './history/history-file.js';
-import { withInitialValue } from './history/initial-value.js';
-import { LineScanner } from './history/line-scanner.js';
-import { TextPool } from './history/text-pool.js';
-import { withAnswerRead } from './linearizability/answers.js';
-import { ModelError } from './linearizability/effect.js';
-import { effectOf } from './linearizability/effects.js';
-import { Interner } from './linearizability/interner.js';
-import type { SearchLimits } from './linearizability/search.js';
+import { type CheckResult, checkLinearizable } from './check.ts';
+import { SharedProgress } from './check-progress.ts';
+import { HistoryError, isProbeCall, type Operation, parseOperation } from './history/history.ts';
+import { HistoryClock } from './history/history-clock.ts';
+import { readLineBytes, readLines } from './history/history-file.ts';
+import { withInitialValue } from './history/initial-value.ts';
+import { LineScanner } from './history/line-scanner.ts';
+import { TextPool } from './history/text-pool.ts';
+import { withAnswerRead } from './linearizability/answers.ts';
+import { ModelError } from './linearizability/effect.ts';
+import { effectOf } from './linearizability/effects.ts';
+import { Interner } from './linearizability/interner.ts';
+import type { SearchLimits } from './linearizability/search.ts';
 
 export interface ShardTask {
   readonly path: string;

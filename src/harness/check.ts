@@ -6,17 +6,17 @@
  *
  * @module
  */
-import { type OptionNames, rejectUnknown } from '../base/config/given-options.js';
-import { isProbeCall, type Operation } from './history/history.js';
-import { withAnswerRead } from './linearizability/answers.js';
-import { compileKey } from './linearizability/compile.js';
-import { evidenceIn, explain } from './linearizability/explain.js';
-import { DEFAULT_LIMITS, Decision, type SearchLimits, type Verdict } from './linearizability/search.js';
+import { type OptionNames, rejectUnknown } from '../base/config/given-options.ts';
+import { isProbeCall, type Operation } from './history/history.ts';
+import { withAnswerRead } from './linearizability/answers.ts';
+import { compileKey } from './linearizability/compile.ts';
+import { evidenceIn, explain } from './linearizability/explain.ts';
+import { DEFAULT_LIMITS, Decision, type SearchLimits, type Verdict } from './linearizability/search.ts';
 
-export type { Operation, OperationOutcome, OperationOutput } from './history/history.js';
-export { formatOperation, HistoryError, parseHistory, parseOperation } from './history/history.js';
-export { ModelError } from './linearizability/effect.js';
-export type { SearchLimits, Verdict } from './linearizability/search.js';
+export type { Operation, OperationOutcome, OperationOutput } from './history/history.ts';
+export { formatOperation, HistoryError, parseHistory, parseOperation } from './history/history.ts';
+export { ModelError } from './linearizability/effect.ts';
+export type { SearchLimits, Verdict } from './linearizability/search.ts';
 
 /** The smallest part found of the history that no order of the operations can explain, with an explanation in words. */
 export interface Violation {

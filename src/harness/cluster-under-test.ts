@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClientConnection, NodeAddress } from '../base/client/index.js';
-import type { Access, TestControls } from '../contract/faults/controls.js';
-import type { Draw } from './workloads/workload.js';
+import type { ClientConnection, NodeAddress } from '../base/client/index.ts';
+import type { Access, TestControls } from '../contract/faults/controls.ts';
+import type { Draw } from './workloads/workload.ts';
 
 /** Opens a connection in this thread. Resolves with null if the node accepts none. */
 export type ConnectInThread = (

@@ -5,7 +5,7 @@
  * @module
  */
 import { setMaxListeners } from 'node:events';
-import type { TestControls } from '../contract/faults/controls.js';
+import type { TestControls } from '../contract/faults/controls.ts';
 
 /** The time for the clean-up and the check, after the test has given the store up. */
 const WORK_AFTER_SILENCE_MS = 4_000;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { gapsIn, lengthOf } from './load/gaps.js';
-import type { Measured } from './load/measure.js';
-import type { PhaseCalls } from './load/phase-calls.js';
-import { acknowledgementsOf, figuresOf, type WindowFigures } from './load/window-figures.js';
-import { countUpTo } from './samples.js';
-import type { ExperimentTable } from './test-run.js';
+import { gapsIn, lengthOf } from './load/gaps.ts';
+import type { Measured } from './load/measure.ts';
+import type { PhaseCalls } from './load/phase-calls.ts';
+import { acknowledgementsOf, figuresOf, type WindowFigures } from './load/window-figures.ts';
+import { countUpTo } from './samples.ts';
+import type { ExperimentTable } from './test-run.ts';
 
 const round1 = (value: number): number => Math.round(value * 10) / 10;
 

@@ -4,19 +4,19 @@
  * @module
  */
 
-import { LoadRandom } from '../base/load-random.js';
-import { InvalidValue } from '../base/text/invalid-value.js';
-import type { ClusterStatus } from '../contract/status/status.js';
+import { LoadRandom } from '../base/load-random.ts';
+import { InvalidValue } from '../base/text/invalid-value.ts';
+import type { ClusterStatus } from '../contract/status/status.ts';
 import {
   killLeaderTable,
   killNodesTable,
   type LeaderKill,
   type Step,
   valueSizeTable,
-} from './experiment-tables.js';
-import type { PhaseOptions } from './load/load.js';
-import type { TestResult, TestRun } from './test-run.js';
-import type { AnyWorkloadName } from './workloads/workload-names.js';
+} from './experiment-tables.ts';
+import type { PhaseOptions } from './load/load.ts';
+import type { TestResult, TestRun } from './test-run.ts';
+import type { AnyWorkloadName } from './workloads/workload-names.ts';
 
 export interface ExperimentOptions {
   readonly durationMs: number;

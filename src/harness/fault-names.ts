@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ActiveFault, linesOf } from '../contract/faults/active-faults.js';
+import { type ActiveFault, linesOf } from '../contract/faults/active-faults.ts';
 
 const isCut = ({ name, value }: ActiveFault): boolean => name === 'edit' && value === '1';
 

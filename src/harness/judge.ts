@@ -3,23 +3,23 @@
  *
  * @module
  */
-import { type CheckOptions, type CheckResult, checkLinearizable, ModelError } from './check.js';
-import { Findings } from './guarantees/findings.js';
+import { type CheckOptions, type CheckResult, checkLinearizable, ModelError } from './check.ts';
+import { Findings } from './guarantees/findings.ts';
 import {
   GUARANTEE_NAMES,
   GUARANTEES,
   type GuaranteeName,
   type GuaranteeVerdict,
   needsWorkload,
-} from './guarantees/guarantees.js';
-import { KeyHistories } from './guarantees/key-histories.js';
-import type { LostWrite } from './guarantees/missing-writes.js';
-import { ReadsAfterWrites } from './guarantees/reads-after-writes.js';
-import { isProbeCall, type Operation } from './history/history.js';
-import { RUN_KEY } from './history/run-notes.js';
-import { checkOfScene } from './probes/all-scenes.js';
-import { listOf, ProbeCalls } from './probes/scene.js';
-import { runSteps, type Steps } from './steps.js';
+} from './guarantees/guarantees.ts';
+import { KeyHistories } from './guarantees/key-histories.ts';
+import type { LostWrite } from './guarantees/missing-writes.ts';
+import { ReadsAfterWrites } from './guarantees/reads-after-writes.ts';
+import { isProbeCall, type Operation } from './history/history.ts';
+import { RUN_KEY } from './history/run-notes.ts';
+import { checkOfScene } from './probes/all-scenes.ts';
+import { listOf, ProbeCalls } from './probes/scene.ts';
+import { runSteps, type Steps } from './steps.ts';
 
 export interface Judgement {
   readonly check: CheckResult;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { Findings } from './guarantees/findings.js';
-import { KeyHistories } from './guarantees/key-histories.js';
-import type { LostWrite } from './guarantees/missing-writes.js';
-import { readOperations } from './history/history-file.js';
-import { runSteps } from './steps.js';
+import { Findings } from './guarantees/findings.ts';
+import { KeyHistories } from './guarantees/key-histories.ts';
+import type { LostWrite } from './guarantees/missing-writes.ts';
+import { readOperations } from './history/history-file.ts';
+import { runSteps } from './steps.ts';
 
 export type { LostWrite };
 

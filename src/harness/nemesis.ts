@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ClusterControls } from '../contract/faults/controls.js';
+import type { ClusterControls } from '../contract/faults/controls.ts';
 import {
   aimedAt,
   FaultGenerator,
@@ -12,10 +12,10 @@ import {
   needsLeader,
   type RandomFault,
   withoutLeader,
-} from '../contract/faults/fault-generator.js';
-import { FAULT_TABLE, faultKindNamed, type RandomFaultKind } from '../contract/faults/fault-kinds.js';
-import type { FaultPeriod } from '../contract/faults/fault-period.js';
-import { pause } from './pause.js';
+} from '../contract/faults/fault-generator.ts';
+import { FAULT_TABLE, faultKindNamed, type RandomFaultKind } from '../contract/faults/fault-kinds.ts';
+import type { FaultPeriod } from '../contract/faults/fault-period.ts';
+import { pause } from './pause.ts';
 
 export interface FaultMix {
   /** Kinds of fault to inject. Kinds that are impossible with this number of nodes are skipped. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClusterControls } from '../contract/faults/controls.js';
-import type { ClusterEvent, ClusterStatus } from '../contract/status/status.js';
+import type { ClusterControls } from '../contract/faults/controls.ts';
+import type { ClusterEvent, ClusterStatus } from '../contract/status/status.ts';
 
 /** The role of a node from a given time on, or its state if the node is not up. */
 export interface RoleChange {

@@ -9,25 +9,25 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Piscina } from 'piscina';
-import type { NodeAddress } from '../base/client/index.js';
-import type { Access } from '../contract/faults/controls.js';
-import type { CheckResult } from './check.js';
-import { checkHistoryFile } from './check-file.js';
-import type { ConnectInThread } from './cluster-under-test.js';
+import type { NodeAddress } from '../base/client/index.ts';
+import type { Access } from '../contract/faults/controls.ts';
+import type { CheckResult } from './check.ts';
+import { checkHistoryFile } from './check-file.ts';
+import type { ConnectInThread } from './cluster-under-test.ts';
 import {
   type HistoryVerdict,
   linearizableFinding,
   lostWritesFinding,
   unreadFinding,
-} from './load/history-verdict.js';
-import { Load } from './load/load.js';
-import { SIMULATED_CLIENT_RATE } from './load/load-client.js';
-import type { LoadCounts } from './load/load-counters.js';
-import { findLostWrites, type LostWrite } from './lost-writes.js';
-import { pause } from './pause.js';
-import { checkCalls } from './script-calls/check-calls.js';
-import { openThreadPool } from './thread-pool.js';
-import type { WorkloadName } from './workloads/workload-names.js';
+} from './load/history-verdict.ts';
+import { Load } from './load/load.ts';
+import { SIMULATED_CLIENT_RATE } from './load/load-client.ts';
+import type { LoadCounts } from './load/load-counters.ts';
+import { findLostWrites, type LostWrite } from './lost-writes.ts';
+import { pause } from './pause.ts';
+import { checkCalls } from './script-calls/check-calls.ts';
+import { openThreadPool } from './thread-pool.ts';
+import type { WorkloadName } from './workloads/workload-names.ts';
 
 /** Checks a history file in a separate thread, for callers that must not block their own. Virtual time cannot wait for another thread. */
 class HistoryChecker {
@@ -48,7 +48,7 @@ class HistoryChecker {
   async lostWrites(): Promise<readonly LostWrite[]> {
     if (this.#isInThisThread) return findLostWrites(this.#path);
     this.#pool ??= openThreadPool({
-      filename: new URL('../../workers/check.js', import.meta.url).href,
+      filename: new URL('../../workers/check.ts', import.meta.url).href,
       maxThreads: 1,
     });
     return this.#pool.run(this.#path, { name: 'lostWrites' });

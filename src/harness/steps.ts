@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { pause } from './pause.js';
+import { pause } from './pause.ts';
 
 /** Yields wherever the computation may pause or end. */
 export type Steps<Result = void> = Generator<void, Result>;

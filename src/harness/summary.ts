@@ -4,22 +4,22 @@
  * @module
  */
 
-import { tableLines } from '../base/display/table.js';
-import { plainCount } from '../base/text/count.js';
-import { printableLine } from '../base/text/printable.js';
-import type { CheckResult } from './check.js';
-import { endingsText } from './conversations/endings.js';
-import { isConversation } from './conversations/recording.js';
-import { tableJson } from './experiment-tables.js';
-import { MAX_LOST } from './guarantees/key-histories.js';
-import { guaranteesText } from './guarantees/verdict-text.js';
-import { READS } from './history/history.js';
-import { lengthOf } from './load/gaps.js';
-import type { Measurements, OperationCounts, PhaseCounts } from './load/measure.js';
-import { isBehind, unsentCalls } from './load/open-loop.js';
-import { perSecond } from './load/window-figures.js';
-import type { RunMetadata } from './run-metadata.js';
-import type { ExperimentTable, TestResult } from './test-run.js';
+import { tableLines } from '../base/display/table.ts';
+import { plainCount } from '../base/text/count.ts';
+import { printableLine } from '../base/text/printable.ts';
+import type { CheckResult } from './check.ts';
+import { endingsText } from './conversations/endings.ts';
+import { isConversation } from './conversations/recording.ts';
+import { tableJson } from './experiment-tables.ts';
+import { MAX_LOST } from './guarantees/key-histories.ts';
+import { guaranteesText } from './guarantees/verdict-text.ts';
+import { READS } from './history/history.ts';
+import { lengthOf } from './load/gaps.ts';
+import type { Measurements, OperationCounts, PhaseCounts } from './load/measure.ts';
+import { isBehind, unsentCalls } from './load/open-loop.ts';
+import { perSecond } from './load/window-figures.ts';
+import type { RunMetadata } from './run-metadata.ts';
+import type { ExperimentTable, TestResult } from './test-run.ts';
 
 /** The data of a report besides the result itself. */
 export interface TestDescription {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type AnyWorkloadName, DEFAULT_WORKLOADS } from './workloads/workload-names.js';
+import { type AnyWorkloadName, DEFAULT_WORKLOADS } from './workloads/workload-names.ts';
 
 export interface TestKind {
   readonly command: 'test' | 'concurrent-test';

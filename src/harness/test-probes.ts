@@ -4,22 +4,22 @@
  * @module
  */
 
-import type { ClusterUnderTest } from './cluster-under-test.js';
-import type { TimedEnding } from './conversations/endings.js';
-import { endingOf } from './conversations/recording.js';
-import { GUARANTEES, type GuaranteeVerdict } from './guarantees/guarantees.js';
-import { HistoryWriter } from './history/history-file.js';
-import { runNote } from './history/run-notes.js';
-import type { Load } from './load/load.js';
-import { connectTo } from './load/socket-client.js';
-import { pause } from './pause.js';
-import { conversationScenes, scenesFor } from './probes/all-scenes.js';
-import type { Connect } from './probes/connection-pool.js';
-import { MAX_CONVERSATIONS } from './probes/crowd.js';
-import { type ProbeOptions, ProbeRunner } from './probes/probe-runner.js';
-import { type Survey, sampleKeysOf, surveyStore } from './probes/survey.js';
-import { type AnyWorkloadName, isProbeWorkload } from './workloads/workload-names.js';
-import { WORKLOADS } from './workloads/workloads.js';
+import type { ClusterUnderTest } from './cluster-under-test.ts';
+import type { TimedEnding } from './conversations/endings.ts';
+import { endingOf } from './conversations/recording.ts';
+import { GUARANTEES, type GuaranteeVerdict } from './guarantees/guarantees.ts';
+import { HistoryWriter } from './history/history-file.ts';
+import { runNote } from './history/run-notes.ts';
+import type { Load } from './load/load.ts';
+import { connectTo } from './load/socket-client.ts';
+import { pause } from './pause.ts';
+import { conversationScenes, scenesFor } from './probes/all-scenes.ts';
+import type { Connect } from './probes/connection-pool.ts';
+import { MAX_CONVERSATIONS } from './probes/crowd.ts';
+import { type ProbeOptions, ProbeRunner } from './probes/probe-runner.ts';
+import { type Survey, sampleKeysOf, surveyStore } from './probes/survey.ts';
+import { type AnyWorkloadName, isProbeWorkload } from './workloads/workload-names.ts';
+import { WORKLOADS } from './workloads/workloads.ts';
 
 interface TestProbeOptions {
   readonly seed: number;

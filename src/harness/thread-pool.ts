@@ -5,10 +5,10 @@
  */
 
 import { Piscina } from 'piscina';
-import { codeRange } from '../base/system/address-space.js';
-import { THREAD_FLAGS } from '../base/system/thread-flags.js';
-import type { Bug, PassedBug } from '../base/text/bug.js';
-import { addBug, withVerdict } from '../base/text/bug-log.js';
+import { codeRange } from '../base/system/address-space.ts';
+import { THREAD_FLAGS } from '../base/system/thread-flags.ts';
+import type { Bug, PassedBug } from '../base/text/bug.ts';
+import { addBug, withVerdict } from '../base/text/bug-log.ts';
 
 type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
 

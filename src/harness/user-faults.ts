@@ -6,21 +6,21 @@
  *
  * @module
  */
-import { BUG_CODES } from '../base/text/bug.js';
+import { BUG_CODES } from '../base/text/bug.ts';
 import {
   type ActiveFault,
   type ActiveFaults,
   activeFaultsOf,
   faultsOf,
   lineOf,
-} from '../contract/faults/active-faults.js';
-import type { ControlAnswer, FaultChange, TestControls } from '../contract/faults/controls.js';
-import type { FaultPeriod } from '../contract/faults/fault-period.js';
-import { restoreLinks, restoreNodes } from '../contract/faults/restore-faults.js';
-import { LINK_FAULT_NAMES } from '../contract/link-faults.js';
-import type { ClusterEvent, ClusterStatus, NodeStatus } from '../contract/status/status.js';
-import { commandName, faultNames } from './fault-names.js';
-import { pause } from './pause.js';
+} from '../contract/faults/active-faults.ts';
+import type { ControlAnswer, FaultChange, TestControls } from '../contract/faults/controls.ts';
+import type { FaultPeriod } from '../contract/faults/fault-period.ts';
+import { restoreLinks, restoreNodes } from '../contract/faults/restore-faults.ts';
+import { LINK_FAULT_NAMES } from '../contract/link-faults.ts';
+import type { ClusterEvent, ClusterStatus, NodeStatus } from '../contract/status/status.ts';
+import { commandName, faultNames } from './fault-names.ts';
+import { pause } from './pause.ts';
 
 /** The kinds of action that set faults of links. */
 const LINK_FAULT_ACTIONS: ReadonlySet<string> = new Set([

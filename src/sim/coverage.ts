@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { TraceEvent } from '../store/node/trace/trace.js';
+import type { TraceEvent } from '../store/node/trace/trace.ts';
 
 export const COVERED = [
   'fault-crash',

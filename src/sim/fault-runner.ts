@@ -6,14 +6,14 @@
  *
  * @module
  */
-import { orElse } from '../base/text/bug-log.js';
-import type { ActionKind, AnyAction } from '../cluster/common/actions/action.js';
-import { ControlError } from '../cluster/common/rpc/control-error.js';
-import { addNode, removeNode } from '../cluster/runtime/membership.js';
-import type { Covered } from './coverage.js';
-import type { Machine } from './machine/machine.js';
-import type { SimulatedNode } from './machine/simulated-node.js';
-import type { Fault, FaultName } from './plan/plan.js';
+import { orElse } from '../base/text/bug-log.ts';
+import type { ActionKind, AnyAction } from '../cluster/common/actions/action.ts';
+import { ControlError } from '../cluster/common/rpc/control-error.ts';
+import { addNode, removeNode } from '../cluster/runtime/membership.ts';
+import type { Covered } from './coverage.ts';
+import type { Machine } from './machine/machine.ts';
+import type { SimulatedNode } from './machine/simulated-node.ts';
+import type { Fault, FaultName } from './plan/plan.ts';
 
 const RETRY_MS = 400;
 

@@ -5,16 +5,16 @@
  * @module
  */
 
-import { Violation, type ViolationKind } from './checks/violation.js';
-import type { FaultRunner } from './fault-runner.js';
-import type { Machine } from './machine/machine.js';
-import type { SimulatedNode } from './machine/simulated-node.js';
-import { LeaderChange } from './observers/leader-change.js';
-import type { Observers } from './observers/observers.js';
-import { observeRemoval } from './observers/planned-removal.js';
-import type { Fault } from './plan/plan.js';
-import type { PlannedLoad } from './planned-load.js';
-import { pick, type Random, randomFor, sample } from './random.js';
+import { Violation, type ViolationKind } from './checks/violation.ts';
+import type { FaultRunner } from './fault-runner.ts';
+import type { Machine } from './machine/machine.ts';
+import type { SimulatedNode } from './machine/simulated-node.ts';
+import { LeaderChange } from './observers/leader-change.ts';
+import type { Observers } from './observers/observers.ts';
+import { observeRemoval } from './observers/planned-removal.ts';
+import type { Fault } from './plan/plan.ts';
+import type { PlannedLoad } from './planned-load.ts';
+import { pick, type Random, randomFor, sample } from './random.ts';
 
 /** Time limit for a condition that has no shorter one. */
 const WITHIN_MS = 60_000;

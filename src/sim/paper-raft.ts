@@ -4,22 +4,22 @@
  *
  * @module
  */
-import { NodeLoop } from '../cluster/node-worker/node-loop.js';
-import { LogClock } from '../store/node/clock/log-clock.js';
-import { NodeDriver } from '../store/node/driver.js';
-import { Resender } from '../store/node/resend/resender.js';
-import { Proposals } from '../store/node/writes/proposals.js';
-import type { RaftConfig } from '../store/raft/config.js';
-import { refuseVote } from '../store/raft/election.js';
-import { RaftLog } from '../store/raft/log/log.js';
-import { Raft } from '../store/raft/raft.js';
-import { RaftState } from '../store/raft/state.js';
-import { Progress } from '../store/raft/tracker/progress.js';
-import type { Entry } from '../store/raft/types/entry.js';
-import { NodeStorage } from '../store/storage/node-storage.js';
-import { LogTimes } from './checks/log-times.js';
-import { watchCores } from './mutants/core-patches.js';
-import type { Patches } from './mutants/mutant.js';
+import { NodeLoop } from '../cluster/node-worker/node-loop.ts';
+import { LogClock } from '../store/node/clock/log-clock.ts';
+import { NodeDriver } from '../store/node/driver.ts';
+import { Resender } from '../store/node/resend/resender.ts';
+import { Proposals } from '../store/node/writes/proposals.ts';
+import type { RaftConfig } from '../store/raft/config.ts';
+import { refuseVote } from '../store/raft/election.ts';
+import { RaftLog } from '../store/raft/log/log.ts';
+import { Raft } from '../store/raft/raft.ts';
+import { RaftState } from '../store/raft/state.ts';
+import { Progress } from '../store/raft/tracker/progress.ts';
+import type { Entry } from '../store/raft/types/entry.ts';
+import { NodeStorage } from '../store/storage/node-storage.ts';
+import { LogTimes } from './checks/log-times.ts';
+import { watchCores } from './mutants/core-patches.ts';
+import type { Patches } from './mutants/mutant.ts';
 
 export interface PaperOptions {
   /** Whether a node sends an unanswered command again to the next leader, as the clients of section 8 do. */

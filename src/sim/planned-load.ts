@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { GuaranteeName } from '../harness/guarantees/guarantees.js';
-import type { Operation } from '../harness/history/history.js';
-import { judgeHistory } from '../harness/judge.js';
-import { MemoryLoad } from '../harness/load/memory-load.js';
-import { isProbeWorkload } from '../harness/workloads/workload-names.js';
-import { Violation, type ViolationKind } from './checks/violation.js';
-import type { Machine } from './machine/machine.js';
-import { TRAVEL_MS } from './machine/memory-network.js';
-import { workloadsOf } from './plan/plan.js';
+import type { GuaranteeName } from '../harness/guarantees/guarantees.ts';
+import type { Operation } from '../harness/history/history.ts';
+import { judgeHistory } from '../harness/judge.ts';
+import { MemoryLoad } from '../harness/load/memory-load.ts';
+import { isProbeWorkload } from '../harness/workloads/workload-names.ts';
+import { Violation, type ViolationKind } from './checks/violation.ts';
+import type { Machine } from './machine/machine.ts';
+import { TRAVEL_MS } from './machine/memory-network.ts';
+import { workloadsOf } from './plan/plan.ts';
 
 export type Invocation = Omit<Operation, 'ok' | 'returnNs'>;
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { deriveSeed, Random } from '../base/random.js';
+import { deriveSeed, Random } from '../base/random.ts';
 
-export { Random } from '../base/random.js';
+export { Random } from '../base/random.ts';
 
 const PARTS = ['plan', 'network', 'disk', 'turns', 'clients', 'faults', 'nodes', 'types'] as const;
 

@@ -7,10 +7,10 @@
  *
  * @module
  */
-import { minimize } from '../base/minimize.js';
-import type { ViolationKind } from './checks/violation.js';
-import type { Fault, Plan } from './plan/plan.js';
-import type { SimulationResult } from './simulation.js';
+import { minimize } from '../base/minimize.ts';
+import type { ViolationKind } from './checks/violation.ts';
+import type { Fault, Plan } from './plan/plan.ts';
+import type { SimulationResult } from './simulation.ts';
 
 export interface ShrinkOptions {
   readonly run: (plan: Plan) => Promise<SimulationResult>;

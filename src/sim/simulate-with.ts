@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Mutant, withMutant } from './mutants/mutant.js';
-import type { Plan } from './plan/plan.js';
-import { type SimulationOptions, type SimulationResult, simulate } from './simulation.js';
+import { type Mutant, withMutant } from './mutants/mutant.ts';
+import type { Plan } from './plan/plan.ts';
+import { type SimulationOptions, type SimulationResult, simulate } from './simulation.ts';
 
 export function simulateWith(
   mutant: Mutant | null,

@@ -7,16 +7,16 @@
  *
  * @module
  */
-import { setSmallThresholds } from '../store/thresholds.js';
-import { Violation } from './checks/violation.js';
-import { FaultRunner } from './fault-runner.js';
-import { Liveness, type Phases } from './liveness.js';
-import { Machine, type MachineOptions } from './machine/machine.js';
-import { isShrunk } from './machine/node-settings.js';
-import { Observers } from './observers/observers.js';
-import type { Plan } from './plan/plan.js';
-import { PlannedLoad } from './planned-load.js';
-import { TraceRecorder } from './trace-recorder.js';
+import { setSmallThresholds } from '../store/thresholds.ts';
+import { Violation } from './checks/violation.ts';
+import { FaultRunner } from './fault-runner.ts';
+import { Liveness, type Phases } from './liveness.ts';
+import { Machine, type MachineOptions } from './machine/machine.ts';
+import { isShrunk } from './machine/node-settings.ts';
+import { Observers } from './observers/observers.ts';
+import type { Plan } from './plan/plan.ts';
+import { PlannedLoad } from './planned-load.ts';
+import { TraceRecorder } from './trace-recorder.ts';
 
 export interface SimulationOptions extends MachineOptions {
   /** Receives every event as a line of text. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RaftReport } from '../store/node/trace/reporter.js';
-import type { TraceEvent } from '../store/node/trace/trace.js';
+import type { RaftReport } from '../store/node/trace/reporter.ts';
+import type { TraceEvent } from '../store/node/trace/trace.ts';
 
 const LAST = 60;
 

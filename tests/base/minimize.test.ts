@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { minimize } from '../../src/base/minimize.js';
+import { minimize } from '../../src/base/minimize.ts';
 
 /** Returns the remaining items and the number of checks. */
 function search(items: readonly string[], isEnough: (left: readonly string[]) => boolean) {

@@ -1,7 +1,7 @@
 /** Tests the aligner of text tables. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tableLines } from '../../src/base/display/table.js';
+import { tableLines } from '../../src/base/display/table.ts';
 
 test('wide characters keep the columns straight, and no line ends in a space', () => {
   const rows = [

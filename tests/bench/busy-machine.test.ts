@@ -1,8 +1,8 @@
 /** Tests how a benchmark tells its own load from that of other programs. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { busyText, secondsOfOthers } from '../../bench/busy-machine.js';
-import { processTimesOf } from '../../bench/process-usage.js';
+import { busyText, secondsOfOthers } from '../../bench/busy-machine.ts';
+import { processTimesOf } from '../../bench/process-usage.ts';
 
 /** Returns a process with 1 s of its own, and with `childTicks` of ended children. */
 const processOf = (pid: number, parent: number, { flags = 0x40_0000, childTicks = 0 } = {}) =>

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SAMPLES, sampleData, sampleWords } from '../../bench/loads/command-samples.js';
-import { COMMANDS } from '../../src/store/kv/commands/all-commands.js';
-import { isErrorReply } from '../../src/store/kv/replies/reply.js';
-import { Replica } from '../store/kv/replica.js';
+import { SAMPLES, sampleData, sampleWords } from '../../bench/loads/command-samples.ts';
+import { COMMANDS } from '../../src/store/kv/commands/all-commands.ts';
+import { isErrorReply } from '../../src/store/kv/replies/reply.ts';
+import { Replica } from '../store/kv/replica.ts';
 
 test('every row of the command table has a sample that calls it', () => {
   assert.equal(Object.keys(SAMPLES).sort(), COMMANDS.map(({ name }) => name).sort());

@@ -5,7 +5,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { driftOf } from '../../bench/statistics/drift.js';
+import { driftOf } from '../../bench/statistics/drift.ts';
 
 const drift = suite('drift');
 

@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type FreshStore, measureFreshStart } from '../../bench/stores/fresh-start.js';
-import type { Round } from '../../bench/stores/round.js';
-import { type Row, ratiosOf } from '../../bench/stores/tables.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { hasProgram } from '../helpers/serve.js';
+import { type FreshStore, measureFreshStart } from '../../bench/stores/fresh-start.ts';
+import type { Round } from '../../bench/stores/round.ts';
+import { type Row, ratiosOf } from '../../bench/stores/tables.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { hasProgram } from '../helpers/serve.ts';
 
 /** The writes do not divide by the clients. */
 const START = { nodes: 3, rounds: 3, writesPerRound: 333, build: null } as const;

@@ -7,8 +7,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { whileItRuns } from '../../bench/peers/peer.js';
-import { usageOf } from '../../bench/process-usage.js';
+import { whileItRuns } from '../../bench/peers/peer.ts';
+import { usageOf } from '../../bench/process-usage.ts';
 
 test('a peer whose process ends is left out; what else goes wrong is told', async () => {
   const child = spawn('sleep', ['60']);

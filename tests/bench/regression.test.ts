@@ -5,7 +5,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { exitCodeOf, judge, medianInterval, outcomeOf } from '../../bench/statistics/regression.js';
+import { exitCodeOf, judge, medianInterval, outcomeOf } from '../../bench/statistics/regression.ts';
 
 const guard = suite('regression guard');
 

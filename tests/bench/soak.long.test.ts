@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Sample, soak } from '../../bench/soak/soak.js';
-import { freePorts } from '../helpers/free-ports.js';
+import { type Sample, soak } from '../../bench/soak/soak.ts';
+import { freePorts } from '../helpers/free-ports.ts';
 
 const onLinux = process.platform === 'linux' ? test : test.skip;
 

@@ -1,7 +1,7 @@
 /** Tests the one rule that decides whether a benchmark fails. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Targets } from '../../bench/targets.js';
+import { Targets } from '../../bench/targets.ts';
 
 test('a figure must reach its floor, or its goal if it has no floor', () => {
   const targets = new Targets();

@@ -6,8 +6,8 @@
 import { spawnSync } from 'node:child_process';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { hasProc } from '../../src/base/system/proc-files.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { hasProc } from '../../src/base/system/proc-files.ts';
 
 const onLinux = hasProc() ? test : test.skip;
 

@@ -1,7 +1,7 @@
 /** Tests that a busy machine excuses late messages, and that a slow program has no excuse. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { excuseIn } from '../../tools/challenge/challenge/busy-meter.js';
+import { excuseIn } from '../../tools/challenge/challenge/busy-meter.ts';
 
 const test = suite('busy meter');
 /** Waits of 20 s, one of them long. */

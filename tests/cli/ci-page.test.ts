@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { RAFTKV } from '../helpers/serve.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { RAFTKV } from '../helpers/serve.ts';
 
 const test = suite('jobs for CI');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-ci-'));

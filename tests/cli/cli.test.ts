@@ -8,8 +8,8 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { raftkv, workspace } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { raftkv, workspace } from '../helpers/serve.ts';
 
 const test = suite('raftkv command line');
 

@@ -9,11 +9,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadConfig } from '../../src/base/config/load-config.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { eventually, LASTING_LEADER, PATIENT_REQUESTS, RAFTKV, workspace } from '../helpers/serve.js';
+import { loadConfig } from '../../src/base/config/load-config.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { eventually, LASTING_LEADER, PATIENT_REQUESTS, RAFTKV, workspace } from '../helpers/serve.ts';
 
 const test = suite('operations on keys of raftkv client');
 const PASSWORD = 'ein-längeres-geheimnis';

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { plain } from '../../src/base/client/index.js';
-import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.js';
-import { runKeyCommand } from '../../src/cli/remote/key-command.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
+import { plain } from '../../src/base/client/index.ts';
+import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.ts';
+import { runKeyCommand } from '../../src/cli/remote/key-command.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
 
 /** The search for a serving node asks the next node well before this time. */
 const READ_MS = 600;

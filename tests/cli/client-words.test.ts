@@ -1,14 +1,14 @@
 /** @module Tests how `raftkv client` reads its words, and how it prints a reply. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../src/base/client/index.js';
-import { chaosCommand } from '../../src/cli/commands/chaos.js';
-import { clientCommand } from '../../src/cli/commands/client.js';
-import { withOptionsFirst } from '../../src/cli/operation-words.js';
-import { printedReply } from '../../src/cli/remote/printed-reply.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { connect } from '../../src/base/client/index.ts';
+import { chaosCommand } from '../../src/cli/commands/chaos.ts';
+import { clientCommand } from '../../src/cli/commands/client.ts';
+import { withOptionsFirst } from '../../src/cli/operation-words.ts';
+import { printedReply } from '../../src/cli/remote/printed-reply.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 const sorted = async (line: string): Promise<string> =>
   (await withOptionsFirst(clientCommand(), line.split(' '))).join(' ');

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { eventually, type Server, startServer, workspace } from '../helpers/serve.js';
-import { runner } from './runner.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { eventually, type Server, startServer, workspace } from '../helpers/serve.ts';
+import { runner } from './runner.ts';
 
 const test = suite('raftkv with a broken cluster');
 

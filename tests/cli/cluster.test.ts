@@ -8,12 +8,12 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../src/base/client/index.js';
-import { shellWord } from '../../src/base/text/shell.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
+import { connect } from '../../src/base/client/index.ts';
+import { shellWord } from '../../src/base/text/shell.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
 import {
   hasProgram,
   LASTING_LEADER,
@@ -23,8 +23,8 @@ import {
   type Server,
   startServer,
   workspace,
-} from '../helpers/serve.js';
-import { runner } from './runner.js';
+} from '../helpers/serve.ts';
+import { runner } from './runner.ts';
 
 const test = suite('raftkv with a cluster');
 

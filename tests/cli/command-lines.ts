@@ -4,9 +4,9 @@
  * @module
  */
 import { Command, CommanderError } from 'commander';
-import { isCommand, loadCommands } from '../../src/cli/registry.js';
-import { isMaelstromLine, maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.js';
-import { parseArguments } from '../../tui/start/arguments.js';
+import { isCommand, loadCommands } from '../../src/cli/registry.ts';
+import { isMaelstromLine, maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.ts';
+import { parseArguments } from '../../tui/start/arguments.ts';
 
 interface CommandLine {
   readonly text: string;

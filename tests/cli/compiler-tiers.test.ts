@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { needsTiers } from '../../src/cli/serve/compiler-tiers.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { startServer, workspace } from '../helpers/serve.js';
+import { needsTiers } from '../../src/cli/serve/compiler-tiers.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { startServer, workspace } from '../helpers/serve.ts';
 
 test('only a measured version of Node.js gets flags', () =>
   assert.equal(

@@ -10,12 +10,12 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { choosePorts } from '../../src/base/client/index.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { hasProgram, RAFTKV } from '../helpers/serve.js';
-import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.js';
+import { choosePorts } from '../../src/base/client/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { hasProgram, RAFTKV } from '../helpers/serve.ts';
+import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.ts';
 
-const ROOT = resolve(import.meta.dirname, '../../..');
+const ROOT = resolve(import.meta.dirname, '../..');
 const FIRST_STEPS = 'docs/first-steps.md';
 const OPEN_UI = 'npx raftkv-tui';
 /** Lines of the installation, which `tests/install/routes.test.ts` runs, and the UI, which needs a terminal. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withFreshOutputs } from '../../src/cli/fresh-outputs.js';
+import { withFreshOutputs } from '../../src/cli/fresh-outputs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-fresh-'));
 const at = (name: string): string => join(folder, name);

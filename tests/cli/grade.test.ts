@@ -20,11 +20,11 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grade } from '../../tools/challenge/grade/grade.js';
-import { commandLines } from '../helpers/processes.js';
-import { RAFTKV } from '../helpers/serve.js';
-import { writeFiles } from '../tools/challenge/course/lab-folder.js';
-import { tarOf } from '../tools/challenge/grade/archives.js';
+import type { Grade } from '../../tools/challenge/grade/grade.ts';
+import { commandLines } from '../helpers/processes.ts';
+import { RAFTKV } from '../helpers/serve.ts';
+import { writeFiles } from '../tools/challenge/course/lab-folder.ts';
+import { tarOf } from '../tools/challenge/grade/archives.ts';
 
 const test = suite('grade');
 const run = process.platform === 'linux' ? test : test.skip;

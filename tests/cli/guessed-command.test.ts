@@ -1,9 +1,9 @@
 /** Tests that a guessed command names the right one. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { guessedCommand } from '../../src/cli/guessed-command.js';
-import { parseArguments } from '../../tui/start/arguments.js';
-import { raftkv } from '../helpers/serve.js';
+import { guessedCommand } from '../../src/cli/guessed-command.ts';
+import { parseArguments } from '../../tui/start/arguments.ts';
+import { raftkv } from '../helpers/serve.ts';
 
 test('a word of another tool, a Redis command and a fault lead to their command', () => {
   const meant = {

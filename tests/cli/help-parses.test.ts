@@ -2,13 +2,13 @@
 import { Command } from 'commander';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FIRST_HELP, INTRODUCTIONS, shortHelp } from '../../src/cli/help.js';
-import { loadCommands } from '../../src/cli/registry.js';
-import { parse } from '../../src/cluster/chaos/language/parse.js';
-import { EXPERIMENTS } from '../../src/harness/experiments.js';
-import { maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.js';
-import { parseArguments } from '../../tui/start/arguments.js';
-import { errorsIn } from './command-lines.js';
+import { FIRST_HELP, INTRODUCTIONS, shortHelp } from '../../src/cli/help.ts';
+import { loadCommands } from '../../src/cli/registry.ts';
+import { parse } from '../../src/cluster/chaos/language/parse.ts';
+import { EXPERIMENTS } from '../../src/harness/experiments.ts';
+import { maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.ts';
+import { parseArguments } from '../../tui/start/arguments.ts';
+import { errorsIn } from './command-lines.ts';
 
 const UNWRAPPED = 10_000;
 const OPTION = /(?<![\w-])--[a-z][a-z\d-]*/g;

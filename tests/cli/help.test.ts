@@ -2,9 +2,9 @@
 import { Command } from 'commander';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { INTRODUCTIONS, shortHelp } from '../../src/cli/help.js';
-import { loadCommands } from '../../src/cli/registry.js';
-import { raftkv } from '../helpers/serve.js';
+import { INTRODUCTIONS, shortHelp } from '../../src/cli/help.ts';
+import { loadCommands } from '../../src/cli/registry.ts';
+import { raftkv } from '../helpers/serve.ts';
 
 test('the first help fits 24 rows of 80 columns with a prompt, and help all lists every command', () => {
   const lines = raftkv('--help').stdout.trimEnd().split('\n');

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { momentOf } from '../../tools/lab/experiment/link.js';
+import { momentOf } from '../../tools/lab/experiment/link.ts';
 
 const test = suite('raftkv lab');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-lab-test-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
-const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
+const MAIN = resolve(import.meta.dirname, '../../src/cli/main.ts');
 const lab = (...args: readonly string[]) =>
   spawnSync(process.execPath, [MAIN, 'lab', ...args], { encoding: 'utf8' });
 

@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { unusedMatrixNotice } from '../../src/base/config/matrix-beside.js';
-import { splitConfig } from '../../src/cli/remote/locate-cluster.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { PATIENT_REQUESTS, raftkv, type Server, startServer, workspace } from '../helpers/serve.js';
+import { unusedMatrixNotice } from '../../src/base/config/matrix-beside.ts';
+import { splitConfig } from '../../src/cli/remote/locate-cluster.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { PATIENT_REQUESTS, raftkv, type Server, startServer, workspace } from '../helpers/serve.ts';
 
 const test = suite('finding a cluster');
 

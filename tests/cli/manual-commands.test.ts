@@ -8,14 +8,14 @@ import { tmpdir } from 'node:os';
 import { join, resolve, sep } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { INTRODUCTIONS } from '../../src/cli/help.js';
-import { loadCommands } from '../../src/cli/registry.js';
-import { maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.js';
-import { USAGE } from '../../tui/start/arguments.js';
-import { readProjectText } from '../helpers/project-text.js';
-import { commandLinesIn, errorsIn } from './command-lines.js';
+import { INTRODUCTIONS } from '../../src/cli/help.ts';
+import { loadCommands } from '../../src/cli/registry.ts';
+import { maelstromTestCommand } from '../../tools/challenge/commands/maelstrom-test.ts';
+import { USAGE } from '../../tui/start/arguments.ts';
+import { readProjectText } from '../helpers/project-text.ts';
+import { commandLinesIn, errorsIn } from './command-lines.ts';
 
-const ROOT = resolve(import.meta.dirname, '../../..');
+const ROOT = resolve(import.meta.dirname, '../..');
 
 const pagesIn = (folder: string): readonly string[] =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })

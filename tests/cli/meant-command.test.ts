@@ -5,17 +5,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadMatrix } from '../../src/base/config/load-config.js';
-import { parseConfig } from '../../src/base/config/parse-config.js';
-import { readText } from '../../src/base/text/read-text.js';
-import { meantBy } from '../../src/cli/program.js';
-import { lineOfWords } from '../../src/cli/remote/command-line.js';
-import { parse } from '../../src/cluster/chaos/language/parse.js';
-import { print } from '../../src/cluster/chaos/language/print.js';
-import { remarkOn } from '../../src/cluster/chaos/language/remark.js';
-import { namesIn } from '../../src/flags/arguments.js';
-import { parsePlan } from '../../src/sim/plan/plan-file.js';
-import { RAFTKV, raftkv } from '../helpers/serve.js';
+import { loadMatrix } from '../../src/base/config/load-config.ts';
+import { parseConfig } from '../../src/base/config/parse-config.ts';
+import { readText } from '../../src/base/text/read-text.ts';
+import { meantBy } from '../../src/cli/program.ts';
+import { lineOfWords } from '../../src/cli/remote/command-line.ts';
+import { parse } from '../../src/cluster/chaos/language/parse.ts';
+import { print } from '../../src/cluster/chaos/language/print.ts';
+import { remarkOn } from '../../src/cluster/chaos/language/remark.ts';
+import { namesIn } from '../../src/flags/arguments.ts';
+import { parsePlan } from '../../src/sim/plan/plan-file.ts';
+import { RAFTKV, raftkv } from '../helpers/serve.ts';
 
 const test = suite('commands and files as people write them');
 

@@ -1,7 +1,7 @@
 /** Tests the progress display: a terminal shows one line that is overwritten, other outputs receive a plain line from time to time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { progressLine, timeLeftText } from '../../src/base/console/progress-line.js';
+import { progressLine, timeLeftText } from '../../src/base/console/progress-line.ts';
 
 const test = suite('progress');
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Recording } from '../../src/explain/page/recording/recording.js';
-import { FIGURE_8 } from '../explain/page/figure-8.js';
-import { raftkv } from '../helpers/serve.js';
+import type { Recording } from '../../src/explain/page/recording/recording.ts';
+import { FIGURE_8 } from '../explain/page/figure-8.ts';
+import { raftkv } from '../helpers/serve.ts';
 
 const OLD_PAGE = '<!doctype html><link rel="icon" href="data:,"><style>:root{--paper: #fff}</style>old';
 const test = suite('replay');

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { runScript, type ScriptReport } from '../../src/cluster/chaos/script/run-script.js';
-import { parseScript } from '../../src/cluster/chaos/script/script.js';
-import type { Cluster } from '../../src/index.js';
+import { runScript, type ScriptReport } from '../../src/cluster/chaos/script/run-script.ts';
+import { parseScript } from '../../src/cluster/chaos/script/script.ts';
+import type { Cluster } from '../../src/index.ts';
 
 /** Runs the lines as a script with an existing cluster. */
 export const runLines = (cluster: Cluster, nodes: number, lines: readonly string[]): Promise<ScriptReport> =>

@@ -7,12 +7,12 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { raftkv, workspace } from '../helpers/serve.js';
-import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
-import { runLines } from './run-scripts.js';
+import { startCluster } from '../../src/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { raftkv, workspace } from '../helpers/serve.ts';
+import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
+import { runLines } from './run-scripts.ts';
 
 const test = suite('raftkv run');
 const space = workspace(3, await freePorts(10));

@@ -4,7 +4,7 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { raftkv } from '../helpers/serve.js';
+import { raftkv } from '../helpers/serve.ts';
 
 /** Example: `good('client', 'get', '3')` runs `raftkv client CONFIG get 3`. */
 export const runner = (config: string) => ({

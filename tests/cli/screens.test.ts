@@ -4,19 +4,19 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { INTRODUCTIONS } from '../../src/cli/help.js';
-import { startCluster } from '../../src/index.js';
-import { openProxy } from '../harness/guarantees/breaking-proxy.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { inLongForm, isLong } from '../helpers/long-form.js';
-import { readProjectText } from '../helpers/project-text.js';
-import { RAFTKV } from '../helpers/serve.js';
-import { skipFile } from '../helpers/skip-file.js';
-import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.js';
+import { INTRODUCTIONS } from '../../src/cli/help.ts';
+import { startCluster } from '../../src/index.ts';
+import { openProxy } from '../harness/guarantees/breaking-proxy.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { inLongForm, isLong } from '../helpers/long-form.ts';
+import { readProjectText } from '../helpers/project-text.ts';
+import { RAFTKV } from '../helpers/serve.ts';
+import { skipFile } from '../helpers/skip-file.ts';
+import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.ts';
 
 const test = suite('screens of 80×24');
 
-const ROOT = resolve(import.meta.dirname, '../../..');
+const ROOT = resolve(import.meta.dirname, '../..');
 const PROMPT = 'prompt>';
 /** A slow machine must not leave the calls without a reply. */
 const PATIENT = '--timeout 20000';

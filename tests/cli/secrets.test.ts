@@ -11,16 +11,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadCommands } from '../../src/cli/registry.js';
-import { HistoryFile } from '../../tui/prompt/history-file.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { PATIENT_REQUESTS, RAFTKV, type Server, startServer, workspace } from '../helpers/serve.js';
+import { loadCommands } from '../../src/cli/registry.ts';
+import { HistoryFile } from '../../tui/prompt/history-file.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { PATIENT_REQUESTS, RAFTKV, type Server, startServer, workspace } from '../helpers/serve.ts';
 
 const test = suite('passwords in output');
 /** Either end of a password. Base64 contains neither. */
 const MARK = /zq[78][-%]|(?:[&;]|%26)zq8/i;
 const PASSWORD = 'Zq7-marked+pass&zq8';
-const TUI = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+const TUI = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
 const CLIENT = fileURLToPath(import.meta.resolve('ioredis'));
 
 const port = await freePorts(8);
@@ -331,7 +331,7 @@ test('the table has a right and a wrong run of every command', async () => {
 });
 
 test('the table has every variable of the manual that holds a secret', () => {
-  const docs = fileURLToPath(new URL('../../../docs', import.meta.url));
+  const docs = fileURLToPath(new URL('../../docs', import.meta.url));
   const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter(file => file.endsWith('.md'));
   const named = pages.flatMap(
     page => readFileSync(join(docs, page), 'utf8').match(/RAFTKV_\w*(?:PASSWORD|SECRET)\w*/g) ?? [],

@@ -17,12 +17,12 @@ import { promisify } from 'node:util';
 import { Command } from 'commander';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { concurrentTestCommand } from '../../src/cli/commands/test.js';
-import { runProgram } from '../../src/cli/program.js';
-import type { CellResult } from '../../src/harness/series/series.js';
-import { ROUTER_MS } from '../../src/sim/cluster/series-model.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { eventually, hasProgram, RAFTKV, raftkv } from '../helpers/serve.js';
+import { concurrentTestCommand } from '../../src/cli/commands/test.ts';
+import { runProgram } from '../../src/cli/program.ts';
+import type { CellResult } from '../../src/harness/series/series.ts';
+import { ROUTER_MS } from '../../src/sim/cluster/series-model.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { eventually, hasProgram, RAFTKV, raftkv } from '../helpers/serve.ts';
 
 const test = suite('raftkv test --vary');
 

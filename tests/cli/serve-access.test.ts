@@ -10,10 +10,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ClientConnection, type ClientReply, connect, plain } from '../../src/base/client/index.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
+import { type ClientConnection, type ClientReply, connect, plain } from '../../src/base/client/index.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
 import {
   eventually,
   LASTING_LEADER,
@@ -22,12 +22,12 @@ import {
   type Server,
   startServer,
   workspace,
-} from '../helpers/serve.js';
+} from '../helpers/serve.ts';
 
 const test = suite('serve: access and limits');
 const PORT = await freePorts(10);
 const METRICS_PORT = await freePorts(10);
-const TUI = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+const TUI = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
 const space = workspace(3, PORT, [PATIENT_REQUESTS, ...LASTING_LEADER]);
 const environment = { ...process.env, RAFTKV_PASSWORD: 'from-environment' };
 let server: Server;

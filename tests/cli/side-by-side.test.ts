@@ -3,7 +3,7 @@ import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sideBySide } from '../../tools/challenge/challenge/side-by-side.js';
+import { sideBySide } from '../../tools/challenge/challenge/side-by-side.ts';
 
 /** Returns the largest number of tasks that ran together. */
 async function peakOf(count: number, jobs: number | null): Promise<number> {

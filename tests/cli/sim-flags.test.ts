@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addFlags, checkFlags, partOf, type SimFlags } from '../../src/cli/sim/flags.js';
+import { addFlags, checkFlags, partOf, type SimFlags } from '../../src/cli/sim/flags.ts';
 
 function flagsOf(line: string): SimFlags {
   const command = addFlags(new Command().exitOverride().configureOutput({ writeErr: () => {} }));

@@ -1,8 +1,8 @@
 /** Tests the flags of `status` that pace a rolling restart. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { eventually, raftkv, startServer, workspace } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { eventually, raftkv, startServer, workspace } from '../helpers/serve.ts';
 
 const PORT = await freePorts(5);
 

@@ -6,15 +6,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import { LoadRandom } from '../../src/base/load-random.js';
-import { openTarget } from '../../src/cli/test-target.js';
-import { JobQueueWorkload } from '../../src/harness/workloads/job-queue.js';
-import { KeySpace } from '../../src/harness/workloads/key-space.js';
-import { openProxy, type Tamper } from '../harness/guarantees/breaking-proxy.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { eventually, hasProgram, RAFTKV } from '../helpers/serve.js';
-import { skipFile } from '../helpers/skip-file.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { LoadRandom } from '../../src/base/load-random.ts';
+import { openTarget } from '../../src/cli/test-target.ts';
+import { JobQueueWorkload } from '../../src/harness/workloads/job-queue.ts';
+import { KeySpace } from '../../src/harness/workloads/key-space.ts';
+import { openProxy, type Tamper } from '../harness/guarantees/breaking-proxy.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { eventually, hasProgram, RAFTKV } from '../helpers/serve.ts';
+import { skipFile } from '../helpers/skip-file.ts';
 
 const test = suite('the guard of --target');
 

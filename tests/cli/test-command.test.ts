@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { testCommand } from '../../src/cli/commands/test.js';
-import { runProgram } from '../../src/cli/program.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { raftkv, startServer, workspace } from '../helpers/serve.js';
+import { testCommand } from '../../src/cli/commands/test.ts';
+import { runProgram } from '../../src/cli/program.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { raftkv, startServer, workspace } from '../helpers/serve.ts';
 
 const test = suite('raftkv test');
 

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { runOnPosix } from '../helpers/needs-posix.js';
-import { eventually, RAFTKV } from '../helpers/serve.js';
+import { startCluster } from '../../src/index.ts';
+import { runOnPosix } from '../helpers/needs-posix.ts';
+import { eventually, RAFTKV } from '../helpers/serve.ts';
 
 test('the first Ctrl-C ends the load, and the second keeps a history that can be checked', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-interrupts-'));

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RAFTKV } from '../helpers/serve.js';
+import { RAFTKV } from '../helpers/serve.ts';
 
-const PROGRAM = `node ${join(import.meta.dirname, '../helpers/own-node.js')}`;
+const PROGRAM = `node ${join(import.meta.dirname, '../helpers/own-node.ts')}`;
 
 function judge(program: string, ...options: readonly string[]) {
   const words = ['concurrent-test', '--node', program, '--nodes', '3', '--seconds', '2', ...options];

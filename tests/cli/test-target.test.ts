@@ -11,17 +11,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import { InvalidOperation, OperationFailed } from '../../src/base/console/cli-error.js';
-import { openTarget, type TargetFlags } from '../../src/cli/test-target.js';
-import { runExperiment } from '../../src/harness/experiments.js';
-import { type TestResult, TestRun } from '../../src/harness/test-run.js';
-import { MIXABLE } from '../../src/harness/workloads/workload-names.js';
-import { startCluster } from '../../src/index.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { eventually, hasProgram, raftkv } from '../helpers/serve.js';
-import { Authority } from '../helpers/servers/certificates.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { InvalidOperation, OperationFailed } from '../../src/base/console/cli-error.ts';
+import { openTarget, type TargetFlags } from '../../src/cli/test-target.ts';
+import { runExperiment } from '../../src/harness/experiments.ts';
+import { type TestResult, TestRun } from '../../src/harness/test-run.ts';
+import { MIXABLE } from '../../src/harness/workloads/workload-names.ts';
+import { startCluster } from '../../src/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { eventually, hasProgram, raftkv } from '../helpers/serve.ts';
+import { Authority } from '../helpers/servers/certificates.ts';
 
 const test = suite('targets of tests');
 

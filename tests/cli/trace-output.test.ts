@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RAFTKV } from '../helpers/serve.js';
+import { RAFTKV } from '../helpers/serve.ts';
 
 const test = suite('a trace on standard output');
 

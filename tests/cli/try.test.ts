@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tryOut } from '../helpers/try-out.js';
+import { tryOut } from '../helpers/try-out.ts';
 
 const test = suite('raftkv try');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));

@@ -4,9 +4,9 @@ import { appendFileSync, chmodSync, mkdirSync, readFileSync, statSync, writeFile
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { PATIENT_REQUESTS, RAFTKV, startServer, workspace } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { PATIENT_REQUESTS, RAFTKV, startServer, workspace } from '../helpers/serve.ts';
 
 const test = suite('written files');
 const PORT = await freePorts(3);

@@ -1,21 +1,21 @@
 /** @module Tests the limits of queues that grow while a client, a node or a majority makes no progress. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { CallRecorder } from '../../src/cluster/control/clients/call-recorder.js';
-import type { CallReport } from '../../src/cluster/control/clients/node-clients.js';
-import { Batches } from '../../src/cluster/gateway/batching/batches.js';
-import { Segment } from '../../src/cluster/gateway/batching/segment.js';
-import { settingsOf } from '../../src/cluster/gateway/config/settings.js';
-import { SOUND_LINE } from '../../src/cluster/gateway/faults/client-faults.js';
-import { Line } from '../../src/cluster/gateway/faults/line.js';
-import { GatewayMetrics } from '../../src/cluster/gateway/metrics/metrics.js';
-import { CallJournal } from '../../src/cluster/gateway/record/call-journal.js';
-import { DirectCalls } from '../../src/cluster/node-worker/one-thread/direct-calls.js';
-import { MemoryEngine } from '../helpers/memory-engine.js';
-import { inVirtualTime } from '../helpers/virtual/clock.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { CallRecorder } from '../../src/cluster/control/clients/call-recorder.ts';
+import type { CallReport } from '../../src/cluster/control/clients/node-clients.ts';
+import { Batches } from '../../src/cluster/gateway/batching/batches.ts';
+import { Segment } from '../../src/cluster/gateway/batching/segment.ts';
+import { settingsOf } from '../../src/cluster/gateway/config/settings.ts';
+import { SOUND_LINE } from '../../src/cluster/gateway/faults/client-faults.ts';
+import { Line } from '../../src/cluster/gateway/faults/line.ts';
+import { GatewayMetrics } from '../../src/cluster/gateway/metrics/metrics.ts';
+import { CallJournal } from '../../src/cluster/gateway/record/call-journal.ts';
+import { DirectCalls } from '../../src/cluster/node-worker/one-thread/direct-calls.ts';
+import { MemoryEngine } from '../helpers/memory-engine.ts';
+import { inVirtualTime } from '../helpers/virtual/clock.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 test('a silent connection keeps many small messages in few pieces, and sends them in order', () => {
   const sent: string[] = [];

@@ -4,12 +4,12 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { ClientConnection } from '../../src/base/client/connection.js';
-import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.js';
-import { splitByLane } from '../../src/cluster/hosts/messages-codec.js';
-import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
-import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { bodyBytes } from '../../src/store/node/wire/frame.js';
+import type { ClientConnection } from '../../src/base/client/connection.ts';
+import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.ts';
+import { splitByLane } from '../../src/cluster/hosts/messages-codec.ts';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.ts';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
+import { bodyBytes } from '../../src/store/node/wire/frame.ts';
 
 const NODES = 3;
 const HOP_MS = 0.2;

@@ -1,14 +1,14 @@
 /** Tests that `/health`, `ready`, SENTINEL and CLUSTER agree on which nodes can serve. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ChangeLog } from '../../src/cli/serve/change-log.js';
-import { awaitServing } from '../../src/cluster/library/await-loaded.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { healthOf } from '../../src/ops/metrics/metrics-server.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { ChangeLog } from '../../src/cli/serve/change-log.ts';
+import { awaitServing } from '../../src/cluster/library/await-loaded.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { healthOf } from '../../src/ops/metrics/metrics-server.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 const test = suite('can serve');
 

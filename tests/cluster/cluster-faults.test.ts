@@ -3,11 +3,11 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { getSurely, putSurely } from './cluster-helpers.js';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { getSurely, putSurely } from './cluster-helpers.ts';
 
 const faults = suite('cluster under faults');
 

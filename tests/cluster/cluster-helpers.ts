@@ -8,10 +8,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BugWatch } from '../../src/base/text/bug-log.js';
-import { type Cluster, type ClusterOptions, startCluster } from '../../src/index.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
+import { BugWatch } from '../../src/base/text/bug-log.ts';
+import { type Cluster, type ClusterOptions, startCluster } from '../../src/index.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
 
 /** `TEST_THREADS=one` runs the same tests with all nodes in one thread. */
 const THREADS: Pick<ClusterOptions, 'threads'> = process.env.TEST_THREADS === 'one' ? { threads: 'one' } : {};

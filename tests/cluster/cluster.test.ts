@@ -6,11 +6,11 @@
 import * as assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { suite } from 'uvu';
-import { startCluster } from '../../src/index.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
-import { ask, getSurely, portOf, putSurely, withCluster } from './cluster-helpers.js';
-import { until } from './echo-process.js';
+import { startCluster } from '../../src/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.ts';
+import { ask, getSurely, portOf, putSurely, withCluster } from './cluster-helpers.ts';
+import { until } from './echo-process.ts';
 
 const cluster = suite('cluster');
 

@@ -5,9 +5,9 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { DEFAULT_RESTART_POLICY, RestartHistory } from '../../src/cluster/supervisor/restart-policy.js';
-import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
-import { getSurely, putSurely, withCluster } from './cluster-helpers.js';
+import { DEFAULT_RESTART_POLICY, RestartHistory } from '../../src/cluster/supervisor/restart-policy.ts';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.ts';
+import { getSurely, putSurely, withCluster } from './cluster-helpers.ts';
 
 const policy = suite('policy after disk errors');
 

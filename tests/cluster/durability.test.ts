@@ -10,9 +10,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { startCluster } from '../../src/index.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
-import { getSurely, putSurely, withCluster } from './cluster-helpers.js';
+import { startCluster } from '../../src/index.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
+import { getSurely, putSurely, withCluster } from './cluster-helpers.ts';
 
 const durability = suite('durability');
 

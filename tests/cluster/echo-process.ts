@@ -4,12 +4,12 @@
  * @module
  */
 
-import { NodeGone } from '../../src/cluster/common/rpc/rpc.js';
-import { createForwardingTable } from '../../src/cluster/router/forwarding-table.js';
-import { type NodeExit, NodeWorker } from '../../src/cluster/supervisor/node-worker.js';
-import type { Frame } from '../../src/store/node/wire/frame.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import type { EchoApi, EchoSignal, EchoSpec } from './echo-worker.js';
+import { NodeGone } from '../../src/cluster/common/rpc/rpc.ts';
+import { createForwardingTable } from '../../src/cluster/router/forwarding-table.ts';
+import { type NodeExit, NodeWorker } from '../../src/cluster/supervisor/node-worker.ts';
+import type { Frame } from '../../src/store/node/wire/frame.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import type { EchoApi, EchoSignal, EchoSpec } from './echo-worker.ts';
 
 export interface EchoNode {
   readonly process: NodeWorker<EchoApi, EchoSignal>;
@@ -27,7 +27,7 @@ export function startEcho(spec: EchoSpec = {}, maxHeapMb = 64, onReady = (): voi
   const process = new NodeWorker<EchoApi, EchoSignal>(
     {
       name: 'echo',
-      entry: new URL('./echo-worker.js', import.meta.url),
+      entry: new URL('./echo-worker.ts', import.meta.url),
       identity: { node: 0, generation: 1 },
       forwarding: createForwardingTable(),
       spec,

@@ -4,12 +4,12 @@
  * @module
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { exposeRpc } from '../../src/cluster/common/rpc/rpc.js';
-import type { NodeLifecycle } from '../../src/cluster/control/node-protocol.js';
-import { RUNTIME_LINK } from '../../src/cluster/router/mailbox-counts.js';
-import { NodeFlags } from '../../src/cluster/router/node-flags.js';
-import type { NodeWorkerData } from '../../src/cluster/supervisor/node-worker.js';
-import type { Frame } from '../../src/store/node/wire/frame.js';
+import { exposeRpc } from '../../src/cluster/common/rpc/rpc.ts';
+import type { NodeLifecycle } from '../../src/cluster/control/node-protocol.ts';
+import { RUNTIME_LINK } from '../../src/cluster/router/mailbox-counts.ts';
+import { NodeFlags } from '../../src/cluster/router/node-flags.ts';
+import type { NodeWorkerData } from '../../src/cluster/supervisor/node-worker.ts';
+import type { Frame } from '../../src/store/node/wire/frame.ts';
 
 export interface EchoSpec {
   readonly failAtStart?: string;

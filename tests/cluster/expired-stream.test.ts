@@ -1,10 +1,10 @@
 /** @module Tests that a blocking read, which looks at the replica itself, returns nothing from an expired stream. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { plain } from '../../src/base/client/index.js';
-import { withLongLinks } from '../round-trips/long-links.js';
+import { plain } from '../../src/base/client/index.ts';
+import { withLongLinks } from '../round-trips/long-links.ts';
 
 for (const disk of ['slow 300ms', 'full']) {
   test(`XREAD BLOCK returns no entry of an expired stream (disks: ${disk})`, () =>

@@ -1,8 +1,8 @@
-import '../helpers/virtual/clock.js'; // must be the first import
+import '../helpers/virtual/clock.ts'; // must be the first import
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 test('a key expires although its leader is killed', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {

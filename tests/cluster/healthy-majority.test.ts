@@ -3,15 +3,15 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
-import { statusText } from '../../src/cluster/chaos/status-text.js';
-import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.js';
-import { casesOf, isLong } from '../helpers/long-form.js';
-import { inCluster, type Scene } from './gateway/virtual-scene.js';
+import { statusText } from '../../src/cluster/chaos/status-text.ts';
+import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.ts';
+import { casesOf, isLong } from '../helpers/long-form.ts';
+import { inCluster, type Scene } from './gateway/virtual-scene.ts';
 
 const ELECTION_MS = 300;
 const TIMERS = { heartbeatMs: 50, electionTimeoutMinMs: 150, electionTimeoutMaxMs: ELECTION_MS };

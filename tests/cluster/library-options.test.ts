@@ -6,8 +6,8 @@
 import { type Cluster, NodeGone, startCluster } from 'raftkv-tui';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fittingTimes } from '../../src/cluster/library/cluster-options.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
+import { fittingTimes } from '../../src/cluster/library/cluster-options.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
 
 const test = suite('the library');
 const USUAL = { heartbeatMs: 50, electionTimeoutMinMs: 150, electionTimeoutMaxMs: 300 };

@@ -8,10 +8,10 @@ import * as assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { suite } from 'uvu';
-import type { Cluster, ClusterOptions } from '../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { ask, getSurely, portOf, putSurely, withCluster, withDirectory } from './cluster-helpers.js';
+import type { Cluster, ClusterOptions } from '../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { ask, getSurely, portOf, putSurely, withCluster, withDirectory } from './cluster-helpers.ts';
 
 const oneThread = suite('one thread');
 const ONE = { threads: 'one' } as const;

@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { startCluster } from '../../src/cluster/library/start-cluster.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { assertNoJobLost } from '../helpers/popping-workers.js';
-import { eventually } from '../helpers/serve.js';
-import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { startCluster } from '../../src/cluster/library/start-cluster.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { assertNoJobLost } from '../helpers/popping-workers.ts';
+import { eventually } from '../helpers/serve.ts';
+import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
 
 const OPTIONS = {
   nodes: 3,

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_NAMES, COMMANDS, usageOf } from '../../src/cluster/chaos/language/command-table.js';
-import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.js';
-import { casesOf, isLong } from '../helpers/long-form.js';
-import { type Load, type Period, withBusyLinks } from './busy-links.js';
+import { COMMAND_NAMES, COMMANDS, usageOf } from '../../src/cluster/chaos/language/command-table.ts';
+import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.ts';
+import { casesOf, isLong } from '../helpers/long-form.ts';
+import { type Load, type Period, withBusyLinks } from './busy-links.ts';
 
 /** `docs/reference/guarantee-details.md` states these two numbers. */
 const SHARE = 0.9;

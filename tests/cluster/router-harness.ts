@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Generation } from '../../src/cluster/router/forwarding-table.js';
-import { messageAt, messageCount, packFrame } from '../../src/cluster/router/frame-pack.js';
-import { Router } from '../../src/cluster/router/router.js';
-import type { Drop, RouterOptions } from '../../src/cluster/router/router-options.js';
-import { nodeIndex } from '../../src/store/node/peer-id.js';
-import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../src/store/node/wire/frame.js';
+import type { Generation } from '../../src/cluster/router/forwarding-table.ts';
+import { messageAt, messageCount, packFrame } from '../../src/cluster/router/frame-pack.ts';
+import { Router } from '../../src/cluster/router/router.ts';
+import type { Drop, RouterOptions } from '../../src/cluster/router/router-options.ts';
+import { nodeIndex } from '../../src/store/node/peer-id.ts';
+import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../src/store/node/wire/frame.ts';
 
 export interface Delivered {
   readonly from: number;

@@ -6,8 +6,8 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { measureCatchUp } from '../../bench/storage/catch-up.js';
-import { withDirectory } from './cluster-helpers.js';
+import { measureCatchUp } from '../../bench/storage/catch-up.ts';
+import { withDirectory } from './cluster-helpers.ts';
 
 const catchUp = suite('catching up by snapshot');
 

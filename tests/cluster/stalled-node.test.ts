@@ -1,14 +1,14 @@
 /** @module Tests that health means recent progress: in `/health`, in the advice of `status`, and in the log. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { statusText } from '../../src/cluster/chaos/status-text.js';
-import { doAllWork } from '../../src/cluster/control/status/majority-text.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { healthOf } from '../../src/ops/metrics/metrics-server.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { statusText } from '../../src/cluster/chaos/status-text.ts';
+import { doAllWork } from '../../src/cluster/control/status/majority-text.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { healthOf } from '../../src/ops/metrics/metrics-server.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 /** Longer than the 5 s after which a node is stalled. */
 const LONG_MS = 7_000;

@@ -1,8 +1,8 @@
 /** Tests that the reader of test files follows the format. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { differenceBesidesLogger, differenceExact } from './compare.js';
-import { booleanOf, parseArguments, parseCases } from './datadriven.js';
+import { differenceBesidesLogger, differenceExact } from './compare.ts';
+import { booleanOf, parseArguments, parseCases } from './datadriven.ts';
 
 const reader = suite('datadriven files');
 

@@ -1,10 +1,10 @@
 /** Tests directives and forms that the recorded traces do not use. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APPEND_THREAD, EMPTY_DATA, type Ready, raftId } from '../../src/store/raft/index.js';
-import { parseCases } from './datadriven.js';
-import { formatEntry, formatMessage, formatReady } from './etcd/format.js';
-import { InteractionFile } from './etcd/interaction.js';
+import { APPEND_THREAD, EMPTY_DATA, type Ready, raftId } from '../../src/store/raft/index.ts';
+import { parseCases } from './datadriven.ts';
+import { formatEntry, formatMessage, formatReady } from './etcd/format.ts';
+import { InteractionFile } from './etcd/interaction.ts';
 
 const directives = suite('trace directives');
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HANG_MS } from '../helpers/hang-limit.js';
+import { HANG_MS } from '../helpers/hang-limit.ts';
 
 const runner = suite('conformance runner');
 
@@ -42,7 +42,7 @@ function withCorpus(files: Readonly<Record<string, string>>, check: (folder: str
 }
 
 function run(...args: readonly string[]) {
-  const main = fileURLToPath(new URL('./main.js', import.meta.url));
+  const main = fileURLToPath(new URL('./main.ts', import.meta.url));
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
     encoding: 'utf8',
     timeout: HANG_MS,

@@ -5,12 +5,12 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { differenceBesidesLogger, differenceExact } from './compare.js';
-import { type Case, parseCases } from './datadriven.js';
-import { ConfChangeFile } from './etcd/confchange.js';
-import { InteractionFile } from './etcd/interaction.js';
-import { runQuorumCase } from './etcd/quorum.js';
-import type { Report } from './report.js';
+import { differenceBesidesLogger, differenceExact } from './compare.ts';
+import { type Case, parseCases } from './datadriven.ts';
+import { ConfChangeFile } from './etcd/confchange.ts';
+import { InteractionFile } from './etcd/interaction.ts';
+import { runQuorumCase } from './etcd/quorum.ts';
+import type { Report } from './report.ts';
 
 /** A kind of trace file. Every file starts with a new environment. */
 interface Kind {

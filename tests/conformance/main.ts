@@ -8,8 +8,8 @@
  */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Report } from './report.js';
-import { suitesIn } from './suites.js';
+import { Report } from './report.ts';
+import { suitesIn } from './suites.ts';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);

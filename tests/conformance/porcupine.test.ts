@@ -1,8 +1,8 @@
 /** Tests how the recorded histories of porcupine are read. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable, type Operation } from '../../src/harness/check.js';
-import { parseJepsenLog, parseKvLog } from './porcupine.js';
+import { checkLinearizable, type Operation } from '../../src/harness/check.ts';
+import { parseJepsenLog, parseKvLog } from './porcupine.ts';
 
 const histories = suite('recorded histories');
 

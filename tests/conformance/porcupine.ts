@@ -6,10 +6,10 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkLinearizable } from '../../src/harness/check.js';
-import type { Operation } from '../../src/harness/history/history.js';
-import { readForeignHistory } from '../harness/history/read-foreign.js';
-import type { Report } from './report.js';
+import { checkLinearizable } from '../../src/harness/check.ts';
+import type { Operation } from '../../src/harness/history/history.ts';
+import { readForeignHistory } from '../harness/history/read-foreign.ts';
+import type { Report } from './report.ts';
 
 interface Case {
   readonly file: string;

@@ -7,9 +7,9 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { etcdRaft } from './etcd-raft.js';
-import { histories } from './porcupine.js';
-import type { Report } from './report.js';
+import { etcdRaft } from './etcd-raft.ts';
+import { histories } from './porcupine.ts';
+import type { Report } from './report.ts';
 
 export interface Suite {
   readonly name: string;

@@ -1,9 +1,9 @@
 /** Tests what follows from the table of link faults. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { faultChangeOf } from '../../src/cluster/chaos/fault-change.js';
-import { parse } from '../../src/cluster/chaos/language/parse.js';
-import { REORDER_LAG_MS } from '../../src/cluster/router/router-link.js';
+import { faultChangeOf } from '../../src/cluster/chaos/fault-change.ts';
+import { parse } from '../../src/cluster/chaos/language/parse.ts';
+import { REORDER_LAG_MS } from '../../src/cluster/router/router-link.ts';
 import {
   isPerfect,
   LINK_FAULT_NAMES,
@@ -15,8 +15,8 @@ import {
   setFields,
   sharedByBoth,
   strongerOf,
-} from '../../src/contract/link-faults.js';
-import { RouterHarness, range } from '../cluster/router-harness.js';
+} from '../../src/contract/link-faults.ts';
+import { RouterHarness, range } from '../cluster/router-harness.ts';
 
 const FAULTY: LinkFaults = {
   drop: 0.5,

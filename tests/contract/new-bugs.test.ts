@@ -1,8 +1,8 @@
 /** Tests which bugs in the status of a running cluster belong to a run. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { NewBugs } from '../../src/contract/status/new-bugs.js';
-import { stub } from '../helpers/stubs.js';
+import { NewBugs } from '../../src/contract/status/new-bugs.ts';
+import { stub } from '../helpers/stubs.ts';
 
 const test = suite('new bugs');
 const bugAt = (atMs: number) => ({ message: `at ${atMs}`, stack: '', atMs });

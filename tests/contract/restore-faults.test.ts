@@ -1,9 +1,9 @@
 /** Tests which faults a test sets again at its end. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { activeFaultsOf } from '../../src/contract/faults/active-faults.js';
-import { restoreNodes } from '../../src/contract/faults/restore-faults.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
+import { activeFaultsOf } from '../../src/contract/faults/active-faults.ts';
+import { restoreNodes } from '../../src/contract/faults/restore-faults.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
 
 const statusOf = (state: string, isSecondReached: boolean) =>
   ({

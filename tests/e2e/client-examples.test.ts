@@ -8,11 +8,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { casesOf } from '../helpers/long-form.js';
-import { eventually } from '../helpers/serve.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { casesOf } from '../helpers/long-form.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const test = suite('examples for clients');
 const manual = readFileSync(shippedFile('docs/develop/clients.md'), 'utf8');

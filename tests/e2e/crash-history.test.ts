@@ -1,11 +1,11 @@
 /** The short version of the crash test: a few kills, one data directory, and one linearizable history. It also runs on Windows. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable } from '../../src/harness/check.js';
-import { type CrashRoundsOptions, runCrashRounds } from '../helpers/crash-rounds.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { isLong } from '../helpers/long-form.js';
-import { workspace } from '../helpers/serve.js';
+import { checkLinearizable } from '../../src/harness/check.ts';
+import { type CrashRoundsOptions, runCrashRounds } from '../helpers/crash-rounds.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { isLong } from '../helpers/long-form.ts';
+import { workspace } from '../helpers/serve.ts';
 
 const PORT = await freePorts(10);
 const NODES = 3;

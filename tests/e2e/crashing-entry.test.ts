@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { getSurely, putSurely } from '../cluster/cluster-helpers.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { RAFTKV } from '../helpers/serve.js';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { getSurely, putSurely } from '../cluster/cluster-helpers.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { RAFTKV } from '../helpers/serve.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-entry-'));
 const [data, bug, file] = [join(folder, 'data'), join(folder, 'bug.cjs'), join(folder, 'rescued.backup')];
@@ -59,7 +59,7 @@ test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Starts a cluster with the bug, and returns what it says about its crash. */
 function crashOf(directory: string, threads = 'many'): string {
-  const program = `import(${JSON.stringify(new URL('../../src/index.js', import.meta.url).href)})
+  const program = `import(${JSON.stringify(new URL('../../src/index.ts', import.meta.url).href)})
     .then(({ startCluster }) => startCluster({ nodes: 1, threads: '${threads}', dataDirectory: ${JSON.stringify(directory)} }))
     .then(async cluster => {
       for (;;) {

@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { ProgramCluster } from '../helpers/program-cluster.js';
-import { eventually, hasProgram } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { ProgramCluster } from '../helpers/program-cluster.ts';
+import { eventually, hasProgram } from '../helpers/serve.ts';
 
 const JOBS = 15;
 const NUMBERS = Array.from({ length: JOBS }, (_, number) => number);

@@ -6,10 +6,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
-import type { DiskImage } from '../../src/sim/hosts/disk-damage.js';
-import { RealDisk } from '../../src/store/storage/disk/real-disk.js';
-import { MetaFile } from '../../src/store/storage/meta-file.js';
-import { UndeliveredFile } from '../../src/store/storage/undelivered-file.js';
+import type { DiskImage } from '../../src/sim/hosts/disk-damage.ts';
+import { RealDisk } from '../../src/store/storage/disk/real-disk.ts';
+import { MetaFile } from '../../src/store/storage/meta-file.ts';
+import { UndeliveredFile } from '../../src/store/storage/undelivered-file.ts';
 
 const DATA_FILE = /^(cluster\.json|witness|node-\d+\/[^/]+)$/;
 

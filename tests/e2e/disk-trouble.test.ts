@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import { type Cluster, type ClusterStatus, startCluster } from '../../src/index.js';
-import { haveEqualStates } from '../equal-states.js';
-import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
-import { eventually } from '../helpers/serve.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { type Cluster, type ClusterStatus, startCluster } from '../../src/index.ts';
+import { haveEqualStates } from '../equal-states.ts';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const NODES = 3;
 const trouble = suite('disk trouble');

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
-import { eventually } from '../helpers/serve.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const NODES = 3;
 const SIZE_MB = 24;

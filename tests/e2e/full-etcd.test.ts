@@ -2,15 +2,15 @@
 import * as assert from 'node:assert/strict';
 import { Etcd3 } from 'etcd3';
 import { test } from 'uvu';
-import { startEtcdCluster } from '../../src/cluster/external/etcd/start-etcd-cluster.js';
-import { EtcdClient } from '../../src/store/engine/etcd/etcd-client.js';
-import { KeyRange } from '../../src/store/engine/etcd/key-range.js';
-import { MemberWatch } from '../../src/store/engine/etcd/member-watch.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { eventually, raftkv, startServer, workspace } from '../helpers/serve.js';
-import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.js';
+import { startEtcdCluster } from '../../src/cluster/external/etcd/start-etcd-cluster.ts';
+import { EtcdClient } from '../../src/store/engine/etcd/etcd-client.ts';
+import { KeyRange } from '../../src/store/engine/etcd/key-range.ts';
+import { MemberWatch } from '../../src/store/engine/etcd/member-watch.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { eventually, raftkv, startServer, workspace } from '../helpers/serve.ts';
+import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.ts';
 
 const PORT = await freePorts(10);
 const [METRICS_PORT, ETCD_PORT] = [PORT + 5, PORT + 6];

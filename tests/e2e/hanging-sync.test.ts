@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { freePorts } from '../helpers/free-ports.js';
-import { eventually, hasProgram, LASTING_LEADER, raftkv, startServer, workspace } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { eventually, hasProgram, LASTING_LEADER, raftkv, startServer, workspace } from '../helpers/serve.ts';
 
 const PORT = await freePorts(5);
 

@@ -9,9 +9,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Worker as BullMqWorker, Queue } from 'bullmq';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { ProgramCluster } from '../helpers/program-cluster.js';
-import { eventually } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { ProgramCluster } from '../helpers/program-cluster.ts';
+import { eventually } from '../helpers/serve.ts';
 
 interface BullQueue {
   process(work: (job: { data: { number: number } }) => Promise<void>): void;

@@ -10,11 +10,11 @@ import { FlowProducer, Queue } from 'bullmq';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
-import { skipFile } from '../helpers/skip-file.js';
-import { isRedisInstalled, RedisProcess } from '../store/kv/redis-process.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.ts';
+import { skipFile } from '../helpers/skip-file.ts';
+import { isRedisInstalled, RedisProcess } from '../store/kv/redis-process.ts';
 
 interface BullQueue {
   addBulk(jobs: readonly object[]): Promise<unknown[]>;

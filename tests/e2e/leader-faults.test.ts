@@ -1,12 +1,12 @@
 /** Tests clients that write while the leader's thread is killed, or while the leader is cut off with a minority. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterClient, connect, plain } from '../../src/base/client/index.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { haveEqualStates } from '../equal-states.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { eventually, type Server, startServer, type Workspace, workspace } from '../helpers/serve.js';
+import { ClusterClient, connect, plain } from '../../src/base/client/index.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { haveEqualStates } from '../equal-states.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { eventually, type Server, startServer, type Workspace, workspace } from '../helpers/serve.ts';
 
 const PORT = await freePorts(10);
 const NODES = 5;

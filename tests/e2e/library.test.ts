@@ -4,10 +4,10 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { startCluster } from '../../src/index.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { eventually } from '../helpers/serve.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { startCluster } from '../../src/index.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const test = suite('library');
 
@@ -19,8 +19,8 @@ function exampleFile(name: string): string {
   if (code === undefined) throw new Error(`docs/develop/library.md has no example ${name}`);
   const path = join(import.meta.dirname, `library-example-${name}-${process.pid}.mjs`);
   const local = code
-    .replace(`'raftkv-tui/check'`, `'../../src/harness/check.js'`)
-    .replace(`'raftkv-tui'`, `'../../src/index.js'`);
+    .replace(`'raftkv-tui/check'`, `'../../src/harness/check.ts'`)
+    .replace(`'raftkv-tui'`, `'../../src/index.ts'`);
   writeFileSync(path, local);
   return path;
 }

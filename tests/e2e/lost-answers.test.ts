@@ -9,15 +9,15 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf } from '../helpers/long-form.js';
-import { tryOut } from '../helpers/try-out.js';
+import { casesOf } from '../helpers/long-form.ts';
+import { tryOut } from '../helpers/try-out.ts';
 
 const test = suite('lost answers');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
 test.after(() => rmSync(folder, { recursive: true }));
 
 /** This program is not part of the build. */
-const PROGRAM = resolve(import.meta.dirname, '../../../tests/e2e/programs/lost-answers.mjs');
+const PROGRAM = resolve(import.meta.dirname, '../../tests/e2e/programs/lost-answers.mjs');
 
 const KINDS: readonly (readonly [kind: string, command: string, failure: RegExp])[] = [
   [

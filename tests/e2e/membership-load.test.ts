@@ -1,12 +1,12 @@
 /** Tests membership changes under load while links lose messages. No acknowledged write is lost, and the history is linearizable. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ClientReply, ClusterClient, plain } from '../../src/base/client/index.js';
-import { checkLinearizable, type Operation } from '../../src/harness/check.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { getSurely } from '../cluster/cluster-helpers.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
-import { eventually } from '../helpers/serve.js';
+import { type ClientReply, ClusterClient, plain } from '../../src/base/client/index.ts';
+import { checkLinearizable, type Operation } from '../../src/harness/check.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { getSurely } from '../cluster/cluster-helpers.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const DROP = 0.1;
 const CLIENTS = 6;

@@ -4,9 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test } from 'uvu';
-import { hasProc, listProc } from '../../src/base/system/proc-files.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { eventually, LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } from '../helpers/serve.js';
+import { hasProc, listProc } from '../../src/base/system/proc-files.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { eventually, LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } from '../helpers/serve.ts';
 
 const FILES = 256;
 const UNDER_LIMIT = ['-c', `ulimit -n ${FILES}; exec "$@"`, 'sh'];
@@ -53,7 +53,7 @@ onLinux('surplus clients are refused, and the nodes can still take snapshots and
 onLinux('a measurement of the memory keeps its last value while no file can be opened', () => {
   const program = `
     import { openSync, writeSync } from 'node:fs';
-    import { anonymousBytes, memoryUsage } from '${new URL('../../src/base/system/this-process.js', import.meta.url).href}';
+    import { anonymousBytes, memoryUsage } from '${new URL('../../src/base/system/this-process.ts', import.meta.url).href}';
     const measure = () => String([anonymousBytes(), memoryUsage().rss]);
     const before = measure();
     try { for (;;) openSync('/dev/null'); } catch {}

@@ -20,21 +20,21 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterClient, plain } from '../../src/base/client/index.js';
-import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { startCluster } from '../../src/index.js';
-import { systemdUnit, unitNameOf } from '../../src/ops/deploy/systemd-units.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { eventually, hasProgram, RAFTKV, type Ran, workspace } from '../helpers/serve.js';
+import { ClusterClient, plain } from '../../src/base/client/index.ts';
+import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { startCluster } from '../../src/index.ts';
+import { systemdUnit, unitNameOf } from '../../src/ops/deploy/systemd-units.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { eventually, hasProgram, RAFTKV, type Ran, workspace } from '../helpers/serve.ts';
 
 const test = suite('the page about operations');
 const PORT = await freePorts(10);
 const METRICS_PORT = await freePorts(10);
 const HOSTS = [1, 2, 3];
-const PAGE = readFileSync(new URL('../../../docs/operate/operations.md', import.meta.url), 'utf8');
-const HOSTS_PAGE = readFileSync(new URL('../../../docs/operate/change-hosts.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../docs/operate/operations.md', import.meta.url), 'utf8');
+const HOSTS_PAGE = readFileSync(new URL('../../docs/operate/change-hosts.md', import.meta.url), 'utf8');
 
 const space = workspace(1, PORT);
 const programs = join(space.folder, 'bin');

@@ -9,15 +9,15 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inLongForm } from '../helpers/long-form.js';
-import { tryOut } from '../helpers/try-out.js';
+import { inLongForm } from '../helpers/long-form.ts';
+import { tryOut } from '../helpers/try-out.ts';
 
 const test = suite('own program with libraries');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
 test.after(() => rmSync(folder, { recursive: true }));
 
 /** These programs are not part of the build. */
-const PROGRAMS = resolve(import.meta.dirname, '../../../tests/e2e/programs');
+const PROGRAMS = resolve(import.meta.dirname, '../../tests/e2e/programs');
 
 interface Told {
   readonly code: number | null;

@@ -10,14 +10,14 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RAFTKV } from '../helpers/serve.js';
-import { tryOut } from '../helpers/try-out.js';
+import { RAFTKV } from '../helpers/serve.ts';
+import { tryOut } from '../helpers/try-out.ts';
 
 const test = suite('own program');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
 test.after(() => rmSync(folder, { recursive: true }));
 
-const PROGRAMS = resolve(import.meta.dirname, '../../../examples/programs');
+const PROGRAMS = resolve(import.meta.dirname, '../../examples/programs');
 
 test('a job that is queued twice is found, reduced to one fault, and the written script repeats it', () => {
   const script = join(folder, 'job.chaos');

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventually, RAFTKV, startServer } from '../helpers/serve.js';
-import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.js';
+import { eventually, RAFTKV, startServer } from '../helpers/serve.ts';
+import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.ts';
 
 /** The longest TTL that the probes wait for is 2 s. */
 const PAUSE_MS = 2_200;

@@ -4,12 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { statusText } from '../../src/cluster/chaos/status-text.js';
-import { doAllWork } from '../../src/cluster/control/status/majority-text.js';
-import { putSurely } from '../cluster/cluster-helpers.js';
-import { A, B, C, Hosts } from '../cluster/hosts/real-hosts.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
-import { eventually } from '../helpers/serve.js';
+import { statusText } from '../../src/cluster/chaos/status-text.ts';
+import { doAllWork } from '../../src/cluster/control/status/majority-text.ts';
+import { putSurely } from '../cluster/cluster-helpers.ts';
+import { A, B, C, Hosts } from '../cluster/hosts/real-hosts.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const MIB = 2 ** 20;
 

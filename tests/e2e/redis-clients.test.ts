@@ -4,8 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
 import {
   hasProgram,
   LASTING_LEADER,
@@ -15,7 +15,7 @@ import {
   startServer,
   type Workspace,
   workspace,
-} from '../helpers/serve.js';
+} from '../helpers/serve.ts';
 
 const PORT = await freePorts(10);
 const program = suite('raftkv serve');

@@ -3,15 +3,15 @@ import { cpSync, existsSync, lchownSync, lstatSync, readdirSync, readFileSync, w
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.js';
-import { planRepair } from '../../src/cluster/data/repair-node.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { getSurely, putSurely } from '../cluster/cluster-helpers.js';
-import { haveEqualStates } from '../equal-states.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { raftkv, workspace } from '../helpers/serve.js';
+import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.ts';
+import { planRepair } from '../../src/cluster/data/repair-node.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { getSurely, putSurely } from '../cluster/cluster-helpers.ts';
+import { haveEqualStates } from '../equal-states.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { raftkv, workspace } from '../helpers/serve.ts';
 
 const PORT = await freePorts(10);
 const NODES = 3;

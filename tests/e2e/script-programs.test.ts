@@ -17,8 +17,8 @@ import { RateLimiterRedis } from 'rate-limiter-flexible';
 import { Mutex, Semaphore } from 'redis-semaphore';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { freePorts } from '../helpers/free-ports.js';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { freePorts } from '../helpers/free-ports.ts';
 import {
   eventually,
   PATIENT_REQUESTS,
@@ -26,7 +26,7 @@ import {
   startServer,
   type Workspace,
   workspace,
-} from '../helpers/serve.js';
+} from '../helpers/serve.ts';
 
 interface Lock {
   unlock(): Promise<void>;

@@ -10,9 +10,9 @@ import { RedisStore } from 'connect-redis';
 import { createClient } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { ProgramCluster } from '../helpers/program-cluster.js';
-import { eventually } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { ProgramCluster } from '../helpers/program-cluster.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const SESSIONS = 10;
 const VISITS = 100;

@@ -5,7 +5,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { connect, plain } from '../../src/base/client/index.js';
+import { connect, plain } from '../../src/base/client/index.ts';
 import {
   DAMAGES,
   type Damage,
@@ -14,10 +14,10 @@ import {
   FILE_KINDS,
   type FileKind,
   filesOf,
-} from '../../src/sim/hosts/disk-damage.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { eventually, type Server, startServer, workspace } from '../helpers/serve.js';
-import { keptAsideIn, readImage, writeImage, writeUndelivered } from './disk-images.js';
+} from '../../src/sim/hosts/disk-damage.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { eventually, type Server, startServer, workspace } from '../helpers/serve.ts';
+import { keptAsideIn, readImage, writeImage, writeUndelivered } from './disk-images.ts';
 
 const PORT = await freePorts(12);
 export const place = workspace(1, PORT, ['snapshot_entries: 1000']);

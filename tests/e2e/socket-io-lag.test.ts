@@ -3,13 +3,13 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createAdapter } from '@socket.io/redis-adapter';
 import { Server } from 'socket.io';
 import { test } from 'uvu';
-import { inCluster } from '../cluster/gateway/virtual-scene.js';
+import { inCluster } from '../cluster/gateway/virtual-scene.ts';
 
 const EVENTS = 150;
 const MAX_LAG_MS = 500;

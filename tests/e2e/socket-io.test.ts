@@ -13,9 +13,9 @@ import { Server } from 'socket.io';
 import { io, type Socket } from 'socket.io-client';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../helpers/free-ports.js';
-import { ProgramCluster } from '../helpers/program-cluster.js';
-import { eventually } from '../helpers/serve.js';
+import { freePorts } from '../helpers/free-ports.ts';
+import { ProgramCluster } from '../helpers/program-cluster.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const MESSAGES = 60;
 const test = suite('socket.io');

@@ -7,11 +7,11 @@ import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { DAMAGES, type DiskImage, damaged, FILE_KINDS, filesOf } from '../../src/sim/hosts/disk-damage.js';
-import { type DiskTrial, RECENTLY_COPIED } from '../../src/sim/hosts/disk-trial.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { writeUndelivered } from './disk-images.js';
-import { ALL, ThreeHosts } from './three-hosts.js';
+import { DAMAGES, type DiskImage, damaged, FILE_KINDS, filesOf } from '../../src/sim/hosts/disk-damage.ts';
+import { type DiskTrial, RECENTLY_COPIED } from '../../src/sim/hosts/disk-trial.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { writeUndelivered } from './disk-images.ts';
+import { ALL, ThreeHosts } from './three-hosts.ts';
 
 const PORT = await freePorts(10);
 export const [KEEPER, VICTIM] = ALL;

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import type { DiskImage } from '../../src/sim/hosts/disk-damage.js';
-import { eventually, type Server, startServer, type Workspace, workspace } from '../helpers/serve.js';
-import { keptAsideIn, readImage, writeImage } from './disk-images.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import type { DiskImage } from '../../src/sim/hosts/disk-damage.ts';
+import { eventually, type Server, startServer, type Workspace, workspace } from '../helpers/serve.ts';
+import { keptAsideIn, readImage, writeImage } from './disk-images.ts';
 
 export const ALL = [0, 1, 2] as const;
 const addressOf = (host: number): string => `127.0.0.${host + 1}`;

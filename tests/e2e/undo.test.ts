@@ -9,9 +9,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
-import { ClusterClient, plain } from '../../src/base/client/index.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
+import { ClusterClient, plain } from '../../src/base/client/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
 import {
   eventually,
   LASTING_LEADER,
@@ -20,11 +20,11 @@ import {
   raftkv,
   startServer,
   workspace,
-} from '../helpers/serve.js';
-import { ALL, ThreeHosts } from './three-hosts.js';
+} from '../helpers/serve.ts';
+import { ALL, ThreeHosts } from './three-hosts.ts';
 
 const test = suite('undoing a mistake');
-const PAGE = readFileSync(new URL('../../../docs/operate/operations.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../docs/operate/operations.md', import.meta.url), 'utf8');
 const SECTION = PAGE.split(/^## /m).find(text => text.startsWith('Undo a mistake\n')) ?? '';
 const [FLUSHALL = [], DEL = []] = [...SECTION.matchAll(/^```sh\n([\s\S]*?)\n```$/gm)].map(([, block = '']) =>
   block.split('\n'),

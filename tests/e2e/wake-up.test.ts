@@ -6,8 +6,8 @@
 import { Redis } from 'ioredis';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
+import { startCluster } from '../../src/index.ts';
+import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
 
 const ROUNDS = 20;
 

@@ -6,8 +6,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import * as assert from 'uvu/assert';
-import type { NodeAddress } from '../../src/base/client/index.js';
-import { eventually } from '../helpers/serve.js';
+import type { NodeAddress } from '../../src/base/client/index.ts';
+import { eventually } from '../helpers/serve.ts';
 
 const PAUSE_MS = 20;
 

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { basename } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { assertHolds, EXAMPLES, hasWorkload, optionsOf } from './run-example.js';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { assertHolds, EXAMPLES, hasWorkload, optionsOf } from './run-example.ts';
 
 const scripts = EXAMPLES.filter(file => !hasWorkload(file));
 

@@ -2,10 +2,10 @@
 import { basename } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { readInputs } from '../../src/cli/run/read-inputs.js';
-import { runOnNewCluster } from '../../src/cli/run/script-run.js';
-import { parseScript } from '../../src/cluster/chaos/script/script.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { readInputs } from '../../src/cli/run/read-inputs.ts';
+import { runOnNewCluster } from '../../src/cli/run/script-run.ts';
+import { parseScript } from '../../src/cluster/chaos/script/script.ts';
 
 const SETTINGS = { seed: 1, simulated: true } as const;
 

@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { hasProgram, RAFTKV } from '../helpers/serve.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { hasProgram, RAFTKV } from '../helpers/serve.ts';
 
 const test = suite('tests in other languages');
 const PYTHON = '/usr/bin/python3';

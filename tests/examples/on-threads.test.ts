@@ -5,9 +5,9 @@
  */
 import { basename } from 'node:path';
 import { test } from 'uvu';
-import { startCluster } from '../../src/index.js';
-import { casesOf } from '../helpers/long-form.js';
-import { assertHolds, EXAMPLES, hasWorkload, optionsOf } from './run-example.js';
+import { startCluster } from '../../src/index.ts';
+import { casesOf } from '../helpers/long-form.ts';
+import { assertHolds, EXAMPLES, hasWorkload, optionsOf } from './run-example.ts';
 
 const THREAD_FAULTS = ['leader-kill.chaos', 'paused-leader.chaos'];
 

@@ -6,11 +6,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
-import { readScripts, type ScriptFile } from '../../src/cluster/chaos/script/script-files.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { type ClusterOptions, LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
+import { readScripts, type ScriptFile } from '../../src/cluster/chaos/script/script-files.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { type ClusterOptions, LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
 
 const FOLDER = shippedFile('examples');
 

@@ -2,13 +2,13 @@
 import { basename } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { withSettings } from '../../src/base/config/with-settings.js';
-import { runOnNewCluster } from '../../src/cli/run/script-run.js';
-import { parseScript } from '../../src/cluster/chaos/script/script.js';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { readProjectText } from '../helpers/project-text.js';
-import { EXAMPLES } from './run-example.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { withSettings } from '../../src/base/config/with-settings.ts';
+import { runOnNewCluster } from '../../src/cli/run/script-run.ts';
+import { parseScript } from '../../src/cluster/chaos/script/script.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { readProjectText } from '../helpers/project-text.ts';
+import { EXAMPLES } from './run-example.ts';
 
 for (const file of EXAMPLES) {
   const name = basename(file.path);

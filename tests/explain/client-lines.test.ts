@@ -1,11 +1,11 @@
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { clientLines, markedReply, sentText } from '../../src/explain/texts/client-lines.js';
-import { addClusterEvents, NO_EVENTS } from '../../tui/state/event-lines.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { clientLines, markedReply, sentText } from '../../src/explain/texts/client-lines.ts';
+import { addClusterEvents, NO_EVENTS } from '../../tui/state/event-lines.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 const linesOf = async (cluster: Cluster, max = 20): Promise<readonly string[]> =>
   clientLines(await cluster.status(), max).map(line => `${sentText(line)}  ${markedReply(line)}`);

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type LogColumn, type LogOutline, logColumns, termIn } from '../../src/explain/view/log-columns.js';
-import { fc } from '../helpers/properties.js';
+import { type LogColumn, type LogOutline, logColumns, termIn } from '../../src/explain/view/log-columns.ts';
+import { fc } from '../helpers/properties.ts';
 
 const log = (last: number, commit: number, ...shape: number[]): LogOutline => ({
   first: 1,

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { describeEvent } from '../../src/explain/replay/describe-event.js';
-import { parseTrace } from '../../src/explain/replay/trace-events.js';
+import { describeEvent } from '../../src/explain/replay/describe-event.ts';
+import { parseTrace } from '../../src/explain/replay/trace-events.ts';
 
 const SPEED = { code: 'command', kind: 'fault', source: 'tui', action: 'speed', isTry: false, failure: null };
 

@@ -3,9 +3,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { retried } from '../../src/explain/tour/moves.js';
-import { SCENES } from '../../src/explain/tour/scenes.js';
-import { SceneFailure, Stage } from '../../src/explain/tour/stage.js';
+import { retried } from '../../src/explain/tour/moves.ts';
+import { SCENES } from '../../src/explain/tour/scenes.ts';
+import { SceneFailure, Stage } from '../../src/explain/tour/stage.ts';
 
 const unused = (): never => assert.unreachable('no step runs') as never;
 const stage = new Stage({ execute: unused, status: unused });

@@ -4,8 +4,8 @@
  * @module
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { mutated, randomFrom } from './mutate.js';
-import { TARGETS } from './parsers.js';
+import { mutated, randomFrom } from './mutate.ts';
+import { TARGETS } from './parsers.ts';
 
 export interface FuzzTask {
   readonly target: string;

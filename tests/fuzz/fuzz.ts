@@ -4,7 +4,7 @@
  * @module
  */
 import { Worker } from 'node:worker_threads';
-import type { FuzzTask } from './fuzz-worker.js';
+import type { FuzzTask } from './fuzz-worker.ts';
 
 export interface FuzzRun {
   readonly target: string;
@@ -22,7 +22,7 @@ export async function fuzz({ target, seed, rounds }: FuzzRun): Promise<string | 
   const progress = new SharedArrayBuffer(4);
   const round = new Int32Array(progress);
   const workerData: FuzzTask = { target, seed, rounds, progress };
-  const worker = new Worker(new URL('./fuzz-worker.js', import.meta.url), {
+  const worker = new Worker(new URL('./fuzz-worker.ts', import.meta.url), {
     workerData,
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
   });

@@ -1,9 +1,9 @@
 /** Tests every parser of the project with the same invalid input in each run. `npm run search -- parsers` tries other input. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isLong } from '../helpers/long-form.js';
-import { fuzz } from './fuzz.js';
-import { TARGETS } from './parsers.js';
+import { isLong } from '../helpers/long-form.ts';
+import { fuzz } from './fuzz.ts';
+import { TARGETS } from './parsers.ts';
 
 const test = suite('parsers with broken input');
 const ROUNDS = isLong ? 2_000 : 50;

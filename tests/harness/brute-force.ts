@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Operation } from '../../src/harness/history/history.js';
+import type { Operation } from '../../src/harness/history/history.ts';
 
 /** JSON text of the value of the key; null if the key does not exist. */
 type State = string | null;

@@ -12,12 +12,12 @@ import {
   HistoryError,
   ModelError,
   type Operation,
-} from '../../src/harness/check.js';
-import { checkHistoryFile } from '../../src/harness/check-file.js';
-import { HistoryWriter } from '../../src/harness/history/history-file.js';
-import { drawOperations } from '../../src/harness/history/picture.js';
-import { RAFTKV, raftkv } from '../helpers/serve.js';
-import { readHistory } from './read-history.js';
+} from '../../src/harness/check.ts';
+import { checkHistoryFile } from '../../src/harness/check-file.ts';
+import { HistoryWriter } from '../../src/harness/history/history-file.ts';
+import { drawOperations } from '../../src/harness/history/picture.ts';
+import { RAFTKV, raftkv } from '../helpers/serve.ts';
+import { readHistory } from './read-history.ts';
 
 const test = suite('checking history files');
 

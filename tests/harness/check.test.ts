@@ -1,9 +1,9 @@
 /** Tests the linearizability checker with hand-written histories, with brute force, and with large histories. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable, type Operation } from '../../src/harness/check.js';
-import { triesOf } from '../helpers/long-form.js';
-import { compareWithBruteForce, randomSource } from './random-histories.js';
+import { checkLinearizable, type Operation } from '../../src/harness/check.ts';
+import { triesOf } from '../helpers/long-form.ts';
+import { compareWithBruteForce, randomSource } from './random-histories.ts';
 
 const check = suite('linearizability');
 

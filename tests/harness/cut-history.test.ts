@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { judgeHistoryFile } from '../../src/harness/check-file.js';
-import { formatOperation, type Operation } from '../../src/harness/history/history.js';
-import { runNote } from '../../src/harness/history/run-notes.js';
+import { judgeHistoryFile } from '../../src/harness/check-file.ts';
+import { formatOperation, type Operation } from '../../src/harness/history/history.ts';
+import { runNote } from '../../src/harness/history/run-notes.ts';
 
 test('a slow check still notices a cut history after Ctrl-C', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-cut-'));

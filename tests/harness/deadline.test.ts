@@ -1,13 +1,13 @@
 /** A store stops serving in some phase of a test. All times are virtual. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { pause } from '../../src/harness/pause.js';
-import { runStepsUntil, type Steps } from '../../src/harness/steps.js';
-import { verdictLine } from '../../src/harness/summary.js';
-import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.js';
-import { casesOf, isLong } from '../helpers/long-form.js';
-import type { Tamper, Wire } from './guarantees/breaking-proxy.js';
-import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.js';
+import { pause } from '../../src/harness/pause.ts';
+import { runStepsUntil, type Steps } from '../../src/harness/steps.ts';
+import { verdictLine } from '../../src/harness/summary.ts';
+import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.ts';
+import { casesOf, isLong } from '../helpers/long-form.ts';
+import type { Tamper, Wire } from './guarantees/breaking-proxy.ts';
+import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.ts';
 
 const FAILURES = {
   dies: ({ hangUp }: Wire) => hangUp(),

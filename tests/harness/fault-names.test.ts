@@ -1,8 +1,8 @@
 /** @module Tests the names under which a report lists faults. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ActiveFault } from '../../src/contract/faults/active-faults.js';
-import { commandName, faultNames } from '../../src/harness/fault-names.js';
+import type { ActiveFault } from '../../src/contract/faults/active-faults.ts';
+import { commandName, faultNames } from '../../src/harness/fault-names.ts';
 
 const loss = (target: string, value = '1'): ActiveFault => ({ domain: 'links', name: 'edit', target, value });
 

@@ -1,8 +1,8 @@
 /** Tests the reads at the end of a run. A key that stays unread counts against the store. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readKeys } from '../../src/harness/load/final-reads.js';
-import { LoadClient } from '../../src/harness/load/load-client.js';
+import { readKeys } from '../../src/harness/load/final-reads.ts';
+import { LoadClient } from '../../src/harness/load/load-client.ts';
 
 const NODES = 10;
 

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LoadRandom } from '../../src/base/load-random.js';
-import { KeySpace } from '../../src/harness/workloads/key-space.js';
+import { LoadRandom } from '../../src/base/load-random.ts';
+import { KeySpace } from '../../src/harness/workloads/key-space.ts';
 
 test('a key that was only read is among those touched, also one that follows a retired one', () => {
   const writes = KeySpace.memory(1);

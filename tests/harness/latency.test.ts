@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { measureHistory, WARM_UP_PHASE } from '../../src/harness/load/measure.js';
+import { measureHistory, WARM_UP_PHASE } from '../../src/harness/load/measure.ts';
 
 const call = (tookMs: number, more: object = {}) => ({
   op: 'put',

@@ -1,16 +1,16 @@
 /** Tests what the lease of a test does after the final reads. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { LIFT_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
-import { holdLease } from '../../src/cluster/chaos/remote/hold-lease.js';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.js';
-import type { TestControls } from '../../src/contract/faults/controls.js';
-import { SEQUENTIAL } from '../../src/harness/test-kinds.js';
-import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
-import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { runVirtualTest } from './virtual-test.js';
+import { LIFT_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
+import { holdLease } from '../../src/cluster/chaos/remote/hold-lease.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.ts';
+import type { TestControls } from '../../src/contract/faults/controls.ts';
+import { SEQUENTIAL } from '../../src/harness/test-kinds.ts';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.ts';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
+import { runVirtualTest } from './virtual-test.ts';
 
 test("a test that dies after it has restored the user's faults undoes no later change", () => {
   const plan = faultlessPlan({ seed: 1, nodes: 2, config: LOCAL_CONFIG, workload: { clients: 0 } });

@@ -1,14 +1,14 @@
 /** A store loses data at some moment of a test. The test must count lost writes, although its clients overwrite their keys. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_MARKERS } from '../../src/harness/load/markers.js';
-import { pause } from '../../src/harness/pause.js';
-import { ScriptWorkload } from '../../src/harness/script-workload.js';
-import { lostWritesText, verdictLine } from '../../src/harness/summary.js';
-import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.js';
-import { isLong } from '../helpers/long-form.js';
-import type { Tamper } from './guarantees/breaking-proxy.js';
-import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.js';
+import { MAX_MARKERS } from '../../src/harness/load/markers.ts';
+import { pause } from '../../src/harness/pause.ts';
+import { ScriptWorkload } from '../../src/harness/script-workload.ts';
+import { lostWritesText, verdictLine } from '../../src/harness/summary.ts';
+import { CONCURRENT, SEQUENTIAL } from '../../src/harness/test-kinds.ts';
+import { isLong } from '../helpers/long-form.ts';
+import type { Tamper } from './guarantees/breaking-proxy.ts';
+import { type ProxiedStore, phasesOf, runVirtualTest, withProxiedStore } from './virtual-test.ts';
 
 const LOSSES = ['a wipe', 'a rollback'] as const;
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findLostWrites } from '../../src/harness/lost-writes.js';
+import { findLostWrites } from '../../src/harness/lost-writes.ts';
 
 const test = suite('lost writes');
 

@@ -2,9 +2,9 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BASIC_FAULT_KINDS, possibleKinds } from '../../src/contract/faults/fault-kinds.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { inForceMs, Nemesis } from '../../src/harness/nemesis.js';
+import { BASIC_FAULT_KINDS, possibleKinds } from '../../src/contract/faults/fault-kinds.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { inForceMs, Nemesis } from '../../src/harness/nemesis.ts';
 
 /** Returns the faults that are drawn for this number of nodes in a thousand turns, without waiting for them. */
 async function drawn(nodes: number): Promise<ReadonlySet<string>> {

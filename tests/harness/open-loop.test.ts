@@ -1,10 +1,10 @@
 /** Tests how an open loop gives its due calls to its clients. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Caller, runOpenLoop } from '../../src/harness/load/open-loop.js';
-import { pause } from '../../src/harness/pause.js';
-import { EventQueue } from '../../src/sim/event-queue.js';
-import { VirtualClock } from '../../src/sim/machine/virtual-clock.js';
+import { type Caller, runOpenLoop } from '../../src/harness/load/open-loop.ts';
+import { pause } from '../../src/harness/pause.ts';
+import { EventQueue } from '../../src/sim/event-queue.ts';
+import { VirtualClock } from '../../src/sim/machine/virtual-clock.ts';
 
 /** Makes a call every 10 ms for a second. Each argument is the reply time of one client; null: it gets no connection. */
 async function run(...replyTimes: readonly (number | null)[]) {

@@ -9,31 +9,31 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { killLeaderTable } from '../../src/harness/experiment-tables.js';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { killLeaderTable } from '../../src/harness/experiment-tables.ts';
 import {
   EXPERIMENTS,
   type ExperimentName,
   type ExperimentOptions,
   runExperiment,
-} from '../../src/harness/experiments.js';
-import { measureHistoryUntil } from '../../src/harness/load/measure.js';
-import { reportPage } from '../../src/harness/report/page.js';
-import { resultScreen } from '../../src/harness/screen/result-screen.js';
-import type { SeriesLoad } from '../../src/harness/series/cell-run.js';
-import { cellsOf } from '../../src/harness/series/cells.js';
-import { parseParameters } from '../../src/harness/series/parameters.js';
-import { runSeries, type Turn } from '../../src/harness/series/series.js';
-import { seriesCsvFiles, seriesJson, seriesPage } from '../../src/harness/series/series-report.js';
-import { seriesText } from '../../src/harness/series/series-text.js';
-import { summaryJson, summaryText } from '../../src/harness/summary.js';
-import { CONCURRENT } from '../../src/harness/test-kinds.js';
-import { type TestResult, TestRun } from '../../src/harness/test-run.js';
-import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
-import { runSimulatedCell } from '../../src/sim/cluster/simulated-run.js';
-import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { casesOf } from '../helpers/long-form.js';
-import { description } from './report/sample-report.js';
+} from '../../src/harness/experiments.ts';
+import { measureHistoryUntil } from '../../src/harness/load/measure.ts';
+import { reportPage } from '../../src/harness/report/page.ts';
+import { resultScreen } from '../../src/harness/screen/result-screen.ts';
+import type { SeriesLoad } from '../../src/harness/series/cell-run.ts';
+import { cellsOf } from '../../src/harness/series/cells.ts';
+import { parseParameters } from '../../src/harness/series/parameters.ts';
+import { runSeries, type Turn } from '../../src/harness/series/series.ts';
+import { seriesCsvFiles, seriesJson, seriesPage } from '../../src/harness/series/series-report.ts';
+import { seriesText } from '../../src/harness/series/series-text.ts';
+import { summaryJson, summaryText } from '../../src/harness/summary.ts';
+import { CONCURRENT } from '../../src/harness/test-kinds.ts';
+import { type TestResult, TestRun } from '../../src/harness/test-run.ts';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.ts';
+import { runSimulatedCell } from '../../src/sim/cluster/simulated-run.ts';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
+import { casesOf } from '../helpers/long-form.ts';
+import { description } from './report/sample-report.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-figures-'));
 const historyPath = join(folder, 'history.jsonl');

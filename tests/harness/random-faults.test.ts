@@ -1,23 +1,23 @@
 /** Tests the random faults of `dynamic` and `random` on real nodes in virtual time, and their names in `--faults`. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { Command } from 'commander';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkFaultsFit, faultMixOf, programFaultsOf } from '../../src/cli/fault-flags.js';
-import { controlsOf } from '../../src/cluster/chaos/harness-controls.js';
-import type { RandomOutcome } from '../../src/cluster/chaos/language/random-fault.js';
-import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.js';
-import { FaultGenerator } from '../../src/contract/faults/fault-generator.js';
-import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../src/contract/faults/fault-kinds.js';
-import type { FaultPeriod } from '../../src/contract/faults/fault-period.js';
-import { faultKindsIn } from '../../src/flags/fault-list.js';
-import { addRunFlags, planOptionsOf } from '../../src/flags/simulated-run.js';
-import { Nemesis } from '../../src/harness/nemesis.js';
-import { UserFaults } from '../../src/harness/user-faults.js';
-import type { Cluster } from '../../src/index.js';
-import { drawPlan } from '../../src/sim/plan/draw-plan.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { checkFaultsFit, faultMixOf, programFaultsOf } from '../../src/cli/fault-flags.ts';
+import { controlsOf } from '../../src/cluster/chaos/harness-controls.ts';
+import type { RandomOutcome } from '../../src/cluster/chaos/language/random-fault.ts';
+import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.ts';
+import { FaultGenerator } from '../../src/contract/faults/fault-generator.ts';
+import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../src/contract/faults/fault-kinds.ts';
+import type { FaultPeriod } from '../../src/contract/faults/fault-period.ts';
+import { faultKindsIn } from '../../src/flags/fault-list.ts';
+import { addRunFlags, planOptionsOf } from '../../src/flags/simulated-run.ts';
+import { Nemesis } from '../../src/harness/nemesis.ts';
+import { UserFaults } from '../../src/harness/user-faults.ts';
+import type { Cluster } from '../../src/index.ts';
+import { drawPlan } from '../../src/sim/plan/draw-plan.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 const USER_FAULTS = ['edit 0 1 0.1', 'clock 2 50ms 1'];
 

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { checkLinearizable, type Operation } from '../../src/harness/check.js';
-import { bruteForce, type ModelName } from './brute-force.js';
+import { checkLinearizable, type Operation } from '../../src/harness/check.ts';
+import { bruteForce, type ModelName } from './brute-force.ts';
 
 export const MODEL_NAMES: readonly ModelName[] = [
   'register',

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Operation, parseOperation } from '../../src/harness/history/history.js';
-import { HistoryClock } from '../../src/harness/history/history-clock.js';
-import { readLines } from '../../src/harness/history/history-file.js';
+import { type Operation, parseOperation } from '../../src/harness/history/history.ts';
+import { HistoryClock } from '../../src/harness/history/history-clock.ts';
+import { readLines } from '../../src/harness/history/history-file.ts';
 
 /** Returns all operations of a file. @throws HistoryError for the first invalid line */
 export function readHistory(path: string): Operation[] {

@@ -1,13 +1,13 @@
 /** Tests the screen of a result with more content than a short run has, and the numbers of its timeline. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FAULT_KINDS } from '../../src/contract/faults/fault-kinds.js';
-import { GUARANTEE_NAMES } from '../../src/harness/guarantees/guarantees.js';
-import { judgeHistory } from '../../src/harness/judge.js';
-import { resultScreen } from '../../src/harness/screen/result-screen.js';
-import { throughputChart } from '../../src/harness/screen/throughput-chart.js';
-import type { TestResult } from '../../src/harness/test-run.js';
-import { description, result } from './report/sample-report.js';
+import { FAULT_KINDS } from '../../src/contract/faults/fault-kinds.ts';
+import { GUARANTEE_NAMES } from '../../src/harness/guarantees/guarantees.ts';
+import { judgeHistory } from '../../src/harness/judge.ts';
+import { resultScreen } from '../../src/harness/screen/result-screen.ts';
+import { throughputChart } from '../../src/harness/screen/throughput-chart.ts';
+import type { TestResult } from '../../src/harness/test-run.ts';
+import { description, result } from './report/sample-report.ts';
 
 /** A terminal of 80×24 also shows the command, a note and the prompt. */
 const SIZE = { columns: 80, rows: 21 };

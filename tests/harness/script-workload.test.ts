@@ -7,9 +7,9 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ScriptWorkload } from '../../src/harness/script-workload.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { portOf } from '../cluster/cluster-helpers.js';
+import { ScriptWorkload } from '../../src/harness/script-workload.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { portOf } from '../cluster/cluster-helpers.ts';
 
 const test = suite('workload of a script');
 

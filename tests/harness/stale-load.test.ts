@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClientConnection } from '../../src/base/client/index.js';
-import { Load } from '../../src/harness/load/load.js';
+import type { ClientConnection } from '../../src/base/client/index.ts';
+import { Load } from '../../src/harness/load/load.ts';
 
 const test = suite('a load with stale reads');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-stale-'));

@@ -6,9 +6,9 @@ import {
   doubtAboutShare,
   doubtAboutWrites,
   timeoutAdvice,
-} from '../../src/harness/load/thin-evidence.js';
-import { reportPage } from '../../src/harness/report/page.js';
-import { description, result } from './report/sample-report.js';
+} from '../../src/harness/load/thin-evidence.ts';
+import { reportPage } from '../../src/harness/report/page.ts';
+import { description, result } from './report/sample-report.ts';
 
 test('few acknowledgements prove nothing, unless they are most of the calls', () => {
   assert.is(doubtAbout(11, 313), 'only 11 of 313 calls were acknowledged, too few to judge the store');

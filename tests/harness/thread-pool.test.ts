@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { openThreadPool } from '../../src/harness/thread-pool.js';
+import { openThreadPool } from '../../src/harness/thread-pool.ts';
 
 test('no thread loads an ES module with require, during which its end would abort the process', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-pool-'));

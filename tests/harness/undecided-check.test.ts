@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { verdictLine } from '../../src/harness/summary.js';
-import { TestRun } from '../../src/harness/test-run.js';
-import { startCluster } from '../../src/index.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { underTest } from './under-test.js';
+import { verdictLine } from '../../src/harness/summary.ts';
+import { TestRun } from '../../src/harness/test-run.ts';
+import { startCluster } from '../../src/index.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { underTest } from './under-test.ts';
 
 test('a check that ends early is UNDECIDED', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));

@@ -1,8 +1,8 @@
 /** Adapts a cluster of the library to the interface of the test harness. */
 
-import { controlsOf } from '../../src/cluster/chaos/harness-controls.js';
-import type { ClusterUnderTest } from '../../src/harness/cluster-under-test.js';
-import type { Cluster } from '../../src/index.js';
+import { controlsOf } from '../../src/cluster/chaos/harness-controls.ts';
+import type { ClusterUnderTest } from '../../src/harness/cluster-under-test.ts';
+import type { Cluster } from '../../src/index.ts';
 
 export async function underTest(cluster: Cluster): Promise<ClusterUnderTest> {
   const { nodes } = await cluster.status();

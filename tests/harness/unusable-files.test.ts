@@ -1,10 +1,10 @@
 /** Tests that files with extreme numbers or sizes give the right result or a refusal. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseMatrix } from '../../src/base/config/matrix-file.js';
-import { HistoryError } from '../../src/harness/history/history.js';
-import { parsePlan } from '../../src/sim/plan/plan-file.js';
-import { readForeignHistory } from './history/read-foreign.js';
+import { parseMatrix } from '../../src/base/config/matrix-file.ts';
+import { HistoryError } from '../../src/harness/history/history.ts';
+import { parsePlan } from '../../src/sim/plan/plan-file.ts';
+import { readForeignHistory } from './history/read-foreign.ts';
 
 const test = suite('extreme files');
 

@@ -2,16 +2,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from '../../src/base/client/connection.js';
-import { type PlainReply, plain } from '../../src/base/client/reply.js';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import type { ClusterUnderTest } from '../../src/harness/cluster-under-test.js';
-import { type ExperimentOptions, runExperiment } from '../../src/harness/experiments.js';
-import type { TestKind } from '../../src/harness/test-kinds.js';
-import { type TestOptions, type TestResult, TestRun } from '../../src/harness/test-run.js';
-import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
-import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { openProxy, type Tamper, type Words } from './guarantees/breaking-proxy.js';
+import { connect } from '../../src/base/client/connection.ts';
+import { type PlainReply, plain } from '../../src/base/client/reply.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import type { ClusterUnderTest } from '../../src/harness/cluster-under-test.ts';
+import { type ExperimentOptions, runExperiment } from '../../src/harness/experiments.ts';
+import type { TestKind } from '../../src/harness/test-kinds.ts';
+import { type TestOptions, type TestResult, TestRun } from '../../src/harness/test-run.ts';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.ts';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
+import { openProxy, type Tamper, type Words } from './guarantees/breaking-proxy.ts';
 
 export interface ProxiedStore
   extends Required<Omit<ClusterUnderTest, 'announceLift' | 'endLease' | 'abandonLease'>> {

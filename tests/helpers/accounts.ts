@@ -4,7 +4,7 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import type { UserAccount, UserRole } from '../../src/cluster/gateway/config/users.js';
+import type { UserAccount, UserRole } from '../../src/cluster/gateway/config/users.ts';
 
 export const accountOf = (name: string, role: UserRole, password: string): UserAccount => ({
   name,

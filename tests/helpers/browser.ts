@@ -7,7 +7,7 @@
  */
 import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
-import { HANG_MS } from './hang-limit.js';
+import { HANG_MS } from './hang-limit.ts';
 
 const PROGRAMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 const executablePath = [process.env.CHROMIUM_PATH ?? '', ...PROGRAMS.map(name => `/usr/bin/${name}`)].find(

@@ -8,11 +8,11 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterClient, plain } from '../../src/base/client/index.js';
-import { Random } from '../../src/base/random.js';
-import type { Operation } from '../../src/harness/history/history.js';
-import { HANG_MS } from './hang-limit.js';
-import { eventually, RAFTKV, type Workspace } from './serve.js';
+import { ClusterClient, plain } from '../../src/base/client/index.ts';
+import { Random } from '../../src/base/random.ts';
+import type { Operation } from '../../src/harness/history/history.ts';
+import { HANG_MS } from './hang-limit.ts';
+import { eventually, RAFTKV, type Workspace } from './serve.ts';
 
 const LANES = 6;
 const KEYS_PER_ROUND = 3;

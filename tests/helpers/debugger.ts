@@ -6,7 +6,7 @@
  */
 import { readFileSync, writeSync } from 'node:fs';
 import { type Debugger, Session } from 'node:inspector';
-import { shippedFile } from '../../src/base/config/load-config.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
 
 const STEP = 'dist/src/store/raft/step.js';
 const DECLARATION = readFileSync(shippedFile(STEP), 'utf8')

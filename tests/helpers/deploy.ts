@@ -4,9 +4,9 @@
  * @module
  */
 import { execFile } from 'node:child_process';
-import { HANG_MS } from './hang-limit.js';
-import { RAFTKV, type Ran } from './serve.js';
-import type { SshServer } from './servers/ssh-server.js';
+import { HANG_MS } from './hang-limit.ts';
+import { RAFTKV, type Ran } from './serve.ts';
+import type { SshServer } from './servers/ssh-server.ts';
 
 export function sshFlags(ssh: SshServer): readonly string[] {
   const access = ['--port', String(ssh.port), '--user', ssh.user, '--identity', ssh.identity];

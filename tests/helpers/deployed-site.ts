@@ -7,13 +7,13 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { connect, plain } from '../../src/base/client/index.js';
-import { readProc } from '../../src/base/system/proc-files.js';
-import { runToEnd } from '../../src/base/system/run-to-end.js';
-import { sshFlags } from './deploy.js';
-import { HANG_MS } from './hang-limit.js';
-import { RAFTKV } from './serve.js';
-import type { SshServer } from './servers/ssh-server.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { readProc } from '../../src/base/system/proc-files.ts';
+import { runToEnd } from '../../src/base/system/run-to-end.ts';
+import { sshFlags } from './deploy.ts';
+import { HANG_MS } from './hang-limit.ts';
+import { RAFTKV } from './serve.ts';
+import type { SshServer } from './servers/ssh-server.ts';
 
 const SSH = `#!/bin/sh
 while [ "$1" != -- ]; do shift; done

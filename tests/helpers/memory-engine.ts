@@ -14,18 +14,18 @@ import type {
   Outcome,
   ReadConsistency,
   RefusalCode,
-} from '../../src/store/engine/engine.js';
-import { AppliedState } from '../../src/store/kv/applied-state.js';
-import { stampTime } from '../../src/store/kv/batch/batch.js';
-import type { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
-import type { ChannelListener } from '../../src/store/kv/execution/channel-listener.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
-import type { Reply } from '../../src/store/kv/replies/reply.js';
-import { type RecordPlace, StateMachine, type Supply } from '../../src/store/kv/state-machine.js';
-import type { ChangeObserver } from '../../src/store/kv/store/change-observer.js';
-import { DATABASE_COUNT } from '../../src/store/kv/store/databases.js';
-import type { Tally } from '../../src/store/kv/store/tally.js';
-import type { WaitListener } from '../../src/store/kv/waiters/wait-records.js';
+} from '../../src/store/engine/engine.ts';
+import { AppliedState } from '../../src/store/kv/applied-state.ts';
+import { stampTime } from '../../src/store/kv/batch/batch.ts';
+import type { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
+import type { ChannelListener } from '../../src/store/kv/execution/channel-listener.ts';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import type { Reply } from '../../src/store/kv/replies/reply.ts';
+import { type RecordPlace, StateMachine, type Supply } from '../../src/store/kv/state-machine.ts';
+import type { ChangeObserver } from '../../src/store/kv/store/change-observer.ts';
+import { DATABASE_COUNT } from '../../src/store/kv/store/databases.ts';
+import type { Tally } from '../../src/store/kv/store/tally.ts';
+import type { WaitListener } from '../../src/store/kv/waiters/wait-records.ts';
 
 /**
  * `execute`: normal operation. `refuse`: commands are not executed. `lose`: commands are executed, but their outcome is reported as

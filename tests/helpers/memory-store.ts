@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { CommandWords, PlainReply, StoreEnd } from '../../src/ops/migrate/store-end.js';
-import { appendCommand } from '../../src/store/kv/admission.js';
-import { stampTime } from '../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { isArrayReply, type Reply } from '../../src/store/kv/replies/reply.js';
-import { StateMachine } from '../../src/store/kv/state-machine.js';
+import type { CommandWords, PlainReply, StoreEnd } from '../../src/ops/migrate/store-end.ts';
+import { appendCommand } from '../../src/store/kv/admission.ts';
+import { stampTime } from '../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { isArrayReply, type Reply } from '../../src/store/kv/replies/reply.ts';
+import { StateMachine } from '../../src/store/kv/state-machine.ts';
 
 export class MemoryStore implements StoreEnd {
   readonly name: string;

@@ -4,13 +4,13 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { NO_FIELD_DEADLINES, type StoredRecord } from '../../src/ops/migrate/moving-key.js';
-import type { StoreEnd } from '../../src/ops/migrate/store-end.js';
-import { canonicalOf, commandsFor, readRecords } from '../../src/ops/migrate/stored-record.js';
-import { dump } from '../../src/store/kv/rdb/dump.js';
-import { ConsumerGroup } from '../../src/store/kv/values/stream/consumer-group.js';
-import { FIRST_ID, streamId } from '../../src/store/kv/values/stream/stream-id.js';
-import { StreamValue } from '../../src/store/kv/values/stream/stream-value.js';
+import { NO_FIELD_DEADLINES, type StoredRecord } from '../../src/ops/migrate/moving-key.ts';
+import type { StoreEnd } from '../../src/ops/migrate/store-end.ts';
+import { canonicalOf, commandsFor, readRecords } from '../../src/ops/migrate/stored-record.ts';
+import { dump } from '../../src/store/kv/rdb/dump.ts';
+import { ConsumerGroup } from '../../src/store/kv/values/stream/consumer-group.ts';
+import { FIRST_ID, streamId } from '../../src/store/kv/values/stream/stream-id.ts';
+import { StreamValue } from '../../src/store/kv/values/stream/stream-value.ts';
 
 const BATCH_KEYS = 500;
 const HOUR_MS = 3_600_000;

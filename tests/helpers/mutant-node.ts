@@ -4,14 +4,14 @@
  * @module
  */
 import { workerData } from 'node:worker_threads';
-import type { NodeSpec } from '../../src/cluster/control/node-protocol.js';
-import type { NodeWorkerData } from '../../src/cluster/supervisor/node-worker.js';
-import { Patches } from '../../src/sim/mutants/mutant.js';
-import { mutantNamed } from '../../src/sim/mutants/mutants.js';
+import type { NodeSpec } from '../../src/cluster/control/node-protocol.ts';
+import type { NodeWorkerData } from '../../src/cluster/supervisor/node-worker.ts';
+import { Patches } from '../../src/sim/mutants/mutant.ts';
+import { mutantNamed } from '../../src/sim/mutants/mutants.ts';
 
 /** Returns the entry of the thread. `name` is a mutant of the simulator, or `forget-at-restart`. */
 export function mutantNode(name: string): URL {
-  const node = new URL('../../workers/node.js', import.meta.url);
+  const node = new URL('../../workers/node.ts', import.meta.url);
   const program = `import { breakRule } from '${import.meta.url}'; breakRule('${name}'); await import('${node}');`;
   return new URL(`data:text/javascript,${encodeURIComponent(program)}`);
 }

@@ -4,8 +4,8 @@
  * @module
  */
 import type { uvu } from 'uvu';
-import { isWindows } from '../../src/base/system/windows.js';
-import { skipFile } from './skip-file.js';
+import { isWindows } from '../../src/base/system/windows.ts';
+import { skipFile } from './skip-file.ts';
 
 /**
  * Returns a function to use instead of `test`. On Windows, it skips each test, and prints its name and the reason for the test runner.

@@ -15,9 +15,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { HANG_MS } from './hang-limit.js';
-import { isLong } from './long-form.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { HANG_MS } from './hang-limit.ts';
+import { isLong } from './long-form.ts';
 
 const PROGRAMS = shippedFile('tests/runners/node_modules');
 

@@ -5,7 +5,7 @@
  */
 import { Redis } from 'ioredis';
 import * as assert from 'uvu/assert';
-import { eventually } from './serve.js';
+import { eventually } from './serve.ts';
 
 const JOBS = 50_000;
 const WORKERS = 20;

@@ -4,8 +4,8 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { hasProc, readProc } from '../../src/base/system/proc-files.js';
-import { listProcesses } from '../../src/base/system/process-table.js';
+import { hasProc, readProc } from '../../src/base/system/proc-files.ts';
+import { listProcesses } from '../../src/base/system/process-table.ts';
 
 /** Returns the command line of each running process, with spaces between the words. */
 export const commandLines = (): readonly string[] =>

@@ -14,7 +14,7 @@ import {
   startServer,
   type Workspace,
   workspace,
-} from './serve.js';
+} from './serve.ts';
 
 const NODES = 3;
 /** The programs log in with this password, and get only the role `read-write`. */

@@ -6,7 +6,7 @@
  * @module
  */
 import * as fastCheck from 'fast-check';
-import { triesOf } from './long-form.js';
+import { triesOf } from './long-form.ts';
 
 const FIXED_SEED = 20_261_223;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isLong } from './long-form.js';
+import { isLong } from './long-form.ts';
 
 interface Release {
   readonly version: string;

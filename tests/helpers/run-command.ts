@@ -5,7 +5,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { HANG_MS } from './hang-limit.js';
+import { HANG_MS } from './hang-limit.ts';
 
 /** A command may install and build the whole project. */
 const LIMIT_MS = 2 * HANG_MS;

@@ -8,9 +8,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { HANG_MS } from './hang-limit.js';
+import { HANG_MS } from './hang-limit.ts';
 
-export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
 
 /** Maximum lifetime of a test server, whatever happens to the test. */
 const LIFETIME_MS = 600_000;

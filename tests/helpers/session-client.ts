@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { ClusterClient } from '../../src/base/client/cluster-client.js';
-import { type NodeAddress, plain } from '../../src/base/client/index.js';
-import { HANG_MS } from './hang-limit.js';
-import { eventually } from './serve.js';
+import { ClusterClient } from '../../src/base/client/cluster-client.ts';
+import { type NodeAddress, plain } from '../../src/base/client/index.ts';
+import { HANG_MS } from './hang-limit.ts';
+import { eventually } from './serve.ts';
 
 export async function openSession(nodes: readonly NodeAddress[]) {
   const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: HANG_MS, retryDelayMs: 5 });

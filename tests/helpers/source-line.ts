@@ -4,7 +4,7 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import { shippedFile } from '../../src/base/config/load-config.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
 
 const sources = new Map<string, readonly string[]>();
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RaftId } from '../../src/store/raft/types/ids.js';
-import type { ConfState } from '../../src/store/raft/types/snapshot.js';
+import type { RaftId } from '../../src/store/raft/types/ids.ts';
+import type { ConfState } from '../../src/store/raft/types/snapshot.ts';
 
 /** Some members of a type, at any depth. A method may take narrower arguments, and may return some members of its result. */
 type PartOf<Whole> = unknown extends Whole

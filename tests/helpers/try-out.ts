@@ -4,8 +4,8 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { HANG_MS } from './hang-limit.js';
-import { RAFTKV, type Ran } from './serve.js';
+import { HANG_MS } from './hang-limit.ts';
+import { RAFTKV, type Ran } from './serve.ts';
 
 export function tryOut(...args: readonly string[]): Ran {
   const { status, stdout, stderr } = spawnSync(process.execPath, [RAFTKV, 'try', ...args], {

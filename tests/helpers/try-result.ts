@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { TryResult } from '../../tools/try/session/try-result.js';
-import { RAFTKV } from './serve.js';
+import type { TryResult } from '../../tools/try/session/try-result.ts';
+import { RAFTKV } from './serve.ts';
 
 export interface TryRequest {
   readonly program: readonly string[];

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
 
 const test = suite('licences');
 const entries = readFileSync(shippedFile('dist/program/LICENCES.txt'), 'utf8').split(/\n-{80}\n(?=\S+ \d)/);

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
 
 test('every npm script builds before it runs a file of dist/', () => {
   const { scripts } = JSON.parse(readFileSync(shippedFile('package.json'), 'utf8')) as {

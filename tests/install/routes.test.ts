@@ -20,12 +20,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { runCommand } from '../helpers/run-command.js';
-import { hasProgram } from '../helpers/serve.js';
-import { skipFile } from '../helpers/skip-file.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { runCommand } from '../helpers/run-command.ts';
+import { hasProgram } from '../helpers/serve.ts';
+import { skipFile } from '../helpers/skip-file.ts';
 
 const test = suite('ways to install');
 let folder = '';

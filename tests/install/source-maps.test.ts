@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sourceStack } from '../../src/base/text/source-stack.js';
-import { collectProgram } from '../../src/ops/deploy/program-files.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { PackedProject } from '../helpers/packed-project.js';
-import { sourceLineOf } from '../helpers/source-line.js';
+import { sourceStack } from '../../src/base/text/source-stack.ts';
+import { collectProgram } from '../../src/ops/deploy/program-files.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { PackedProject } from '../helpers/packed-project.ts';
+import { sourceLineOf } from '../helpers/source-line.ts';
 
 const test = suite('the source maps of the package');
 const HOME = 'node_modules/raftkv-tui';

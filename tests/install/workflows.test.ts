@@ -8,9 +8,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { hasProgram } from '../helpers/serve.js';
-import { PARTS } from '../runner/tiers.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { hasProgram } from '../helpers/serve.ts';
+import { PARTS } from '../runner/tiers.ts';
 
 const FOLDER = shippedFile('.github/workflows');
 const PORTABLE = 'npm test -- --tiers portable';

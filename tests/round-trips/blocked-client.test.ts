@@ -1,9 +1,9 @@
 /** @module Tests the round trips from a push to the reply of a blocked client, on the simulator's cluster. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { plain } from '../../src/base/client/index.js';
-import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
-import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { plain } from '../../src/base/client/index.ts';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.ts';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
 
 /** A follower learns of another node's commit with the leader's next tick. */
 const TICK_MS = 10;

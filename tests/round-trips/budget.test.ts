@@ -4,13 +4,13 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClientConnection } from '../../src/base/client/connection.js';
-import { casesOf, inLongForm } from '../helpers/long-form.js';
-import { atRate, type LongLinks, timeOf, withLongLinks } from './long-links.js';
+import type { ClientConnection } from '../../src/base/client/connection.ts';
+import { casesOf, inLongForm } from '../helpers/long-form.ts';
+import { atRate, type LongLinks, timeOf, withLongLinks } from './long-links.ts';
 
 const CALLS = 200;
 

@@ -1,8 +1,8 @@
 /** @module Tests that the fastest followers decide the time of a call, whatever their numbers are. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ELECTION_MS, type Script, withLeader } from '../store/node/script/script.js';
-import type { Request } from '../store/node/script/script-node.js';
+import { ELECTION_MS, type Script, withLeader } from '../store/node/script/script.ts';
+import type { Request } from '../store/node/script/script-node.ts';
 
 type Call = (script: Script, number: number) => Request;
 

@@ -1,8 +1,8 @@
 /** @module Tests that large writes at a driver need no more round trips than small ones, and what limits them. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Script, type ScriptOptions, withLeader } from '../store/node/script/script.js';
-import type { Request, ScriptNode } from '../store/node/script/script-node.js';
+import { type Script, type ScriptOptions, withLeader } from '../store/node/script/script.ts';
+import type { Request, ScriptNode } from '../store/node/script/script-node.ts';
 
 const PART_BYTES = 1000;
 const SMALL_PARTS = { limits: { largeBatchBytes: PART_BYTES } };

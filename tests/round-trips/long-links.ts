@@ -5,11 +5,11 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
-import { type ClientConnection, connect } from '../../src/base/client/connection.js';
-import type { ClusterConfig } from '../../src/base/config/cluster-config.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { TRAVEL_MS } from '../../src/sim/machine/memory-network.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { type ClientConnection, connect } from '../../src/base/client/connection.ts';
+import type { ClusterConfig } from '../../src/base/config/cluster-config.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { TRAVEL_MS } from '../../src/sim/machine/memory-network.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 /** Round trip between a client and its node. The measured times leave it out. */
 const CLIENT_TRIP_MS = 2 * TRAVEL_MS;

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClientConnection, CommandOutcome } from '../../src/base/client/connection.js';
-import { plain } from '../../src/base/client/index.js';
-import { ENTRY_STEPS } from '../../src/store/kv/execution/entry-budget.js';
-import { atRate, type LongLinks, withLongLinks } from './long-links.js';
+import type { ClientConnection, CommandOutcome } from '../../src/base/client/connection.ts';
+import { plain } from '../../src/base/client/index.ts';
+import { ENTRY_STEPS } from '../../src/store/kv/execution/entry-budget.ts';
+import { atRate, type LongLinks, withLongLinks } from './long-links.ts';
 
 const PUSH = "return redis.call('rpush', KEYS[1], ARGV[1])";
 /** Takes the steps of a whole entry at once, so that the store defers the commands behind it. */

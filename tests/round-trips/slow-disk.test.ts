@@ -1,10 +1,10 @@
 /** @module Tests that leadership moves from a slow disk to a fast one, and only then. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { plain } from '../../src/base/client/index.js';
-import { type LongLinks, timeOf, withLongLinks } from './long-links.js';
+import { plain } from '../../src/base/client/index.ts';
+import { type LongLinks, timeOf, withLongLinks } from './long-links.ts';
 
 /** Writes at a node for some time. Every write must succeed. @returns the number of elections meanwhile */
 async function electionsDuring(links: LongLinks, node: number, durationMs: number): Promise<number> {

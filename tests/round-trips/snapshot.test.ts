@@ -1,9 +1,9 @@
 /** @module Tests the round trips and the bytes of a snapshot transfer. Most tests shrink chunks and snapshot by the same factor. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../src/base/random.js';
-import { DEFAULT_DRIVER_LIMITS } from '../../src/store/node/driver-options.js';
-import { type Script, withLeader } from '../store/node/script/script.js';
+import { Random } from '../../src/base/random.ts';
+import { DEFAULT_DRIVER_LIMITS } from '../../src/store/node/driver-options.ts';
+import { type Script, withLeader } from '../store/node/script/script.ts';
 
 const SMALL_CHUNK_BYTES = 1024;
 

@@ -6,8 +6,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventually } from '../helpers/serve.js';
-import { fillProcessors, LEAST, MOST } from './fill-processors.js';
+import { eventually } from '../helpers/serve.ts';
+import { fillProcessors, LEAST, MOST } from './fill-processors.ts';
 
 const test = suite('jobs at the same time');
 const LOOK_EVERY_MS = 5;

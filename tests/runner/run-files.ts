@@ -8,9 +8,9 @@
  */
 import { readSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { forgetSecrets } from '../../src/base/text/secrets.js';
-import { processorMs } from './processor-time.js';
-import { FILES_FD, NEXT_MARK, PROCESSOR_LABEL } from './result.js';
+import { forgetSecrets } from '../../src/base/text/secrets.ts';
+import { processorMs } from './processor-time.ts';
+import { FILES_FD, NEXT_MARK, PROCESSOR_LABEL } from './result.ts';
 
 const MAX_PATH_BYTES = 4_096;
 

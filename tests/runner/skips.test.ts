@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { judge } from './result.js';
-import { forbidSkips } from './skips.js';
+import { judge } from './result.ts';
+import { forbidSkips } from './skips.ts';
 
 const test = suite('skipped tests in CI');
 const LISTED = 'tools/try/proxy/same-findings.test.js';

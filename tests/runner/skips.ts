@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Result } from './result.js';
+import type { Result } from './result.ts';
 
 /** What a machine may lack although CI has installed all programs: the files, each with the reason that it prints after "skipped: ". */
 const MAY_SKIP: Readonly<Record<string, string>> = {

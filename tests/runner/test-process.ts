@@ -7,13 +7,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
-import { isWindows } from '../../src/base/system/windows.js';
-import { newBugFile, takeBugs } from './bug-file.js';
-import { FILES_FD, judge, NEXT_MARK, type Result } from './result.js';
+import { isWindows } from '../../src/base/system/windows.ts';
+import { newBugFile, takeBugs } from './bug-file.ts';
+import { FILES_FD, judge, NEXT_MARK, type Result } from './result.ts';
 
 /** A file that keeps printing is killed after this multiple of the timeout. */
 const MAX_LIMITS = 5;
-const RUN_FILES = join(import.meta.dirname, 'run-files.js');
+const RUN_FILES = join(import.meta.dirname, 'run-files.ts');
 
 const running = new Set<ChildProcess>();
 

@@ -8,8 +8,8 @@
  * @module
  */
 import { join } from 'node:path';
-import { mentions } from './mentions.js';
-import { isHeavy, isSmokeTest, placementOf, type TierList } from './tiers.js';
+import { mentions } from './mentions.ts';
+import { isHeavy, isSmokeTest, placementOf, type TierList } from './tiers.ts';
 
 const NEEDS_OWN =
   /node:cluster|\bregister\(`data:|fake-timers|\bprocess\.(exit|chdir|on|once|kill|memoryUsage|argv)\b|(process\.env\.\w+|globalThis\.setImmediate) = /;

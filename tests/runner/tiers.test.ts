@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { judge } from './result.js';
-import { parseTiers, partOf, placementOf, tooSlowForQuickTier, unusedPaths, withDurations } from './tiers.js';
+import { judge } from './result.ts';
+import { parseTiers, partOf, placementOf, tooSlowForQuickTier, unusedPaths, withDurations } from './tiers.ts';
 
 const test = suite('the tiers of tests');
 

@@ -5,8 +5,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLongOnly, LIST, placementOf, readTiers, TIERS, testFilesIn, withDurations } from './tiers.js';
-import { readTimes } from './times.js';
+import { isLongOnly, LIST, placementOf, readTiers, TIERS, testFilesIn, withDurations } from './tiers.ts';
+import { readTimes } from './times.ts';
 
 const root = join(import.meta.dirname, '..');
 const project = join(root, '../..');

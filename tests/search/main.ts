@@ -7,10 +7,10 @@ import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { onInterrupt } from '../../src/base/system/interrupts.js';
-import { failureText, summaryText } from './runner/report.js';
-import { shareTime } from './runner/share-time.js';
-import { ROWS } from './table.js';
+import { onInterrupt } from '../../src/base/system/interrupts.ts';
+import { failureText, summaryText } from './runner/report.ts';
+import { shareTime } from './runner/share-time.ts';
+import { ROWS } from './table.ts';
 
 const DEFAULT_MINUTES = 10;
 /** A timer cannot wait much longer. */
@@ -71,8 +71,8 @@ onInterrupt(() => {
 });
 if (!repeats) write(`searching for ${minutes} min, ${jobs} at a time; Ctrl-C prints the results so far\n`);
 const tallies = await shareTime(rows, {
-  table: new URL('./table.js', import.meta.url).href,
-  cursorFolder: join(import.meta.dirname, '../../../.search'),
+  table: new URL('./table.ts', import.meta.url).href,
+  cursorFolder: join(import.meta.dirname, '../../.search'),
   signal: stop.signal,
   jobs,
   // Runs outlast their turns, above all on a busy machine. With short turns, each row still gets one.

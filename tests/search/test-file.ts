@@ -4,11 +4,11 @@
  * @module
  */
 import { join } from 'node:path';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import type { Result } from '../runner/result.js';
-import { runInProcess } from '../runner/test-process.js';
-import { oneAfterTheOther } from '../runner/test-queue.js';
-import { type Row, sweepOf, Unavailable } from './search.js';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import type { Result } from '../runner/result.ts';
+import { runInProcess } from '../runner/test-process.ts';
+import { oneAfterTheOther } from '../runner/test-queue.ts';
+import { type Row, sweepOf, Unavailable } from './search.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 

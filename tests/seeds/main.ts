@@ -7,11 +7,11 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { complaintsOf, type Scenario } from '../../src/sim/scenarios/scenario.js';
-import { SCENARIOS } from '../../src/sim/scenarios/scenarios.js';
-import { simulate } from '../../src/sim/simulation.js';
-import { damageIn, expectedDamage, MUTANT_RUNS, RULE_RUNS, type RuleRun } from '../tools/lab/rule-runs.js';
-import { type PinnedRun, updateSeeds } from './seed-table.js';
+import { complaintsOf, type Scenario } from '../../src/sim/scenarios/scenario.ts';
+import { SCENARIOS } from '../../src/sim/scenarios/scenarios.ts';
+import { simulate } from '../../src/sim/simulation.ts';
+import { damageIn, expectedDamage, MUTANT_RUNS, RULE_RUNS, type RuleRun } from '../tools/lab/rule-runs.ts';
+import { type PinnedRun, updateSeeds } from './seed-table.ts';
 
 const LAB = { file: 'tools/lab/rules/known-seeds.ts', maxSeed: 100 };
 /** A scenario that fails with so many seeds shows a change for the worse, not bad luck. */

@@ -43,7 +43,7 @@ async function search(run: PinnedRun, maxSeed: number): Promise<number | null> {
 }
 
 function writeSeed({ file, constant }: SeedTable, name: string, seed: number): void {
-  const url = new URL(`../../../${file}`, import.meta.url);
+  const url = new URL(`../../${file}`, import.meta.url);
   const text = readFileSync(url, 'utf8');
   const [table, head, body = ''] = new RegExp(`(const ${constant}\\b[^{]*)\\{([^}]*)\\}`).exec(text) ?? [];
   if (table === undefined) throw new Error(`${file} has no table ${constant}`);

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CampaignOptions, runCampaign } from '../../src/sim/campaign/campaign.js';
-import { huntMutants } from '../../src/sim/campaign/hunt.js';
-import { failureText, repeatArguments, summaryText } from '../../src/sim/campaign/report-text.js';
-import type { SeedReport, SeedTask } from '../../src/sim/campaign/seed-report.js';
-import { Tally } from '../../src/sim/campaign/tally.js';
-import { MUTANTS } from '../../src/sim/mutants/mutants.js';
+import { type CampaignOptions, runCampaign } from '../../src/sim/campaign/campaign.ts';
+import { huntMutants } from '../../src/sim/campaign/hunt.ts';
+import { failureText, repeatArguments, summaryText } from '../../src/sim/campaign/report-text.ts';
+import type { SeedReport, SeedTask } from '../../src/sim/campaign/seed-report.ts';
+import { Tally } from '../../src/sim/campaign/tally.ts';
+import { MUTANTS } from '../../src/sim/mutants/mutants.ts';
 
 const OPTIONS: CampaignOptions = {
   firstSeed: 1,

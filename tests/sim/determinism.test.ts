@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawPlan } from '../../src/sim/plan/draw-plan.js';
-import { simulate } from '../../src/sim/simulation.js';
+import { drawPlan } from '../../src/sim/plan/draw-plan.ts';
+import { simulate } from '../../src/sim/simulation.ts';
 
 interface Trace {
   readonly text: string;

@@ -5,20 +5,20 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Segment } from '../../src/cluster/gateway/batching/segment.js';
-import { withMutant } from '../../src/sim/mutants/mutant.js';
-import { MUTANTS } from '../../src/sim/mutants/mutants.js';
-import { StreamReaders } from '../../src/store/engine/waiting/stream-readers.js';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
-import { isErrorReply } from '../../src/store/kv/replies/reply.js';
-import { readWholeFile } from '../../src/store/storage/disk/disk.js';
-import { segmentSequence } from '../../src/store/storage/segment-header.js';
-import { StorageError } from '../../src/store/storage/storage-error.js';
-import { requestOf, ScriptedStore } from '../store/engine/waiting/scripted-store.js';
-import { HEARTBEAT_MS, Script, withLeader } from '../store/node/script/script.js';
-import { batchOf, type Request, type ScriptNode } from '../store/node/script/script-node.js';
-import { LONG_SCRIPT, times } from '../store/node/script/steps.js';
-import { RARE_MUTANTS } from './schedules/mutants.js';
+import { Segment } from '../../src/cluster/gateway/batching/segment.ts';
+import { withMutant } from '../../src/sim/mutants/mutant.ts';
+import { MUTANTS } from '../../src/sim/mutants/mutants.ts';
+import { StreamReaders } from '../../src/store/engine/waiting/stream-readers.ts';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
+import { isErrorReply } from '../../src/store/kv/replies/reply.ts';
+import { readWholeFile } from '../../src/store/storage/disk/disk.ts';
+import { segmentSequence } from '../../src/store/storage/segment-header.ts';
+import { StorageError } from '../../src/store/storage/storage-error.ts';
+import { requestOf, ScriptedStore } from '../store/engine/waiting/scripted-store.ts';
+import { HEARTBEAT_MS, Script, withLeader } from '../store/node/script/script.ts';
+import { batchOf, type Request, type ScriptNode } from '../store/node/script/script-node.ts';
+import { LONG_SCRIPT, times } from '../store/node/script/steps.ts';
+import { RARE_MUTANTS } from './schedules/mutants.ts';
 
 /** Lets a follower begin an election, although the voters have a leader. */
 const stand = (node: ScriptNode, other: ScriptNode): void => node.receive(other, { type: 'TimeoutNow' });

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EventQueue } from '../../src/sim/event-queue.js';
-import { fc } from '../helpers/properties.js';
+import { EventQueue } from '../../src/sim/event-queue.ts';
+import { fc } from '../helpers/properties.ts';
 
 test('events run by time, and in the order of scheduling where times are equal', async () => {
   await fc.assert(

@@ -6,13 +6,13 @@
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MemorySocket } from '../../src/cluster/common/memory-socket.js';
-import { DirectSockets } from '../../src/cluster/hosts/direct-sockets.js';
-import { simulateHosts } from '../../src/sim/hosts/host-simulation.js';
-import { Patches } from '../../src/sim/mutants/mutant.js';
-import { ForwardingFile } from '../../src/store/storage/disk/disk.js';
-import { withThreeHosts } from '../cluster/hosts/simulated-hosts.js';
-import { casesOf, inLongForm, isLong } from '../helpers/long-form.js';
+import { MemorySocket } from '../../src/cluster/common/memory-socket.ts';
+import { DirectSockets } from '../../src/cluster/hosts/direct-sockets.ts';
+import { simulateHosts } from '../../src/sim/hosts/host-simulation.ts';
+import { Patches } from '../../src/sim/mutants/mutant.ts';
+import { ForwardingFile } from '../../src/store/storage/disk/disk.ts';
+import { withThreeHosts } from '../cluster/hosts/simulated-hosts.ts';
+import { casesOf, inLongForm, isLong } from '../helpers/long-form.ts';
 
 const WITH_EVERY_STEP = [3, 23, 31, 34, 53, 54, 88];
 const SEEDS = new Set([

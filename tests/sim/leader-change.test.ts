@@ -5,12 +5,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { reportOf } from '../../src/sim/campaign/seed-report.js';
-import { Patches } from '../../src/sim/mutants/mutant.js';
-import { mutantNamed } from '../../src/sim/mutants/mutants.js';
-import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { Proposals } from '../../src/store/node/writes/proposals.js';
-import { Raft } from '../../src/store/raft/raft.js';
+import { reportOf } from '../../src/sim/campaign/seed-report.ts';
+import { Patches } from '../../src/sim/mutants/mutant.ts';
+import { mutantNamed } from '../../src/sim/mutants/mutants.ts';
+import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
+import { Proposals } from '../../src/store/node/writes/proposals.ts';
+import { Raft } from '../../src/store/raft/raft.ts';
 
 /** The timing decides whether a run shows a bug. */
 const SEEDS = 12;

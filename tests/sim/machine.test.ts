@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SimulationCoverage } from '../../src/sim/coverage.js';
-import { SimulatedDisk } from '../../src/sim/machine/simulated-disk.js';
-import { VirtualTime } from '../../src/sim/machine/virtual-time.js';
-import { Random } from '../../src/sim/random.js';
-import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { SimulationCoverage } from '../../src/sim/coverage.ts';
+import { SimulatedDisk } from '../../src/sim/machine/simulated-disk.ts';
+import { VirtualTime } from '../../src/sim/machine/virtual-time.ts';
+import { Random } from '../../src/sim/random.ts';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
 
 const NEVER = (): boolean => false;
 

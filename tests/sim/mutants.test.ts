@@ -6,13 +6,13 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HOST_MUTANTS } from '../../src/sim/hosts/host-mutants.js';
-import { EXPECTED_KINDS } from '../../src/sim/mutants/expected-kinds.js';
-import { withMutant } from '../../src/sim/mutants/mutant.js';
-import { MUTANTS, mutantNamed } from '../../src/sim/mutants/mutants.js';
-import { drawPlan } from '../../src/sim/plan/draw-plan.js';
-import { simulateWith } from '../../src/sim/simulate-with.js';
-import { simulate } from '../../src/sim/simulation.js';
+import { HOST_MUTANTS } from '../../src/sim/hosts/host-mutants.ts';
+import { EXPECTED_KINDS } from '../../src/sim/mutants/expected-kinds.ts';
+import { withMutant } from '../../src/sim/mutants/mutant.ts';
+import { MUTANTS, mutantNamed } from '../../src/sim/mutants/mutants.ts';
+import { drawPlan } from '../../src/sim/plan/draw-plan.ts';
+import { simulateWith } from '../../src/sim/simulate-with.ts';
+import { simulate } from '../../src/sim/simulation.ts';
 
 /** Nearly every run meets these rules at its first election or write. */
 const AT_ONCE = [
@@ -63,7 +63,7 @@ test('each mutant of the seeds has its expected kinds, and a crash is none of th
 });
 
 test('the README counts the two groups of mutants', () => {
-  const page = readFileSync(new URL('../../../src/sim/README.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../src/sim/README.md', import.meta.url), 'utf8');
   const directed = MUTANTS.filter(({ needsExactTiming }) => needsExactTiming).length;
   assert.match(page, `| ordinary seeds | ${MUTANTS.length - directed} |`);
   assert.match(page, `| directed scripts or hostile schedules | ${directed} |`);

@@ -1,7 +1,7 @@
 /** Tests when the simulator accuses a leader of a removal that leaves no working majority. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Group } from '../../src/sim/machine/group.js';
+import { Group } from '../../src/sim/machine/group.ts';
 
 /** Returns three voters, and the accusations against their leaders. */
 function watchedGroup() {

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { complaintsOf } from '../../src/sim/scenarios/scenario.js';
-import { SCENARIOS } from '../../src/sim/scenarios/scenarios.js';
-import { simulate } from '../../src/sim/simulation.js';
+import { complaintsOf } from '../../src/sim/scenarios/scenario.ts';
+import { SCENARIOS } from '../../src/sim/scenarios/scenarios.ts';
+import { simulate } from '../../src/sim/simulation.ts';
 
 for (const scenario of SCENARIOS) {
   test(`${scenario.name}: ${scenario.story}`, async () => {

@@ -5,15 +5,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SingleHostGrants } from '../../src/cluster/runtime/single-host-grants.js';
-import { failureText, repeatArguments } from '../../src/sim/campaign/report-text.js';
-import { reportOf } from '../../src/sim/campaign/seed-report.js';
-import { Tally } from '../../src/sim/campaign/tally.js';
-import { Patches } from '../../src/sim/mutants/mutant.js';
-import { drawPlan } from '../../src/sim/plan/draw-plan.js';
-import { FAULT_NAMES } from '../../src/sim/plan/plan.js';
-import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { inLongForm, isLong } from '../helpers/long-form.js';
+import { SingleHostGrants } from '../../src/cluster/runtime/single-host-grants.ts';
+import { failureText, repeatArguments } from '../../src/sim/campaign/report-text.ts';
+import { reportOf } from '../../src/sim/campaign/seed-report.ts';
+import { Tally } from '../../src/sim/campaign/tally.ts';
+import { Patches } from '../../src/sim/mutants/mutant.ts';
+import { drawPlan } from '../../src/sim/plan/draw-plan.ts';
+import { FAULT_NAMES } from '../../src/sim/plan/plan.ts';
+import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
+import { inLongForm, isLong } from '../helpers/long-form.ts';
 
 /** Ten seeds in a row have every profile, so only the long form tries all profiles. */
 const SEEDS = isLong ? 100 : 1;

@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mutantNamed } from '../../src/sim/mutants/mutants.js';
-import { drawPlan } from '../../src/sim/plan/draw-plan.js';
-import type { Plan } from '../../src/sim/plan/plan.js';
-import { formatPlan, parsePlan } from '../../src/sim/plan/plan-file.js';
-import { shrinkPlan } from '../../src/sim/shrink.js';
-import { simulateWith } from '../../src/sim/simulate-with.js';
-import type { SimulationResult } from '../../src/sim/simulation.js';
+import { mutantNamed } from '../../src/sim/mutants/mutants.ts';
+import { drawPlan } from '../../src/sim/plan/draw-plan.ts';
+import type { Plan } from '../../src/sim/plan/plan.ts';
+import { formatPlan, parsePlan } from '../../src/sim/plan/plan-file.ts';
+import { shrinkPlan } from '../../src/sim/shrink.ts';
+import { simulateWith } from '../../src/sim/simulate-with.ts';
+import type { SimulationResult } from '../../src/sim/simulation.ts';
 
 const mutant = mutantNamed('sync-does-nothing') ?? null;
 

@@ -5,12 +5,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { programVersion } from '../../src/base/config/program-version.js';
-import { levelOfOpcode, NEWEST_LEVEL } from '../../src/store/kv/level.js';
-import { NEWEST_FORMAT } from '../../src/store/storage/segment-header.js';
-import { versionText } from '../../src/store/version-text.js';
-import { readProjectText } from '../helpers/project-text.js';
-import { RELEASED_LEVEL, RELEASES, releasesToTry } from '../helpers/releases.js';
+import { programVersion } from '../../src/base/config/program-version.ts';
+import { levelOfOpcode, NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import { NEWEST_FORMAT } from '../../src/store/storage/segment-header.ts';
+import { versionText } from '../../src/store/version-text.ts';
+import { readProjectText } from '../helpers/project-text.ts';
+import { RELEASED_LEVEL, RELEASES, releasesToTry } from '../helpers/releases.ts';
 
 const minorOf = (version: string): number => Number(version.split('.')[1]);
 
@@ -29,19 +29,19 @@ test('the table of levels in the manual names the version that introduced the hi
   const first =
     RELEASES.find(({ level }) => level === NEWEST_LEVEL)?.version ?? `0.${minorOf(programVersion())}.0`;
   assert.match(
-    readProjectText(new URL('../../../docs/upgrades.md', import.meta.url)),
+    readProjectText(new URL('../../docs/upgrades.md', import.meta.url)),
     `| ${NEWEST_LEVEL} | ${first} |`,
   );
 });
 
 test('the changelog and the upgrade steps have a section for this minor version', () => {
   const version = `0.${minorOf(programVersion())}.0`;
-  assert.match(readProjectText(new URL('../../../CHANGELOG.md', import.meta.url)), `\n## ${version}`);
-  assert.match(readProjectText(new URL('../../../docs/upgrades.md', import.meta.url)), `\n### To ${version}`);
+  assert.match(readProjectText(new URL('../../CHANGELOG.md', import.meta.url)), `\n## ${version}`);
+  assert.match(readProjectText(new URL('../../docs/upgrades.md', import.meta.url)), `\n### To ${version}`);
 });
 
 test("CONTRIBUTING's recipes name no format level, because the next release would freeze it", () => {
-  const page = readProjectText(new URL('../../../CONTRIBUTING.md', import.meta.url));
+  const page = readProjectText(new URL('../../CONTRIBUTING.md', import.meta.url));
   assert.match(page, 'context.level >= YOUR_LEVEL');
   assert.not.match(page, /(context\.level >=|`level(\(\))?` (is|has reached)) \d/);
 });

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { extract } from 'tar';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import { startCluster } from '../../src/index.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { RELEASED_LEVEL } from '../helpers/releases.js';
-import { archiveOf, HOSTS, wholeContentOf } from './content.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { startCluster } from '../../src/index.ts';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { RELEASED_LEVEL } from '../helpers/releases.ts';
+import { archiveOf, HOSTS, wholeContentOf } from './content.ts';
 
 for (let level = 1; level <= RELEASED_LEVEL; level++) {
   test(`a directory of format level ${level} opens whole, and rises to the newest level`, async () => {

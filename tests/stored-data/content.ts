@@ -13,7 +13,7 @@ export const LAST_MERGING_LEVEL = 8;
 export const PARTS = ['snapshot', 'tail'];
 
 export const archiveOf = (kind: 'one-host' | 'three-hosts', level: number): string =>
-  fileURLToPath(new URL(`../../../tests/stored-data/${kind}-${level}.tar.gz`, import.meta.url));
+  fileURLToPath(new URL(`../../tests/stored-data/${kind}-${level}.tar.gz`, import.meta.url));
 
 interface Stored {
   readonly write: readonly string[];

@@ -3,17 +3,17 @@ import * as assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { entries } from 'tar';
 import { test } from 'uvu';
-import { connect, plain } from '../../src/base/client/index.js';
-import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.js';
-import { CLUSTER_FILE, parseClusterFile } from '../../src/cluster/data/cluster-file.js';
-import { HostDisk } from '../../src/sim/hosts/host-disk.js';
-import { type Machine, MachineRoom } from '../../src/sim/hosts/machine-room.js';
-import { Operator } from '../../src/sim/hosts/operator.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
-import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { isLong } from '../helpers/long-form.js';
-import { archiveOf, HOSTS, LAST_MERGING_LEVEL, wholeContentOf } from './content.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { DEFAULT_CONFIG } from '../../src/base/config/cluster-config.ts';
+import { CLUSTER_FILE, parseClusterFile } from '../../src/cluster/data/cluster-file.ts';
+import { HostDisk } from '../../src/sim/hosts/host-disk.ts';
+import { type Machine, MachineRoom } from '../../src/sim/hosts/machine-room.ts';
+import { Operator } from '../../src/sim/hosts/operator.ts';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { isLong } from '../helpers/long-form.ts';
+import { archiveOf, HOSTS, LAST_MERGING_LEVEL, wholeContentOf } from './content.ts';
 
 async function storedDisk(level: number, host: string): Promise<HostDisk> {
   const files = new Map<string, Buffer>();

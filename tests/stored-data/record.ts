@@ -6,15 +6,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { create } from 'tar';
-import { ClusterClient, connect, plain } from '../../src/base/client/index.js';
-import { endpointsOf } from '../../src/base/config/cluster-config.js';
-import { loadConfig } from '../../src/base/config/load-config.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { releasedBuild } from '../helpers/released-build.js';
-import { RELEASED_LEVEL, RELEASES } from '../helpers/releases.js';
-import { eventually, PATIENT_REQUESTS, startServer, workspace } from '../helpers/serve.js';
-import { archiveOf, contentOf, HOSTS, LAST_MERGING_LEVEL, PARTS } from './content.js';
+import { ClusterClient, connect, plain } from '../../src/base/client/index.ts';
+import { endpointsOf } from '../../src/base/config/cluster-config.ts';
+import { loadConfig } from '../../src/base/config/load-config.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { releasedBuild } from '../helpers/released-build.ts';
+import { RELEASED_LEVEL, RELEASES } from '../helpers/releases.ts';
+import { eventually, PATIENT_REQUESTS, startServer, workspace } from '../helpers/serve.ts';
+import { archiveOf, contentOf, HOSTS, LAST_MERGING_LEVEL, PARTS } from './content.ts';
 
 async function write(config: string, level: number, part: string): Promise<void> {
   const nodes = endpointsOf(loadConfig({ path: config }).config);

@@ -12,21 +12,21 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
-import { inLongForm } from '../helpers/long-form.js';
-import { mutantNode } from '../helpers/mutant-node.js';
-import { hasProgram } from '../helpers/serve.js';
-import { Authority } from '../helpers/servers/certificates.js';
-import { explainedEntry } from './explained-entry.js';
-import { hasTmux, TmuxTerminal } from './tmux-terminal.js';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
+import { inLongForm } from '../helpers/long-form.ts';
+import { mutantNode } from '../helpers/mutant-node.ts';
+import { hasProgram } from '../helpers/serve.ts';
+import { Authority } from '../helpers/servers/certificates.ts';
+import { explainedEntry } from './explained-entry.ts';
+import { hasTmux, TmuxTerminal } from './tmux-terminal.ts';
 
 const test = suite('attached to a cluster elsewhere');
 const isPossible = process.platform === 'linux' && hasTmux() && hasProgram('openssl');
 const check = isPossible ? test : test.skip;
 if (!isPossible) process.stdout.write('no tmux or no openssl here: skipped\n');
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
 const PASSWORD = 'a long enough secret';
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-attached-'));
 

@@ -1,21 +1,21 @@
 /** What a new user tries first: Redis commands, the help, losing the quorum, and the questions of the tour. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { committedBy, timesLines } from '../../src/cluster/chaos/call-life.js';
-import { helpText } from '../../src/cluster/chaos/language/help.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.js';
-import { SCENES } from '../../src/explain/tour/scenes.js';
-import { Stage } from '../../src/explain/tour/stage.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import { NOTHING_CHECKED } from '../../src/explain/view/activity-views.js';
-import { startCluster } from '../../src/index.js';
-import { layoutFor } from '../../tui/layout/screen-layout.js';
-import { executeWithFiles } from '../../tui/prompt/local-files.js';
-import { changeOf } from '../../tui/state/command-changes.js';
-import { inCommandLanguage } from '../../tui/state/prompt/redis-lines.js';
-import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
-import { User, type UserOptions } from './user.js';
+import { committedBy, timesLines } from '../../src/cluster/chaos/call-life.ts';
+import { helpText } from '../../src/cluster/chaos/language/help.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.ts';
+import { SCENES } from '../../src/explain/tour/scenes.ts';
+import { Stage } from '../../src/explain/tour/stage.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import { NOTHING_CHECKED } from '../../src/explain/view/activity-views.ts';
+import { startCluster } from '../../src/index.ts';
+import { layoutFor } from '../../tui/layout/screen-layout.ts';
+import { executeWithFiles } from '../../tui/prompt/local-files.ts';
+import { changeOf } from '../../tui/state/command-changes.ts';
+import { inCommandLanguage } from '../../tui/state/prompt/redis-lines.ts';
+import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
+import { User, type UserOptions } from './user.ts';
 
 const run = (user: User, line: string): User => user.press(':').type(line).press('enter');
 

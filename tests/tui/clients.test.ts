@@ -5,15 +5,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ConnectedClient } from '../../src/cluster/control/clients/client-api.js';
-import type { ClientsView } from '../../src/explain/view/activity-views.js';
-import { update } from '../../tui/session/update.js';
-import { readClients } from '../../tui/state/lists/clients.js';
-import type { State } from '../../tui/state/state.js';
-import type { Effect } from '../../tui/state/step.js';
-import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.js';
-import { assertGolden } from './golden.js';
-import { screenLines } from './screen-lines.js';
+import type { ConnectedClient } from '../../src/cluster/control/clients/client-api.ts';
+import type { ClientsView } from '../../src/explain/view/activity-views.ts';
+import { update } from '../../tui/session/update.ts';
+import { readClients } from '../../tui/state/lists/clients.ts';
+import type { State } from '../../tui/state/state.ts';
+import type { Effect } from '../../tui/state/step.ts';
+import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.ts';
+import { assertGolden } from './golden.ts';
+import { screenLines } from './screen-lines.ts';
 
 const test = suite('panel of clients');
 

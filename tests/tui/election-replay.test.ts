@@ -1,14 +1,14 @@
 /** The slow replay of an election at 80×24, compared with the state of the nodes. The cluster runs in virtual time. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isWon, type RecordedElection } from '../../src/cluster/common/actions/recorded-election.js';
-import { electionStages } from '../../src/explain/view/election-stages.js';
-import type { Cluster } from '../../src/index.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { LiveScreen } from './live-screen.js';
-import { ringWords } from './screen-lines.js';
+import { isWon, type RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
+import { electionStages } from '../../src/explain/view/election-stages.ts';
+import type { Cluster } from '../../src/index.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
+import { ringWords } from './screen-lines.ts';
 
 const withScreen = <Result>(nodes: number, use: (screen: LiveScreen, cluster: Cluster) => Promise<Result>) =>
   withVirtualCluster({ nodes }, async cluster => {

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NOTHING_CHECKED } from '../../src/explain/view/activity-views.js';
-import { layoutFor } from '../../tui/layout/screen-layout.js';
-import { eventsOf, keysOf, NOW_MS, statusOf } from './fixtures.js';
-import { User, type UserOptions } from './user.js';
+import { NOTHING_CHECKED } from '../../src/explain/view/activity-views.ts';
+import { layoutFor } from '../../tui/layout/screen-layout.ts';
+import { eventsOf, keysOf, NOW_MS, statusOf } from './fixtures.ts';
+import { User, type UserOptions } from './user.ts';
 
 const viewer = (options: UserOptions = {}): User => new User(options, { view: 'overview' });
 const keyBar = (user: User): string => user.rows().at(-2) ?? '';

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { TmuxTerminal } from './tmux-terminal.js';
+import type { TmuxTerminal } from './tmux-terminal.ts';
 
 /** Elections on a busy machine add further entries after the wanted one. */
 const MAX_STEPS = 15;

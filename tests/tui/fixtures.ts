@@ -4,20 +4,20 @@
  * @module
  */
 
-import { PERFECT_LINK } from '../../src/contract/link-faults.js';
-import type { EventDetail } from '../../src/contract/status/event-detail.js';
+import { PERFECT_LINK } from '../../src/contract/link-faults.ts';
+import type { EventDetail } from '../../src/contract/status/event-detail.ts';
 import type {
   ClusterEvent,
   ClusterStatus,
   LinkStatus,
   NodeStatus,
   RaftStatus,
-} from '../../src/contract/status/status.js';
-import type { SeenMessage } from '../../src/explain/view/messages.js';
-import type { MessageKind } from '../../src/store/node/wire/frame.js';
-import { update } from '../../tui/session/update.js';
-import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
-import { initialState, type State } from '../../tui/state/state.js';
+} from '../../src/contract/status/status.ts';
+import type { SeenMessage } from '../../src/explain/view/messages.ts';
+import type { MessageKind } from '../../src/store/node/wire/frame.ts';
+import { update } from '../../tui/session/update.ts';
+import type { CommandLanguage } from '../../tui/state/prompt/command-language.ts';
+import { initialState, type State } from '../../tui/state/state.ts';
 
 /** 2026-03-04 12:04:31.120 UTC. */
 export const NOW_MS = Date.UTC(2026, 2, 4, 12, 4, 31, 120);

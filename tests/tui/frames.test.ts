@@ -1,25 +1,25 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bytesOfText } from '../../src/base/stored-text.js';
-import type { MessageFate } from '../../src/cluster/router/message-tap.js';
+import { bytesOfText } from '../../src/base/stored-text.ts';
+import type { MessageFate } from '../../src/cluster/router/message-tap.ts';
 import {
   type LiveView,
   NOTHING_CHECKED,
   type ScriptView,
   type StoreView,
   type TourView,
-} from '../../src/explain/view/activity-views.js';
-import type { MessageKind } from '../../src/store/node/wire/frame.js';
-import { plays } from '../../tui/activities/plays.js';
-import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { update } from '../../tui/session/update.js';
-import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
-import type { Activities, State } from '../../tui/state/state.js';
-import { createTheme, type Theme } from '../../tui/theme/theme.js';
-import { casesOf, inLongForm } from '../helpers/long-form.js';
-import { eventsOf, messageOf, NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.js';
-import { assertGolden } from './golden.js';
-import { assertFits, drawnOutput, screenLines } from './screen-lines.js';
+} from '../../src/explain/view/activity-views.ts';
+import type { MessageKind } from '../../src/store/node/wire/frame.ts';
+import { plays } from '../../tui/activities/plays.ts';
+import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
+import { update } from '../../tui/session/update.ts';
+import type { CommandLanguage } from '../../tui/state/prompt/command-language.ts';
+import type { Activities, State } from '../../tui/state/state.ts';
+import { createTheme, type Theme } from '../../tui/theme/theme.ts';
+import { casesOf, inLongForm } from '../helpers/long-form.ts';
+import { eventsOf, messageOf, NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from './fixtures.ts';
+import { assertGolden } from './golden.ts';
+import { assertFits, drawnOutput, screenLines } from './screen-lines.ts';
 
 process.env.TZ = 'UTC';
 

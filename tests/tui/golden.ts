@@ -6,9 +6,9 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { readProjectText } from '../helpers/project-text.js';
+import { readProjectText } from '../helpers/project-text.ts';
 
-const ROOT = new URL('../../../', import.meta.url);
+const ROOT = new URL('../../', import.meta.url);
 
 export function repositoryFile(path: string): string {
   return fileURLToPath(new URL(path, ROOT));

@@ -1,12 +1,12 @@
 /** Tests that time which an attached terminal UI has stopped or slowed ends with that UI. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import { attach } from '../../tui/start/attach.js';
-import { HeldSpeed } from '../../tui/start/held-speed.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import { attach } from '../../tui/start/attach.ts';
+import { HeldSpeed } from '../../tui/start/held-speed.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 
 for (const line of ['speed 0', 'speed 0.1', 'step', 'try speed 0 all-clocks']) {
   test(`${line} lasts as long as the UI, and ends when it quits`, () =>

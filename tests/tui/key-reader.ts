@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type InputEvent, InputSplitter, type KeyBytes, type KeyPress } from '../../tui/terminal/input.js';
-import { stateWith } from './fixtures.js';
-import { type RunningApp, runApp } from './screen-lines.js';
+import { type InputEvent, InputSplitter, type KeyBytes, type KeyPress } from '../../tui/terminal/input.ts';
+import { stateWith } from './fixtures.ts';
+import { type RunningApp, runApp } from './screen-lines.ts';
 
 export type ReadEvent = Exclude<InputEvent, KeyBytes>;
 

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { plays } from '../../tui/activities/plays.js';
-import { LiveScreen } from './live-screen.js';
-import { ringWords } from './screen-lines.js';
+import { startCluster } from '../../src/index.ts';
+import { plays } from '../../tui/activities/plays.ts';
+import { LiveScreen } from './live-screen.ts';
+import { ringWords } from './screen-lines.ts';
 
 /** Longer than the timeouts of requests and elections in the examples. */
 const READING_MS = 2_500;

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { commentsOf } from '../../src/cluster/chaos/script/comments.js';
-import type { LessonView } from '../../src/explain/view/activity-views.js';
-import { assertFits } from './screen-lines.js';
-import { User } from './user.js';
+import { commentsOf } from '../../src/cluster/chaos/script/comments.ts';
+import type { LessonView } from '../../src/explain/view/activity-views.ts';
+import { assertFits } from './screen-lines.ts';
+import { User } from './user.ts';
 
 const LESSON: LessonView = { introduction: 'The plan.', caption: '', isGuided: true, state: 'reading' };
 const WORDS = Array.from({ length: 200 }, (_, at) => `w${at}x`);

@@ -4,21 +4,21 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Cluster } from '../../src/index.js';
-import { LivePast } from '../../tui/activities/timeline/live-past.js';
-import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { LiveCluster } from '../../tui/session/live-cluster.js';
-import { RunningCommands } from '../../tui/session/running-commands.js';
-import { update } from '../../tui/session/update.js';
-import type { EventLine } from '../../tui/state/event-lines.js';
-import { isGuided } from '../../tui/state/guided.js';
-import type { Play } from '../../tui/state/play.js';
-import type { SessionEvent } from '../../tui/state/session-event.js';
-import type { State } from '../../tui/state/state.js';
-import { StateStore } from '../../tui/state/store.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { stateWith } from './fixtures.js';
-import { screenLines } from './screen-lines.js';
+import type { Cluster } from '../../src/index.ts';
+import { LivePast } from '../../tui/activities/timeline/live-past.ts';
+import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
+import { LiveCluster } from '../../tui/session/live-cluster.ts';
+import { RunningCommands } from '../../tui/session/running-commands.ts';
+import { update } from '../../tui/session/update.ts';
+import type { EventLine } from '../../tui/state/event-lines.ts';
+import { isGuided } from '../../tui/state/guided.ts';
+import type { Play } from '../../tui/state/play.ts';
+import type { SessionEvent } from '../../tui/state/session-event.ts';
+import type { State } from '../../tui/state/state.ts';
+import { StateStore } from '../../tui/state/store.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { stateWith } from './fixtures.ts';
+import { screenLines } from './screen-lines.ts';
 
 const LOOK_MS = 200;
 

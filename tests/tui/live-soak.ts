@@ -11,9 +11,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { TmuxTerminal } from './tmux-terminal.js';
+import { TmuxTerminal } from './tmux-terminal.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
 const COLUMNS = 140;
 const ROWS = 45;
 

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ACTIONS } from '../../tui/actions/actions.js';
-import { bindingsOf, KEY_SECTIONS } from '../../tui/keys/key-sections.js';
-import { bindingOf, footerBindings, KEYS } from '../../tui/keys/keys.js';
-import { manual } from '../../tui/manual.js';
-import { PANELS } from '../../tui/state/state.js';
-import { readProjectText } from '../helpers/project-text.js';
-import { assertGolden, repositoryFile } from './golden.js';
+import { ACTIONS } from '../../tui/actions/actions.ts';
+import { bindingsOf, KEY_SECTIONS } from '../../tui/keys/key-sections.ts';
+import { bindingOf, footerBindings, KEYS } from '../../tui/keys/keys.ts';
+import { manual } from '../../tui/manual.ts';
+import { PANELS } from '../../tui/state/state.ts';
+import { readProjectText } from '../helpers/project-text.ts';
+import { assertGolden, repositoryFile } from './golden.ts';
 
 const test = suite('manual and key table');
 const PANELS_MODE = { mode: { kind: 'panels' }, tour: null, replay: null } as const;

@@ -1,13 +1,13 @@
 /** The overview draws live clusters, scripts and replays, and shows what the clients were told. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseTrace } from '../../src/explain/replay/trace-events.js';
-import { ReplayPlayer } from '../../tui/activities/replay/recorded-cluster.js';
-import { Replay } from '../../tui/activities/replay/replay.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { LiveScreen } from './live-screen.js';
-import { User } from './user.js';
+import { parseTrace } from '../../src/explain/replay/trace-events.ts';
+import { ReplayPlayer } from '../../tui/activities/replay/recorded-cluster.ts';
+import { Replay } from '../../tui/activities/replay/replay.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
+import { User } from './user.ts';
 
 const TABLE = /role +term/;
 

@@ -5,25 +5,25 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shortNames } from '../../src/base/display/short-names.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import { eventOf } from '../../src/cluster/common/events/event-text.js';
-import type { ClusterEvent, ClusterStatus } from '../../src/contract/status/status.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import { layoutFor } from '../../tui/layout/screen-layout.js';
-import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { update } from '../../tui/session/update.js';
-import { shownMessages } from '../../tui/state/lists/message-list.js';
-import { isOverview } from '../../tui/state/overview.js';
-import { pictureOf } from '../../tui/state/picture.js';
-import { replayMomentOf } from '../../tui/state/replay-moment.js';
-import { send } from '../../tui/state/send.js';
-import { digitOf, PANELS, type PanelId, type State } from '../../tui/state/state.js';
-import { createTheme } from '../../tui/theme/theme.js';
-import { eventsOf, keysOf, NOW_MS, stateWith, statusOf } from './fixtures.js';
-import { assertGolden, repositoryFile } from './golden.js';
-import { assertFits, ringWords, runApp, screenLines } from './screen-lines.js';
-import { User } from './user.js';
+import { shortNames } from '../../src/base/display/short-names.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import { eventOf } from '../../src/cluster/common/events/event-text.ts';
+import type { ClusterEvent, ClusterStatus } from '../../src/contract/status/status.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import { layoutFor } from '../../tui/layout/screen-layout.ts';
+import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
+import { update } from '../../tui/session/update.ts';
+import { shownMessages } from '../../tui/state/lists/message-list.ts';
+import { isOverview } from '../../tui/state/overview.ts';
+import { pictureOf } from '../../tui/state/picture.ts';
+import { replayMomentOf } from '../../tui/state/replay-moment.ts';
+import { send } from '../../tui/state/send.ts';
+import { digitOf, PANELS, type PanelId, type State } from '../../tui/state/state.ts';
+import { createTheme } from '../../tui/theme/theme.ts';
+import { eventsOf, keysOf, NOW_MS, stateWith, statusOf } from './fixtures.ts';
+import { assertGolden, repositoryFile } from './golden.ts';
+import { assertFits, ringWords, runApp, screenLines } from './screen-lines.ts';
+import { User } from './user.ts';
 
 process.env.TZ = 'UTC';
 

@@ -4,11 +4,11 @@
  * @module
  */
 import { test } from 'uvu';
-import { readClients } from '../../tui/state/lists/clients.js';
-import { PANELS, type PanelId, type State } from '../../tui/state/state.js';
-import { eventsOf, keysOf, messageOf, NOW_MS, stateWith, statusOf } from './fixtures.js';
-import { assertGolden } from './golden.js';
-import { screenLines } from './screen-lines.js';
+import { readClients } from '../../tui/state/lists/clients.ts';
+import { PANELS, type PanelId, type State } from '../../tui/state/state.ts';
+import { eventsOf, keysOf, messageOf, NOW_MS, stateWith, statusOf } from './fixtures.ts';
+import { assertGolden } from './golden.ts';
+import { screenLines } from './screen-lines.ts';
 
 process.env.TZ = 'UTC';
 

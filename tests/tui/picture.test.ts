@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CastFile } from '../../tui/terminal/cast-file.js';
-import { repositoryFile } from './golden.js';
+import { CastFile } from '../../tui/terminal/cast-file.ts';
+import { repositoryFile } from './golden.ts';
 
 const test = suite('picture of a session');
 const MAX_BYTES = 300_000;

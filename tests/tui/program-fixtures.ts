@@ -1,7 +1,7 @@
 /** Test data: a cluster with the user's own node program, and the messages between its nodes. */
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import type { SeenMessage } from '../../src/explain/view/messages.js';
-import { statusOf } from './fixtures.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import type { SeenMessage } from '../../src/explain/view/messages.ts';
+import { statusOf } from './fixtures.ts';
 
 export function programStatus(): ClusterStatus {
   const status = statusOf({ nodes: 3 });

@@ -4,15 +4,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { messageText } from '../../src/explain/view/messages.js';
-import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { parseArguments } from '../../tui/start/arguments.js';
-import { messageFilters, shownMessages } from '../../tui/state/lists/message-list.js';
-import { stateWith } from './fixtures.js';
-import { ask, messages, programStatus } from './program-fixtures.js';
-import { screenLines } from './screen-lines.js';
-import { User } from './user.js';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { messageText } from '../../src/explain/view/messages.ts';
+import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
+import { parseArguments } from '../../tui/start/arguments.ts';
+import { messageFilters, shownMessages } from '../../tui/state/lists/message-list.ts';
+import { stateWith } from './fixtures.ts';
+import { ask, messages, programStatus } from './program-fixtures.ts';
+import { screenLines } from './screen-lines.ts';
+import { User } from './user.ts';
 
 test('nobody misses a leader where none is told; the log is what the program writes', () => {
   const state = stateWith([programStatus()], { columns: 140, rows: 45 });

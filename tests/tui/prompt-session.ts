@@ -4,18 +4,18 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import { type LiveReport, NOTHING_CHECKED } from '../../src/explain/view/activity-views.js';
-import { CommitTimes } from '../../tui/activities/live/commit-times.js';
-import { LiveLoad } from '../../tui/activities/live/live-load.js';
-import { isChangedSince } from '../../tui/activities/live/logged-changes.js';
-import { justEnded, userCommand } from '../../tui/activities/live/user-command.js';
-import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { RunningCommands } from '../../tui/session/running-commands.js';
-import { update } from '../../tui/session/update.js';
-import type { SessionEvent } from '../../tui/state/session-event.js';
-import type { State } from '../../tui/state/state.js';
-import { stateWith } from './fixtures.js';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import { type LiveReport, NOTHING_CHECKED } from '../../src/explain/view/activity-views.ts';
+import { CommitTimes } from '../../tui/activities/live/commit-times.ts';
+import { LiveLoad } from '../../tui/activities/live/live-load.ts';
+import { isChangedSince } from '../../tui/activities/live/logged-changes.ts';
+import { justEnded, userCommand } from '../../tui/activities/live/user-command.ts';
+import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
+import { RunningCommands } from '../../tui/session/running-commands.ts';
+import { update } from '../../tui/session/update.ts';
+import type { SessionEvent } from '../../tui/state/session-event.ts';
+import type { State } from '../../tui/state/state.ts';
+import { stateWith } from './fixtures.ts';
 
 export type Answer = Extract<SessionEvent, { kind: 'answer' }>;
 

@@ -3,22 +3,22 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../src/base/random.js';
-import { rowOf } from '../../src/cluster/chaos/language/command-table.js';
-import type { Recording } from '../../src/cluster/chaos/language/execution/execution-context.js';
-import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
-import { parseScript } from '../../src/cluster/chaos/script/script.js';
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import type { Cluster } from '../../src/index.js';
-import { HeldClients } from '../../tui/start/held-clients.js';
-import { actionOf, isKeyCommand } from '../../tui/state/jobs.js';
-import { isLong } from '../helpers/long-form.js';
-import { GIVEN_SEED, withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { PromptSession } from './prompt-session.js';
+import { Random } from '../../src/base/random.ts';
+import { rowOf } from '../../src/cluster/chaos/language/command-table.ts';
+import type { Recording } from '../../src/cluster/chaos/language/execution/execution-context.ts';
+import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
+import { parseScript } from '../../src/cluster/chaos/script/script.ts';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import type { Cluster } from '../../src/index.ts';
+import { HeldClients } from '../../tui/start/held-clients.ts';
+import { actionOf, isKeyCommand } from '../../tui/state/jobs.ts';
+import { isLong } from '../helpers/long-form.ts';
+import { GIVEN_SEED, withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { PromptSession } from './prompt-session.ts';
 
 const SEEDS = Array.from({ length: isLong ? 25 : 2 }, (_, at) => (GIVEN_SEED ?? 1) + at);
 

@@ -1,13 +1,13 @@
 /** Tests that an unused screen rests, stays true, and wakes. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../src/base/client/index.js';
-import type { Cluster } from '../../src/index.js';
-import { LiveLoad } from '../../tui/activities/live/live-load.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { LiveScreen } from './live-screen.js';
+import { connect } from '../../src/base/client/index.ts';
+import type { Cluster } from '../../src/index.ts';
+import { LiveLoad } from '../../tui/activities/live/live-load.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
 
 const PAST_A_MINUTE_MS = 63_000;
 

@@ -4,18 +4,18 @@
  *
  * @module
  */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../src/base/client/index.js';
-import { Random } from '../../src/base/random.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import type { Cluster } from '../../src/index.js';
-import { isLong } from '../helpers/long-form.js';
-import { GIVEN_SEED, withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { LiveScreen } from './live-screen.js';
-import { ringWords } from './screen-lines.js';
+import { connect, plain } from '../../src/base/client/index.ts';
+import { Random } from '../../src/base/random.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import type { Cluster } from '../../src/index.ts';
+import { isLong } from '../helpers/long-form.ts';
+import { GIVEN_SEED, withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
+import { ringWords } from './screen-lines.ts';
 
 const SEED = GIVEN_SEED ?? 96;
 const test = suite(`claims of the screen (seed ${SEED})`);

@@ -5,18 +5,18 @@
  */
 import { EventEmitter } from 'node:events';
 import * as assert from 'uvu/assert';
-import { textWidth } from '../../src/base/display/clusters.js';
-import { loadApp } from '../../tui/app/load-app.js';
-import type { MountedApp } from '../../tui/app/mount.js';
-import { FullScreen, type TerminalOutput } from '../../tui/ink-workarounds/full-screen.js';
-import { KeyStream } from '../../tui/ink-workarounds/key-stream.js';
-import type { Pointed } from '../../tui/state/pointed.js';
-import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
-import type { State } from '../../tui/state/state.js';
-import { StateStore } from '../../tui/state/store.js';
-import type { KeyPress } from '../../tui/terminal/input.js';
-import { createTheme, type Theme } from '../../tui/theme/theme.js';
-import { SMALL_LANGUAGE } from './fixtures.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { loadApp } from '../../tui/app/load-app.ts';
+import type { MountedApp } from '../../tui/app/mount.tsx';
+import { FullScreen, type TerminalOutput } from '../../tui/ink-workarounds/full-screen.ts';
+import { KeyStream } from '../../tui/ink-workarounds/key-stream.ts';
+import type { Pointed } from '../../tui/state/pointed.ts';
+import type { CommandLanguage } from '../../tui/state/prompt/command-language.ts';
+import type { State } from '../../tui/state/state.ts';
+import { StateStore } from '../../tui/state/store.ts';
+import type { KeyPress } from '../../tui/terminal/input.ts';
+import { createTheme, type Theme } from '../../tui/theme/theme.ts';
+import { SMALL_LANGUAGE } from './fixtures.ts';
 
 const { mount, screenText } = await loadApp();
 

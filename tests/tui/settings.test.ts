@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadSettings, parseSettings, settingsPath } from '../../tui/prompt/settings-file.js';
-import { DEFAULT_SETTINGS } from '../../tui/state/settings.js';
-import { User } from './user.js';
+import { loadSettings, parseSettings, settingsPath } from '../../tui/prompt/settings-file.ts';
+import { DEFAULT_SETTINGS } from '../../tui/state/settings.ts';
+import { User } from './user.ts';
 
 const test = suite('settings');
 

@@ -5,9 +5,9 @@
  */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { KEPT_MS } from '../../tui/activities/timeline/time-line.js';
-import { freePorts } from '../helpers/free-ports.js';
-import { MAX_GROWTH_AN_HOUR, PROOF, soak } from './live-soak.js';
+import { KEPT_MS } from '../../tui/activities/timeline/time-line.ts';
+import { freePorts } from '../helpers/free-ports.ts';
+import { MAX_GROWTH_AN_HOUR, PROOF, soak } from './live-soak.ts';
 
 const minutes = 10;
 const steps = 20;

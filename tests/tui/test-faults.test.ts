@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { PATIENTLY } from '../helpers/hang-limit.js';
-import { LiveScreen } from './live-screen.js';
+import { startCluster } from '../../src/index.ts';
+import { PATIENTLY } from '../helpers/hang-limit.ts';
+import { LiveScreen } from './live-screen.ts';
 
 /** Elections are slow, so that a busy machine causes none. */
 const TIMING = {

@@ -6,9 +6,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { guessBackground } from '../../tui/state/look.js';
-import { appearancesOf, STYLE_NAMES } from '../../tui/theme/palettes.js';
-import { createTheme, themesFor } from '../../tui/theme/theme.js';
+import { guessBackground } from '../../tui/state/look.ts';
+import { appearancesOf, STYLE_NAMES } from '../../tui/theme/palettes.ts';
+import { createTheme, themesFor } from '../../tui/theme/theme.ts';
 
 /** Dark: black, and the backgrounds of VS Code, One Dark and Nord. Light: white, Solarized and paper. */
 const BACKGROUNDS = {

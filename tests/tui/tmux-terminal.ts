@@ -6,9 +6,9 @@
 
 import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { saveView } from '../../tui/prompt/view-file.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { childrenOf } from '../helpers/processes.js';
+import { saveView } from '../../tui/prompt/view-file.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { childrenOf } from '../helpers/processes.ts';
 
 export function hasTmux(): boolean {
   try {

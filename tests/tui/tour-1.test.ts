@@ -1,11 +1,11 @@
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { REPLICATION } from '../../src/explain/tour/replication.js';
-import { SceneFailure, Stage } from '../../src/explain/tour/stage.js';
-import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { PAPER_SCENES, play, playParts } from './tour-parts.js';
+import { REPLICATION } from '../../src/explain/tour/replication.ts';
+import { SceneFailure, Stage } from '../../src/explain/tour/stage.ts';
+import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { PAPER_SCENES, play, playParts } from './tour-parts.ts';
 
 test('scenes of the paper reach their stated ends, also in a cluster that nodes have left', async () => {
   await playParts([

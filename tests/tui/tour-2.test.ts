@@ -1,8 +1,8 @@
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SCENE_NAMES } from '../../src/explain/tour/scenes.js';
-import { PAPER_SCENES, playParts } from './tour-parts.js';
+import { SCENE_NAMES } from '../../src/explain/tour/scenes.ts';
+import { PAPER_SCENES, playParts } from './tour-parts.ts';
 
 const others = SCENE_NAMES.filter(name => !PAPER_SCENES.includes(name));
 

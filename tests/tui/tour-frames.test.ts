@@ -1,12 +1,12 @@
 /** Plays every step of every scene, and looks for what its text names in the picture above the text. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SCENE_NAMES } from '../../src/explain/tour/scenes.js';
-import { replyLines } from '../../tui/layout/reply-lines.js';
-import type { State } from '../../tui/state/state.js';
-import { assertFits, screenLines } from './screen-lines.js';
-import { statesOfScene } from './tour-reader.js';
+import { SCENE_NAMES } from '../../src/explain/tour/scenes.ts';
+import { replyLines } from '../../tui/layout/reply-lines.ts';
+import type { State } from '../../tui/state/state.ts';
+import { assertFits, screenLines } from './screen-lines.ts';
+import { statesOfScene } from './tour-reader.ts';
 
 const SIZES = [
   { columns: 80, rows: 24 },

@@ -1,10 +1,10 @@
 /** The tour waits for its reader, goes back, and never keeps a text that a fault has made false. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LiveScreen } from './live-screen.js';
-import { pressInTurn, settled, withScene } from './tour-reader.js';
+import type { LiveScreen } from './live-screen.ts';
+import { pressInTurn, settled, withScene } from './tour-reader.ts';
 
 /** Returns the screen without the header, the keys and the prompt. */
 const pageOf = (screen: LiveScreen): string => screen.text().split('\n').slice(1, -2).join('\n');

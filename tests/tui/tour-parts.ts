@@ -7,19 +7,19 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { reachedBy } from '../../src/explain/texts/voting.js';
-import { type Claim, type ClusterClaim, holds, type NodeClaim } from '../../src/explain/tour/claims.js';
-import { sceneNamed } from '../../src/explain/tour/scenes.js';
-import { membersOf, type Scene, type SceneStep, Stage } from '../../src/explain/tour/stage.js';
-import { Tour } from '../../src/explain/tour/tour.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import type { Cluster } from '../../src/index.js';
-import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.js';
-import { unsaidPieces } from '../helpers/text-pieces.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { stateWith, statusOf } from './fixtures.js';
-import { screenLines } from './screen-lines.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { reachedBy } from '../../src/explain/texts/voting.ts';
+import { type Claim, type ClusterClaim, holds, type NodeClaim } from '../../src/explain/tour/claims.ts';
+import { sceneNamed } from '../../src/explain/tour/scenes.ts';
+import { membersOf, type Scene, type SceneStep, Stage } from '../../src/explain/tour/stage.ts';
+import { Tour } from '../../src/explain/tour/tour.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import type { Cluster } from '../../src/index.ts';
+import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.ts';
+import { unsaidPieces } from '../helpers/text-pieces.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { stateWith, statusOf } from './fixtures.ts';
+import { screenLines } from './screen-lines.ts';
 
 /** Scenes about the Raft paper. Another file plays the other scenes, so that neither takes long. */
 export const PAPER_SCENES: readonly string[] = [

@@ -7,11 +7,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Cluster } from '../../src/index.js';
-import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.js';
-import type { State } from '../../tui/state/state.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { LiveScreen } from './live-screen.js';
+import type { Cluster } from '../../src/index.ts';
+import { SLOW_ELECTIONS } from '../../tui/activities/guest-cluster.ts';
+import type { State } from '../../tui/state/state.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
 
 /** Time in which the status and the values reach the screen. */
 const LOOK_MS = 800;

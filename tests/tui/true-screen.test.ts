@@ -5,15 +5,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { holds } from '../../src/explain/tour/claims.js';
-import { type Scene, Stage } from '../../src/explain/tour/stage.js';
-import { Tour } from '../../src/explain/tour/tour.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import type { State } from '../../tui/state/state.js';
-import { NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.js';
-import { screenLines } from './screen-lines.js';
-import { User } from './user.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { holds } from '../../src/explain/tour/claims.ts';
+import { type Scene, Stage } from '../../src/explain/tour/stage.ts';
+import { Tour } from '../../src/explain/tour/tour.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import type { State } from '../../tui/state/state.ts';
+import { NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.ts';
+import { screenLines } from './screen-lines.ts';
+import { User } from './user.ts';
 
 const screenOf = (state: State): string => screenLines(state).join('\n');
 

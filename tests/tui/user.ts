@@ -3,16 +3,16 @@
  *
  * @module
  */
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import { plays } from '../../tui/activities/plays.js';
-import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
-import { update } from '../../tui/session/update.js';
-import type { SessionEvent } from '../../tui/state/session-event.js';
-import type { Activities, State } from '../../tui/state/state.js';
-import type { Effect } from '../../tui/state/step.js';
-import type { MouseEvent } from '../../tui/terminal/input.js';
-import { NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.js';
-import { pointedAt, screenLines } from './screen-lines.js';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import { plays } from '../../tui/activities/plays.ts';
+import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
+import { update } from '../../tui/session/update.ts';
+import type { SessionEvent } from '../../tui/state/session-event.ts';
+import type { Activities, State } from '../../tui/state/state.ts';
+import type { Effect } from '../../tui/state/step.ts';
+import type { MouseEvent } from '../../tui/terminal/input.ts';
+import { NOW_MS, type StatusOptions, stateWith, statusOf } from './fixtures.ts';
+import { pointedAt, screenLines } from './screen-lines.ts';
 
 /** Time between two calls of `press`. The keys of one call arrive at the same time, like typing ahead. */
 const BETWEEN_PRESSES_MS = 1_000;

@@ -6,12 +6,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_NAMES, COMMANDS, type CommandName } from '../../src/cluster/chaos/language/command-table.js';
-import type { LinkFaultName } from '../../src/contract/link-faults.js';
-import { type Cluster, startCluster } from '../../src/index.js';
-import { eventually } from '../helpers/serve.js';
-import { stateWith } from './fixtures.js';
-import { screenLines } from './screen-lines.js';
+import { COMMAND_NAMES, COMMANDS, type CommandName } from '../../src/cluster/chaos/language/command-table.ts';
+import type { LinkFaultName } from '../../src/contract/link-faults.ts';
+import { type Cluster, startCluster } from '../../src/index.ts';
+import { eventually } from '../helpers/serve.ts';
+import { stateWith } from './fixtures.ts';
+import { screenLines } from './screen-lines.ts';
 
 const test = suite('visible faults');
 

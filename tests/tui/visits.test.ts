@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { StoreView, TourView } from '../../src/explain/view/activity-views.js';
-import { eventsOf, type StatusOptions } from './fixtures.js';
-import { assertGolden } from './golden.js';
-import { User } from './user.js';
+import type { StoreView, TourView } from '../../src/explain/view/activity-views.ts';
+import { eventsOf, type StatusOptions } from './fixtures.ts';
+import { assertGolden } from './golden.ts';
+import { User } from './user.ts';
 
 process.env.TZ = 'UTC';
 

@@ -1,22 +1,22 @@
 /** Types writes into the screen of a real cluster, and compares the fate that the screen shows with the content of the store. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../src/base/client/index.js';
-import { withSettings } from '../../src/base/config/with-settings.js';
-import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
-import { wantedDetails } from '../../tui/actions/open-explanation.js';
-import { readFates } from '../../tui/activities/fate-watch.js';
-import { readDetails } from '../../tui/activities/read-details.js';
-import { wantedFatesOf } from '../../tui/session/interests.js';
-import { RunningCommands } from '../../tui/session/running-commands.js';
-import { NO_EVENTS } from '../../tui/state/event-lines.js';
-import { HANG_MS } from '../helpers/hang-limit.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { User } from './user.js';
+import { connect } from '../../src/base/client/index.ts';
+import { withSettings } from '../../src/base/config/with-settings.ts';
+import type { WriteFate } from '../../src/cluster/common/actions/write-fate.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { wantedDetails } from '../../tui/actions/open-explanation.ts';
+import { readFates } from '../../tui/activities/fate-watch.ts';
+import { readDetails } from '../../tui/activities/read-details.ts';
+import { wantedFatesOf } from '../../tui/session/interests.ts';
+import { RunningCommands } from '../../tui/session/running-commands.ts';
+import { NO_EVENTS } from '../../tui/state/event-lines.ts';
+import { HANG_MS } from '../helpers/hang-limit.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { User } from './user.ts';
 
 /** A user whose commands go to a real cluster. */
 class Student {

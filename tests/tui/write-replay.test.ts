@@ -1,13 +1,13 @@
 /** Compares the reason that the replay of a write gives with the leader's own state, for each kind of link fault in both directions. */
-import '../helpers/virtual/clock.js';
+import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { replayMomentOf } from '../../tui/state/replay-moment.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
-import { LiveScreen } from './live-screen.js';
-import { ringWords } from './screen-lines.js';
+import type { Cluster } from '../../src/index.ts';
+import { replayMomentOf } from '../../tui/state/replay-moment.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
+import { ringWords } from './screen-lines.ts';
 
 /** The leader stays in office while the write waits. */
 const PATIENT = { electionTimeoutMinMs: 6_000, electionTimeoutMaxMs: 7_000, rpcTimeoutMs: 20_000 };

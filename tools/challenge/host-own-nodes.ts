@@ -4,27 +4,27 @@
  * @module
  */
 
-import type { AllPerformers } from '../../src/cluster/common/rpc/perform.js';
-import { exposeRpc } from '../../src/cluster/common/rpc/rpc.js';
-import type { ClusterControl } from '../../src/cluster/control/cluster-control.js';
-import type { OpenControlPort } from '../../src/cluster/control/control-port.js';
-import { StatusFeed } from '../../src/cluster/control/status/status-feed.js';
+import type { AllPerformers } from '../../src/cluster/common/rpc/perform.ts';
+import { exposeRpc } from '../../src/cluster/common/rpc/rpc.ts';
+import type { ClusterControl } from '../../src/cluster/control/cluster-control.ts';
+import type { OpenControlPort } from '../../src/cluster/control/control-port.ts';
+import { StatusFeed } from '../../src/cluster/control/status/status-feed.ts';
 import {
   type ProcessAction,
   ProcessControl,
   refuse,
-} from '../../src/cluster/external/process-nodes/process-control.js';
+} from '../../src/cluster/external/process-nodes/process-control.ts';
 import {
   type CreateInterpreter,
   exposeCluster,
   type HostedCluster,
-} from '../../src/cluster/library/runtime-host.js';
-import type { RuntimeWorkerData } from '../../src/cluster/runtime/runtime-protocol.js';
-import { LiveRules } from './course-hosts/live-rules.js';
-import type { OwnNodesSpec } from './nodes/own-nodes-spec.js';
-import { ProgramRuntime } from './nodes/program-runtime.js';
-import { createServices } from './nodes/services.js';
-import type { ClientCalls, ClientPort } from './protocol/client-port.js';
+} from '../../src/cluster/library/runtime-host.ts';
+import type { RuntimeWorkerData } from '../../src/cluster/runtime/runtime-protocol.ts';
+import { LiveRules } from './course-hosts/live-rules.ts';
+import type { OwnNodesSpec } from './nodes/own-nodes-spec.ts';
+import { ProgramRuntime } from './nodes/program-runtime.ts';
+import { createServices } from './nodes/services.ts';
+import type { ClientCalls, ClientPort } from './protocol/client-port.ts';
 
 export interface OwnNodesData extends RuntimeWorkerData {
   readonly spec: OwnNodesSpec;

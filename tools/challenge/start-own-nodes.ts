@@ -5,25 +5,25 @@
  */
 
 import { MessageChannel } from 'node:worker_threads';
-import { type OptionNames, rejectUnknown } from '../../src/base/config/given-options.js';
-import { InvalidValue } from '../../src/base/text/invalid-value.js';
-import { RpcClient } from '../../src/cluster/common/rpc/rpc.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import { type ClusterOptions, resolveOptions } from '../../src/cluster/library/cluster-options.js';
-import { rejectUnknownOptions } from '../../src/cluster/library/option-names.js';
-import { openCluster } from '../../src/cluster/library/start-cluster.js';
-import { WORKLOAD_NAMES } from '../../src/harness/workloads/node-workload-names.js';
-import { findLab } from './course/lab.js';
-import type { Latency } from './nodes/latency.js';
-import type { OwnNodesSpec } from './nodes/own-nodes-spec.js';
-import { OwnNodeError } from './own-node-error.js';
-import { findProgram, type Program } from './program/program.js';
-import type { ClientCalls, ClientPort } from './protocol/client-port.js';
-import { idOf } from './protocol/message.js';
-import type { ProtocolError } from './protocol/protocol-errors.js';
-import type { WorkloadOptions, WorkloadResult } from './workloads/run-workload.js';
+import { type OptionNames, rejectUnknown } from '../../src/base/config/given-options.ts';
+import { InvalidValue } from '../../src/base/text/invalid-value.ts';
+import { RpcClient } from '../../src/cluster/common/rpc/rpc.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { type ClusterOptions, resolveOptions } from '../../src/cluster/library/cluster-options.ts';
+import { rejectUnknownOptions } from '../../src/cluster/library/option-names.ts';
+import { openCluster } from '../../src/cluster/library/start-cluster.ts';
+import { WORKLOAD_NAMES } from '../../src/harness/workloads/node-workload-names.ts';
+import { findLab } from './course/lab.ts';
+import type { Latency } from './nodes/latency.ts';
+import type { OwnNodesSpec } from './nodes/own-nodes-spec.ts';
+import { OwnNodeError } from './own-node-error.ts';
+import { findProgram, type Program } from './program/program.ts';
+import type { ClientCalls, ClientPort } from './protocol/client-port.ts';
+import { idOf } from './protocol/message.ts';
+import type { ProtocolError } from './protocol/protocol-errors.ts';
+import type { WorkloadOptions, WorkloadResult } from './workloads/run-workload.ts';
 
-const ENTRY = new URL('../../workers/own-nodes.js', import.meta.url);
+const ENTRY = new URL('../../workers/own-nodes.ts', import.meta.url);
 
 /** The cluster options that apply to own nodes. Without a data directory, the nodes' files are removed at the end. */
 export interface OwnNodesOptions
@@ -133,7 +133,7 @@ export async function startOwnNodes(options: OwnNodesOptions): Promise<OwnNodes>
   }
   const lab = findLab(options.program);
   if (lab === null) return startProgram(findProgram(options.program, process.cwd()), options, resolved);
-  const { buildLiveLab } = await import('./course/live-lab.js');
+  const { buildLiveLab } = await import('./course/live-lab.ts');
   const { program, remove } = await buildLiveLab(lab, options.signal);
   try {
     const nodes = await startProgram({ ...program, text: options.program }, options, resolved);
@@ -187,7 +187,7 @@ async function startProgram(
           `workload: expected one of ${WORKLOAD_NAMES.join(', ')}, found ${workload.workload}`,
         );
       // Loaded only when needed, because many users check their nodes in other ways.
-      const { runWorkload } = await import('./workloads/run-workload.js');
+      const { runWorkload } = await import('./workloads/run-workload.ts');
       return runWorkload(clients, { latencyMs: spec.latency?.meanMs ?? 0, ...workload });
     },
   };

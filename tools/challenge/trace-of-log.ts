@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { RaftRules } from './checkers/raft-rules.js';
-import { changesOf } from './state/node-trace.js';
-import { type ReportedState, readReportedState } from './state/reported-state.js';
+import { RaftRules } from './checkers/raft-rules.ts';
+import { changesOf } from './state/node-trace.ts';
+import { type ReportedState, readReportedState } from './state/reported-state.ts';
 
 /** Time between two events if a line contains no time. */
 const STEP_MS = 10;

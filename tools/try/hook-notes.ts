@@ -4,10 +4,10 @@
  * @module
  */
 import { isAbsolute, relative } from 'node:path';
-import { printableLine } from '../../src/base/text/printable.js';
-import { type ClientFault, type CommandPattern, isInClient } from '../../src/contract/calls/client-fault.js';
-import type { CallHold, RecordedCall, RecordedEvent } from '../../src/contract/calls/recorded-call.js';
-import { isSetUp, matchNotes, notedWords } from './match-notes.js';
+import { printableLine } from '../../src/base/text/printable.ts';
+import { type ClientFault, type CommandPattern, isInClient } from '../../src/contract/calls/client-fault.ts';
+import type { CallHold, RecordedCall, RecordedEvent } from '../../src/contract/calls/recorded-call.ts';
+import { isSetUp, matchNotes, notedWords } from './match-notes.ts';
 
 /** Matches a call by its name, and by any of its first arguments, because a hook does not know which of them are keys. */
 export interface HookPattern {

@@ -12,7 +12,7 @@ import {
   type NotedWait,
   type PromiseLine,
   sourceTextOf,
-} from './hook-notes.js';
+} from './hook-notes.ts';
 
 /** A call as the program made it. The record lacks it if the client never sent it. */
 export interface SeenCall {

@@ -7,7 +7,7 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import type { RecordedCall } from '../../src/contract/calls/recorded-call.js';
+import type { RecordedCall } from '../../src/contract/calls/recorded-call.ts';
 
 /** The part of a note that identifies its call. */
 interface Note {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { printHostPort } from '../../src/base/addresses/host-port.js';
+import { printHostPort } from '../../src/base/addresses/host-port.ts';
 
 export interface StoreAddress {
   readonly host: string;

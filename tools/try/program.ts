@@ -9,10 +9,10 @@
 
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
-import { Child } from '../../src/base/system/child.js';
-import { isFile, isMissingProgram } from '../../src/base/system/search-path.js';
-import { relayOutput } from '../../src/base/text/output.js';
-import type { Launcher, SourceGuard } from './proxy/source/source-guard.js';
+import { Child } from '../../src/base/system/child.ts';
+import { isFile, isMissingProgram } from '../../src/base/system/search-path.ts';
+import { relayOutput } from '../../src/base/text/output.ts';
+import type { Launcher, SourceGuard } from './proxy/source/source-guard.ts';
 
 export interface ProgramOptions {
   readonly words: readonly string[];

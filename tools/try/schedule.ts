@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { printDuration } from '../../src/cluster/chaos/language/argument-reader.js';
+import { printDuration } from '../../src/cluster/chaos/language/argument-reader.ts';
 
 interface TimedLine {
   /** Time since the start of the program; null: before the program starts. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname } from 'node:path';
-import { type CallNote, type HookNote, type IsTestFile, nearPath, sourceTextOf } from './hook-notes.js';
+import { type CallNote, type HookNote, type IsTestFile, nearPath, sourceTextOf } from './hook-notes.ts';
 
 /** Matches the path of each folder in which projects keep tests together with their helpers. */
 const TEST_FOLDER = /(?<=^|\/)(tests?|__tests__|specs?)(?=\/)/g;

@@ -9,15 +9,15 @@
 
 import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { shippedFile } from '../../src/base/config/load-config.js';
-import { makeSocketFolder } from '../../src/base/system/socket-folder.js';
-import type { ClientFault } from '../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../src/contract/calls/recorded-call.js';
-import { type HookNote, type HookPlan, holdsIn, withNotes } from './hook-notes.js';
-import { hookReportIn } from './hook-report.js';
-import { SourceFiles } from './source-files.js';
-import type { ObservedRun } from './verdict/run.js';
-import { wrapperDepths } from './wrappers.js';
+import { shippedFile } from '../../src/base/config/load-config.ts';
+import { makeSocketFolder } from '../../src/base/system/socket-folder.ts';
+import type { ClientFault } from '../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../src/contract/calls/recorded-call.ts';
+import { type HookNote, type HookPlan, holdsIn, withNotes } from './hook-notes.ts';
+import { hookReportIn } from './hook-report.ts';
+import { SourceFiles } from './source-files.ts';
+import type { ObservedRun } from './verdict/run.ts';
+import { wrapperDepths } from './wrappers.ts';
 
 export class SourceLines {
   /** A hook writes to the folder in which it lies, so each store has its own copies. */

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
-import { undoLines } from '../../src/cluster/common/actions/undo.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
+import type { Script, Statement } from '../../src/cluster/chaos/script/script.ts';
+import { undoLines } from '../../src/cluster/common/actions/undo.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
 
 /** Thrown if the cluster cannot be reset. */
 class ResetError extends Error {

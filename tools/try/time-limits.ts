@@ -8,9 +8,9 @@
  * @module
  */
 
-import type { Script } from '../../src/cluster/chaos/script/script.js';
-import { EVENT_MS } from '../../src/contract/calls/client-fault.js';
-import { type ObservedRun, USUAL_LIMIT_S } from './verdict/run.js';
+import type { Script } from '../../src/cluster/chaos/script/script.ts';
+import { EVENT_MS } from '../../src/contract/calls/client-fault.ts';
+import { type ObservedRun, USUAL_LIMIT_S } from './verdict/run.ts';
 
 /** Nothing says how long the first run should take, and a suite may be long. */
 export const FIRST_LIMIT_MINUTES = 30;

@@ -9,24 +9,24 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../../src/base/text/errors.js';
-import { print } from '../../src/cluster/chaos/language/print.js';
-import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
-import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
-import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.js';
-import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.js';
-import type { ClientFaultStatus } from '../../src/cluster/control/clients/client-api.js';
-import type { CommandResult, OwnedSource } from '../../src/cluster/control/handle.js';
-import type { Cluster } from '../../src/cluster/library/cluster.js';
-import type { ClientFault } from '../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../src/contract/calls/recorded-call.js';
-import type { StoreLogin } from './operator/key-copies.js';
-import { changesKeys, needsOperator, Operator } from './operator/operator.js';
-import { ProgramRuns } from './operator/program-runs.js';
-import type { ProgramEnd, ProgramOptions } from './program.js';
-import { faultsAtEnd, hasInjected, isFault } from './search/injected.js';
-import type { SourceLines } from './source-lines.js';
-import type { Compute, ObservedRun, RunOn } from './verdict/run.js';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { print } from '../../src/cluster/chaos/language/print.ts';
+import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
+import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.ts';
+import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.ts';
+import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.ts';
+import type { ClientFaultStatus } from '../../src/cluster/control/clients/client-api.ts';
+import type { CommandResult, OwnedSource } from '../../src/cluster/control/handle.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import type { ClientFault } from '../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../src/contract/calls/recorded-call.ts';
+import type { StoreLogin } from './operator/key-copies.ts';
+import { changesKeys, needsOperator, Operator } from './operator/operator.ts';
+import { ProgramRuns } from './operator/program-runs.ts';
+import type { ProgramEnd, ProgramOptions } from './program.ts';
+import { faultsAtEnd, hasInjected, isFault } from './search/injected.ts';
+import type { SourceLines } from './source-lines.ts';
+import type { Compute, ObservedRun, RunOn } from './verdict/run.ts';
 
 export interface TrialOptions {
   readonly cluster: Cluster;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { CallNote, HookNote, IsTestFile, NotedLine } from './hook-notes.js';
-import { isSetUp } from './match-notes.js';
-import { groupBy } from './search/grouping.js';
+import type { CallNote, HookNote, IsTestFile, NotedLine } from './hook-notes.ts';
+import { isSetUp } from './match-notes.ts';
+import { groupBy } from './search/grouping.ts';
 
 /** Clients send these by themselves, also during another call. */
 const isUnasked = ({ words }: CallNote): boolean =>

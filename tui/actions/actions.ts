@@ -5,37 +5,37 @@
  * @module
  */
 
-import type { ShownClient } from '../../src/explain/view/activity-views.js';
-import { isForeign } from '../../src/explain/view/status-facts.js';
-import { selectedSubject } from '../explain/explain.js';
-import type { ActionName } from '../keys/keys.js';
-import { lessonPage } from '../layout/lesson-lines.js';
-import { layoutFor } from '../layout/screen-layout.js';
-import { isElectionOpen } from '../state/election-replay.js';
-import { EVENT_FILTERS, shownLine } from '../state/event-lines.js';
-import { namedClient, selectedClient } from '../state/lists/clients.js';
-import { selectedKey } from '../state/lists/key-list.js';
-import { messageFilters } from '../state/lists/message-list.js';
-import { FAR, moveSelection } from '../state/lists/selection.js';
-import type { LocalCommand } from '../state/local-command.js';
-import { isOverview } from '../state/overview.js';
-import { EMPTY_LINE } from '../state/prompt/line-editor.js';
-import { send, sendUndoable, withoutEndedLesson } from '../state/send.js';
-import { digitOf, LINK_METRICS, PANELS, type State } from '../state/state.js';
-import { type ActionHandler, note, only, type ReplayMove, withEffect } from '../state/step.js';
-import { linesBack } from '../state/undo.js';
-import { openCalls } from './calls-input.js';
-import { copy } from './copy-action.js';
-import { electionBack, electionOn, pauseElection, skipElection } from './election-actions.js';
-import { dropFilter, openFilter, withQuery } from './filter-input.js';
-import { cancelJobs } from './job-actions.js';
-import { changeLoss, clearLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.js';
-import { openMenu } from './menu-input.js';
-import { heal, isolateNode, killLeader, killNode, onNode, pauseNode, reviveNode } from './node-actions.js';
-import { openExplanation } from './open-explanation.js';
-import { answerNo, answerYes, interrupt, quit } from './questions.js';
-import { reverseOrder, sortOrMove } from './sort-actions.js';
-import { dropMessage, faster, slower, stepEvent, stepMessage, stepTerm, stopOrGoOn } from './time-actions.js';
+import type { ShownClient } from '../../src/explain/view/activity-views.ts';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
+import { selectedSubject } from '../explain/explain.ts';
+import type { ActionName } from '../keys/keys.ts';
+import { lessonPage } from '../layout/lesson-lines.ts';
+import { layoutFor } from '../layout/screen-layout.ts';
+import { isElectionOpen } from '../state/election-replay.ts';
+import { EVENT_FILTERS, shownLine } from '../state/event-lines.ts';
+import { namedClient, selectedClient } from '../state/lists/clients.ts';
+import { selectedKey } from '../state/lists/key-list.ts';
+import { messageFilters } from '../state/lists/message-list.ts';
+import { FAR, moveSelection } from '../state/lists/selection.ts';
+import type { LocalCommand } from '../state/local-command.ts';
+import { isOverview } from '../state/overview.ts';
+import { EMPTY_LINE } from '../state/prompt/line-editor.ts';
+import { send, sendUndoable, withoutEndedLesson } from '../state/send.ts';
+import { digitOf, LINK_METRICS, PANELS, type State } from '../state/state.ts';
+import { type ActionHandler, note, only, type ReplayMove, withEffect } from '../state/step.ts';
+import { linesBack } from '../state/undo.ts';
+import { openCalls } from './calls-input.ts';
+import { copy } from './copy-action.ts';
+import { electionBack, electionOn, pauseElection, skipElection } from './election-actions.ts';
+import { dropFilter, openFilter, withQuery } from './filter-input.ts';
+import { cancelJobs } from './job-actions.ts';
+import { changeLoss, clearLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.ts';
+import { openMenu } from './menu-input.ts';
+import { heal, isolateNode, killLeader, killNode, onNode, pauseNode, reviveNode } from './node-actions.ts';
+import { openExplanation } from './open-explanation.ts';
+import { answerNo, answerYes, interrupt, quit } from './questions.ts';
+import { reverseOrder, sortOrMove } from './sort-actions.ts';
+import { dropMessage, faster, slower, stepEvent, stepMessage, stepTerm, stopOrGoOn } from './time-actions.ts';
 
 /** Sends a command about the selected client. */
 function onClient(line: (client: ShownClient, state: State) => string): ActionHandler {

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { changeOf } from '../state/command-changes.js';
-import { shownLine } from '../state/event-lines.js';
-import { actionOf } from '../state/jobs.js';
-import type { State } from '../state/state.js';
-import { only, type Transition } from '../state/step.js';
+import { changeOf } from '../state/command-changes.ts';
+import { shownLine } from '../state/event-lines.ts';
+import { actionOf } from '../state/jobs.ts';
+import type { State } from '../state/state.ts';
+import { only, type Transition } from '../state/step.ts';
 
 /** Whether a line only reads, ends a fault, or moves time that is already slowed or stopped. */
 function isHarmless(line: string, { status }: State): boolean {

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.js';
-import { UNNAMED } from '../../src/cluster/chaos/language/execution/session-clients.js';
-import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.js';
-import type { EventLine } from '../state/event-lines.js';
-import { actionOf, isKeyCommand } from '../state/jobs.js';
-import { inCommandLanguage } from '../state/prompt/redis-lines.js';
-import type { SessionEvent } from '../state/session-event.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Transition } from '../state/step.js';
-import type { KeyPress } from '../terminal/input.js';
-import { movedBy } from './list-keys.js';
-import { openExplanation } from './open-explanation.js';
+import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.ts';
+import { UNNAMED } from '../../src/cluster/chaos/language/execution/session-clients.ts';
+import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.ts';
+import type { EventLine } from '../state/event-lines.ts';
+import { actionOf, isKeyCommand } from '../state/jobs.ts';
+import { inCommandLanguage } from '../state/prompt/redis-lines.ts';
+import type { SessionEvent } from '../state/session-event.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, only, type Transition } from '../state/step.ts';
+import type { KeyPress } from '../terminal/input.ts';
+import { movedBy } from './list-keys.ts';
+import { openExplanation } from './open-explanation.ts';
 
 const MAX_OWN_CALLS = 50;
 /** A line with `start` can end before its call has reached the node. */

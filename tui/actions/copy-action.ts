@@ -4,15 +4,15 @@
  * @module
  */
 
-import { clockTime } from '../../src/base/display/format.js';
-import { textOfBytes } from '../../src/base/stored-text.js';
-import { fateText, messageText } from '../../src/explain/view/messages.js';
-import { selectedClient } from '../state/lists/clients.js';
-import { selectedKey } from '../state/lists/key-list.js';
-import { selectedMessage } from '../state/lists/message-list.js';
-import { entryCursor, selectedEvent } from '../state/lists/selection.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, note } from '../state/step.js';
+import { clockTime } from '../../src/base/display/format.ts';
+import { textOfBytes } from '../../src/base/stored-text.ts';
+import { fateText, messageText } from '../../src/explain/view/messages.ts';
+import { selectedClient } from '../state/lists/clients.ts';
+import { selectedKey } from '../state/lists/key-list.ts';
+import { selectedMessage } from '../state/lists/message-list.ts';
+import { entryCursor, selectedEvent } from '../state/lists/selection.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, note } from '../state/step.ts';
 
 /** Returns the text of the selected event. A command is copied as it was typed, a report with its time. */
 function eventText(state: State): string | null {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { withElectionEnded, withElectionStep } from '../state/election-replay.js';
-import { isLesson } from '../state/guided.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, only, withEffect } from '../state/step.js';
+import { withElectionEnded, withElectionStep } from '../state/election-replay.ts';
+import { isLesson } from '../state/guided.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, only, withEffect } from '../state/step.ts';
 
 const paused = (state: State): State =>
   state.election === null ? state : { ...state, election: { ...state.election, state: 'paused' } };

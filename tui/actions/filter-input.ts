@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { selectLines } from '../state/event-lines.js';
-import { withListedLink } from '../state/lists/link-list.js';
-import { withListedNode } from '../state/lists/node-list.js';
-import { moveSelection, selectedEvent } from '../state/lists/selection.js';
-import { EMPTY_LINE, edit, type Line, setLine } from '../state/prompt/line-editor.js';
-import { type FilteredList, filteredList, filterText, type State } from '../state/state.js';
-import { only, type Transition } from '../state/step.js';
-import type { KeyPress } from '../terminal/input.js';
+import { selectLines } from '../state/event-lines.ts';
+import { withListedLink } from '../state/lists/link-list.ts';
+import { withListedNode } from '../state/lists/node-list.ts';
+import { moveSelection, selectedEvent } from '../state/lists/selection.ts';
+import { EMPTY_LINE, edit, type Line, setLine } from '../state/prompt/line-editor.ts';
+import { type FilteredList, filteredList, filterText, type State } from '../state/state.ts';
+import { only, type Transition } from '../state/step.ts';
+import type { KeyPress } from '../terminal/input.ts';
 
 /** Changes the filter of the events. The selected event stays selected if it is still listed. */
 export function withQuery(state: State, query: State['query']): State {

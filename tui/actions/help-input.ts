@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { EMPTY_LINE, edit } from '../state/prompt/line-editor.js';
-import type { Mode, State } from '../state/state.js';
-import { only, type Transition } from '../state/step.js';
-import type { KeyPress } from '../terminal/input.js';
+import { EMPTY_LINE, edit } from '../state/prompt/line-editor.ts';
+import type { Mode, State } from '../state/state.ts';
+import { only, type Transition } from '../state/step.ts';
+import type { KeyPress } from '../terminal/input.ts';
 
 /** Keys that edit the filter after its first character. */
 const EDITING: readonly string[] = ['backspace', 'ctrl-w', 'ctrl-u'];

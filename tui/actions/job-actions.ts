@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { duration } from '../../src/base/display/format.js';
-import type { State } from '../state/state.js';
-import { note, only, type Transition, withEffect } from '../state/step.js';
+import { duration } from '../../src/base/display/format.ts';
+import type { State } from '../state/state.ts';
+import { note, only, type Transition, withEffect } from '../state/step.ts';
 
 /** @param which a position in the list of jobs, from 1 */
 export function cancelJobs(state: State, which: number | 'newest' | 'all'): Transition {

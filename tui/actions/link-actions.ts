@@ -4,13 +4,13 @@
  * @module
  */
 
-import { effectOfCutting } from '../../src/explain/texts/quorum-effect.js';
-import type { LinkAt } from '../../src/explain/view/selected.js';
-import { EMPTY_LINE, setLine } from '../state/prompt/line-editor.js';
-import { sendUndoable } from '../state/send.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, note, only, type Surroundings, type Transition } from '../state/step.js';
-import { sendGuarded } from './node-actions.js';
+import { effectOfCutting } from '../../src/explain/texts/quorum-effect.ts';
+import type { LinkAt } from '../../src/explain/view/selected.ts';
+import { EMPTY_LINE, setLine } from '../state/prompt/line-editor.ts';
+import { sendUndoable } from '../state/send.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, note, only, type Surroundings, type Transition } from '../state/step.ts';
+import { sendGuarded } from './node-actions.ts';
 
 function dropOf(state: State, { from, to }: LinkAt): number {
   const { status } = state;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { KeyPress } from '../terminal/input.js';
+import type { KeyPress } from '../terminal/input.ts';
 
 const PAGE = 8;
 const MOVES: Readonly<Record<string, number>> = {

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { commandOf } from '../state/play.js';
-import { READ_ONLY } from '../state/send.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Transition } from '../state/step.js';
-import type { KeyPress } from '../terminal/input.js';
-import { movedBy } from './list-keys.js';
+import { commandOf } from '../state/play.ts';
+import { READ_ONLY } from '../state/send.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, only, type Transition } from '../state/step.ts';
+import type { KeyPress } from '../terminal/input.ts';
+import { movedBy } from './list-keys.ts';
 
 export const openMenu: ActionHandler = state => only({ ...state, mode: { kind: 'menu', at: 0 } });
 

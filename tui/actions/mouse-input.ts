@@ -5,11 +5,11 @@
  * @module
  */
 
-import type { Pointed } from '../state/pointed.js';
-import type { State } from '../state/state.js';
-import { only, type Surroundings, type Transition } from '../state/step.js';
-import type { MouseEvent } from '../terminal/input.js';
-import { ACTIONS } from './actions.js';
+import type { Pointed } from '../state/pointed.ts';
+import type { State } from '../state/state.ts';
+import { only, type Surroundings, type Transition } from '../state/step.ts';
+import type { MouseEvent } from '../terminal/input.ts';
+import { ACTIONS } from './actions.ts';
 
 /** Number of lines for each step of the wheel. */
 const WHEEL_LINES = 3;

@@ -5,12 +5,12 @@
  * @module
  */
 
-import { isPerfect } from '../../src/contract/link-faults.js';
-import { type ClusterStatus, type NodeStatus, STATE_LINE } from '../../src/contract/status/status.js';
-import { effectOfLosing, type QuorumEffect } from '../../src/explain/texts/quorum-effect.js';
-import { sendUndoable } from '../state/send.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, note, only, type Surroundings, type Transition } from '../state/step.js';
+import { isPerfect } from '../../src/contract/link-faults.ts';
+import { type ClusterStatus, type NodeStatus, STATE_LINE } from '../../src/contract/status/status.ts';
+import { effectOfLosing, type QuorumEffect } from '../../src/explain/texts/quorum-effect.ts';
+import { sendUndoable } from '../state/send.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, note, only, type Surroundings, type Transition } from '../state/step.ts';
 
 interface Target {
   readonly node: NodeStatus;

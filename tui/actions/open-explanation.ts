@@ -4,12 +4,12 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import { explain } from '../explain/explain.js';
-import { entryHolders } from '../explain/explain-entry.js';
-import type { EventLine } from '../state/event-lines.js';
-import type { SessionEvent } from '../state/session-event.js';
-import type { State, Subject } from '../state/state.js';
-import { only, type ReadEffect, type Transition, withEffect } from '../state/step.js';
+import { explain } from '../explain/explain.ts';
+import { entryHolders } from '../explain/explain-entry.ts';
+import type { EventLine } from '../state/event-lines.ts';
+import type { SessionEvent } from '../state/session-event.ts';
+import type { State, Subject } from '../state/state.ts';
+import { only, type ReadEffect, type Transition, withEffect } from '../state/step.ts';
 
 /** Asks when the nodes have stored the entry of a committed write. */
 function timesRequest({ fate, reply, atMs, sentAtMs = atMs }: EventLine): ReadEffect | null {

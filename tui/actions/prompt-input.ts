@@ -5,15 +5,15 @@
  */
 
 import { sep } from 'node:path';
-import { count, grouped } from '../../src/base/display/format.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { type LocalParse, parseLocal } from '../prompt/local-commands.js';
-import { parseTest } from '../prompt/test-command.js';
-import { sentCommand } from '../state/command-changes.js';
-import { addCommand, answerCommand, shownLine } from '../state/event-lines.js';
-import { actionOf } from '../state/jobs.js';
-import type { Look } from '../state/look.js';
-import { remember, searchBack, walk } from '../state/prompt/command-history.js';
+import { count, grouped } from '../../src/base/display/format.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { type LocalParse, parseLocal } from '../prompt/local-commands.ts';
+import { parseTest } from '../prompt/test-command.ts';
+import { sentCommand } from '../state/command-changes.ts';
+import { addCommand, answerCommand, shownLine } from '../state/event-lines.ts';
+import { actionOf } from '../state/jobs.ts';
+import type { Look } from '../state/look.ts';
+import { remember, searchBack, walk } from '../state/prompt/command-history.ts';
 import {
   EMPTY_LINE,
   edit,
@@ -22,15 +22,15 @@ import {
   MAX_ASSISTED_LINE,
   MAX_LINE,
   setLine,
-} from '../state/prompt/line-editor.js';
-import { withoutColon } from '../state/prompt/redis-lines.js';
-import { MAX_RUNNING, READ_ONLY, sendUndoable } from '../state/send.js';
-import type { State } from '../state/state.js';
-import { type Effect, only, type Surroundings, type Transition } from '../state/step.js';
-import { suggestionFor } from '../state/suggestion.js';
-import type { KeyPress } from '../terminal/input.js';
-import { setFilter } from './filter-input.js';
-import { cancelJobs, listJobs } from './job-actions.js';
+} from '../state/prompt/line-editor.ts';
+import { withoutColon } from '../state/prompt/redis-lines.ts';
+import { MAX_RUNNING, READ_ONLY, sendUndoable } from '../state/send.ts';
+import type { State } from '../state/state.ts';
+import { type Effect, only, type Surroundings, type Transition } from '../state/step.ts';
+import { suggestionFor } from '../state/suggestion.ts';
+import type { KeyPress } from '../terminal/input.ts';
+import { setFilter } from './filter-input.ts';
+import { cancelJobs, listJobs } from './job-actions.ts';
 
 function nodeCount(state: State): number {
   return state.status?.nodes.length ?? state.facts.nodes;

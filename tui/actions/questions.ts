@@ -5,13 +5,13 @@
  * @module
  */
 
-import { count } from '../../src/base/display/format.js';
-import { DATA } from '../../src/cluster/chaos/language/commands/command-row.js';
-import { userKeys } from '../../src/explain/view/status-facts.js';
-import { send, sendUndoable } from '../state/send.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, andThen, only, type Transition, withEffect } from '../state/step.js';
-import { pasteText } from './prompt-input.js';
+import { count } from '../../src/base/display/format.ts';
+import { DATA } from '../../src/cluster/chaos/language/commands/command-row.ts';
+import { userKeys } from '../../src/explain/view/status-facts.ts';
+import { send, sendUndoable } from '../state/send.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, andThen, only, type Transition, withEffect } from '../state/step.ts';
+import { pasteText } from './prompt-input.ts';
 
 function ask(state: State, question: string, effect: 'quit'): Transition {
   return only({ ...state, mode: { kind: 'confirm', question, lines: [], effect } });

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { CLIENT_ORDERS } from '../state/lists/clients.js';
-import { KEY_ORDERS } from '../state/lists/key-list.js';
-import { NODE_ORDERS } from '../state/lists/node-list.js';
-import { moveSelection } from '../state/lists/selection.js';
-import { nextColumn, type Order } from '../state/ordering.js';
-import { isOverview } from '../state/overview.js';
-import type { State } from '../state/state.js';
-import { type ActionHandler, only } from '../state/step.js';
+import { CLIENT_ORDERS } from '../state/lists/clients.ts';
+import { KEY_ORDERS } from '../state/lists/key-list.ts';
+import { NODE_ORDERS } from '../state/lists/node-list.ts';
+import { moveSelection } from '../state/lists/selection.ts';
+import { nextColumn, type Order } from '../state/ordering.ts';
+import { isOverview } from '../state/overview.ts';
+import type { State } from '../state/state.ts';
+import { type ActionHandler, only } from '../state/step.ts';
 
 /** State field with the order of each sortable panel, and its number of columns. */
 const TABLES = {

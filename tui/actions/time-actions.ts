@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { keepsOffice } from '../../src/explain/texts/voting.js';
-import { type ExpectedTime, expectedTime } from '../state/expected-speed.js';
-import { DROP_MESSAGE, hasEventToFollow, NEXT_EVENT } from '../state/following.js';
-import { sendUndoable } from '../state/send.js';
-import type { State, StepKind } from '../state/state.js';
-import { type ActionHandler, note, only, type Transition } from '../state/step.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { keepsOffice } from '../../src/explain/texts/voting.ts';
+import { type ExpectedTime, expectedTime } from '../state/expected-speed.ts';
+import { DROP_MESSAGE, hasEventToFollow, NEXT_EVENT } from '../state/following.ts';
+import { sendUndoable } from '../state/send.ts';
+import type { State, StepKind } from '../state/state.ts';
+import { type ActionHandler, note, only, type Transition } from '../state/step.ts';
 
 const SPEEDS = [1, 0.5, 0.2, 0.1, 0.05, 0.02, 0.01] as const;
 

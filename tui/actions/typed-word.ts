@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { type ActionName, bindingOf } from '../keys/keys.js';
-import { setLine } from '../state/prompt/line-editor.js';
-import type { State, TypedWord } from '../state/state.js';
-import { andThen, only, type Transition } from '../state/step.js';
-import type { KeyPress } from '../terminal/input.js';
-import { isTypedAhead } from './prompt-input.js';
+import { type ActionName, bindingOf } from '../keys/keys.ts';
+import { setLine } from '../state/prompt/line-editor.ts';
+import type { State, TypedWord } from '../state/state.ts';
+import { andThen, only, type Transition } from '../state/step.ts';
+import type { KeyPress } from '../terminal/input.ts';
+import { isTypedAhead } from './prompt-input.ts';
 
 export const LETTER_WAIT_MS = 500;
 /** A held key makes an endless word, of which only the end is kept. */

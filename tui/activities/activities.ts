@@ -6,42 +6,42 @@
  */
 
 import { basename } from 'node:path';
-import { isShippedScript, scriptFileOf } from '../../src/base/config/shipped-scripts.js';
-import { withSettings } from '../../src/base/config/with-settings.js';
-import { count } from '../../src/base/display/format.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { readText } from '../../src/base/text/read-text.js';
-import { parseScript, type Script } from '../../src/cluster/chaos/script/script.js';
-import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
-import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
-import { Stage } from '../../src/explain/tour/stage.js';
+import { isShippedScript, scriptFileOf } from '../../src/base/config/shipped-scripts.ts';
+import { withSettings } from '../../src/base/config/with-settings.ts';
+import { count } from '../../src/base/display/format.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { readText } from '../../src/base/text/read-text.ts';
+import { parseScript, type Script } from '../../src/cluster/chaos/script/script.ts';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
+import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.ts';
+import { Stage } from '../../src/explain/tour/stage.ts';
 import {
   readingMs,
   type SceneReport,
   Tour,
   type TourMove,
   type TourOptions,
-} from '../../src/explain/tour/tour.js';
-import { readMessages } from '../../src/explain/view/messages.js';
-import type { LinkAt } from '../../src/explain/view/selected.js';
-import type { Cluster } from '../../src/index.js';
-import { replayOf } from '../state/election-replay.js';
-import type { GuestFacts } from '../state/guest.js';
-import type { LocalCommand } from '../state/local-command.js';
-import type { PanelId, Toast } from '../state/state.js';
-import type { ScriptMove } from '../state/step.js';
-import { linkLines } from '../state/undo.js';
-import { watchClients } from './client-watch.js';
-import { type FateWatchContext, watchFates } from './fate-watch.js';
-import { watchFlights } from './flight-watch.js';
-import { type FollowWatchContext, watchFollowing } from './follow-watch.js';
-import { type GuestOptions, startGuest, TOUR_NODES } from './guest-cluster.js';
-import { Lesson } from './lesson.js';
-import { type LoadContext, LoadControl } from './load-control.js';
-import { watchMessages } from './message-watch.js';
-import type { Poll } from './poll.js';
-import { ScriptSession } from './script-session.js';
-import { StoreWatch, type StoreWatchContext } from './store-watch.js';
+} from '../../src/explain/tour/tour.ts';
+import { readMessages } from '../../src/explain/view/messages.ts';
+import type { LinkAt } from '../../src/explain/view/selected.ts';
+import type { Cluster } from '../../src/index.ts';
+import { replayOf } from '../state/election-replay.ts';
+import type { GuestFacts } from '../state/guest.ts';
+import type { LocalCommand } from '../state/local-command.ts';
+import type { PanelId, Toast } from '../state/state.ts';
+import type { ScriptMove } from '../state/step.ts';
+import { linkLines } from '../state/undo.ts';
+import { watchClients } from './client-watch.ts';
+import { type FateWatchContext, watchFates } from './fate-watch.ts';
+import { watchFlights } from './flight-watch.ts';
+import { type FollowWatchContext, watchFollowing } from './follow-watch.ts';
+import { type GuestOptions, startGuest, TOUR_NODES } from './guest-cluster.ts';
+import { Lesson } from './lesson.ts';
+import { type LoadContext, LoadControl } from './load-control.ts';
+import { watchMessages } from './message-watch.ts';
+import type { Poll } from './poll.ts';
+import { ScriptSession } from './script-session.ts';
+import { StoreWatch, type StoreWatchContext } from './store-watch.ts';
 
 export interface ActivityContext
   extends StoreWatchContext,
@@ -226,7 +226,7 @@ export class Activities {
     const { nodes, seed, settings } = script;
     this.#context.show({ isStarting: true });
     try {
-      const { LOCAL_CONFIG } = await import('../../src/cluster/library/cluster-options.js');
+      const { LOCAL_CONFIG } = await import('../../src/cluster/library/cluster-options.ts');
       const config = withSettings(settings, name, LOCAL_CONFIG);
       const options = { nodes: nodes ?? TOUR_NODES, ...(seed === null ? {} : { seed }), config };
       await this.#invite(options, name, isGuided ? 'nodes' : 'session');

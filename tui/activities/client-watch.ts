@@ -4,11 +4,11 @@
  * @module
  */
 
-import { messageOf } from '../../src/base/text/errors.js';
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import type { ClientsView } from '../../src/explain/view/activity-views.js';
-import { CLIENTS_QUERY, readClients } from '../state/lists/clients.js';
-import { type Poll, poll } from './poll.js';
+import { messageOf } from '../../src/base/text/errors.ts';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import type { ClientsView } from '../../src/explain/view/activity-views.ts';
+import { CLIENTS_QUERY, readClients } from '../state/lists/clients.ts';
+import { type Poll, poll } from './poll.ts';
 
 const LOOK_MS = 500;
 

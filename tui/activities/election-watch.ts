@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { messageOf } from '../../src/base/text/errors.js';
-import { isFailed, isWon } from '../../src/cluster/common/actions/recorded-election.js';
-import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
-import { beginRecording, readRecording } from '../../src/explain/view/record-election.js';
-import { replayOf } from '../state/election-replay.js';
-import type { ElectionReplay } from '../state/state.js';
-import { type Poll, poll } from './poll.js';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { isFailed, isWon } from '../../src/cluster/common/actions/recorded-election.ts';
+import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.ts';
+import { beginRecording, readRecording } from '../../src/explain/view/record-election.ts';
+import { replayOf } from '../state/election-replay.ts';
+import type { ElectionReplay } from '../state/state.ts';
+import { type Poll, poll } from './poll.ts';
 
 const LOOK_MS = 100;
 

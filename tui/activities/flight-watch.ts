@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import type { SeenMessages } from '../../src/cluster/router/message-tap.js';
-import { messagesIn } from '../../src/explain/view/messages.js';
-import { FLIGHTS_QUERY } from '../state/flights.js';
-import { type Poll, poll } from './poll.js';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import type { SeenMessages } from '../../src/cluster/router/message-tap.ts';
+import { messagesIn } from '../../src/explain/view/messages.ts';
+import { FLIGHTS_QUERY } from '../state/flights.ts';
+import { type Poll, poll } from './poll.ts';
 
 const LOOK_MS = 150;
 

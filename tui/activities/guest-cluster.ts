@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../src/base/config/cluster-config.js';
-import type { Cluster } from '../../src/index.js';
+import type { ClusterConfig } from '../../src/base/config/cluster-config.ts';
+import type { Cluster } from '../../src/index.ts';
 
 /**
  * Settings with timers so slow that users can see them run out, and that a busy machine does not trigger elections. The
@@ -28,6 +28,6 @@ export interface GuestOptions {
 }
 
 export async function startGuest({ config = SLOW_ELECTIONS, ...options }: GuestOptions): Promise<Cluster> {
-  const { startCluster } = await import('../../src/index.js');
+  const { startCluster } = await import('../../src/index.ts');
   return startCluster({ ...options, config });
 }

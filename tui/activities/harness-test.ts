@@ -7,18 +7,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clientAccess } from '../../src/base/config/client-access.js';
-import { count, grouped } from '../../src/base/display/format.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { controlsOf } from '../../src/cluster/chaos/harness-controls.js';
-import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
-import { runExperiment } from '../../src/harness/experiments.js';
-import { namedProofs } from '../../src/harness/guarantees/verdict-text.js';
-import { resultScreen, type ScreenSize } from '../../src/harness/screen/result-screen.js';
-import { verdictLine } from '../../src/harness/summary.js';
-import * as kinds from '../../src/harness/test-kinds.js';
-import { type TestResult, TestRun } from '../../src/harness/test-run.js';
-import type { TestRequest } from '../prompt/test-command.js';
+import { clientAccess } from '../../src/base/config/client-access.ts';
+import { count, grouped } from '../../src/base/display/format.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { controlsOf } from '../../src/cluster/chaos/harness-controls.ts';
+import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.ts';
+import { runExperiment } from '../../src/harness/experiments.ts';
+import { namedProofs } from '../../src/harness/guarantees/verdict-text.ts';
+import { resultScreen, type ScreenSize } from '../../src/harness/screen/result-screen.ts';
+import { verdictLine } from '../../src/harness/summary.ts';
+import * as kinds from '../../src/harness/test-kinds.ts';
+import { type TestResult, TestRun } from '../../src/harness/test-run.ts';
+import type { TestRequest } from '../prompt/test-command.ts';
 
 export interface TestSurroundings {
   readonly handle: ClusterHandle;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { bytes, count, duration } from '../../src/base/display/format.js';
-import { printable, storedText } from '../../src/base/display/text.js';
-import { textOfStart } from '../../src/base/stored-text.js';
-import { CONTENT_BYTES, type KeyContent } from '../../src/store/node/status/key-content.js';
+import { bytes, count, duration } from '../../src/base/display/format.ts';
+import { printable, storedText } from '../../src/base/display/text.ts';
+import { textOfStart } from '../../src/base/stored-text.ts';
+import { CONTENT_BYTES, type KeyContent } from '../../src/store/node/status/key-content.ts';
 
 interface Contents {
   /** Formatted size, such as `3 elements`. */

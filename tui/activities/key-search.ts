@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { SearchProgress } from '../../src/explain/view/activity-views.js';
-import type { KeyFilter } from '../../src/store/node/status/key-sample.js';
-import type { KeySources, Replica } from './key-sources.js';
+import type { SearchProgress } from '../../src/explain/view/activity-views.ts';
+import type { KeyFilter } from '../../src/store/node/status/key-sample.ts';
+import type { KeySources, Replica } from './key-sources.ts';
 
 /** Maximum number of listed keys. The search counts further matches. */
 const MAX_LISTED_KEYS = 200;

@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { isBlocking } from '../../src/cluster/chaos/language/commands/kv.js';
-import type { Speed } from '../../src/cluster/chaos/language/commands/time.js';
-import { print } from '../../src/cluster/chaos/language/print.js';
-import { printWord } from '../../src/cluster/chaos/language/word.js';
-import { commentsOf } from '../../src/cluster/chaos/script/comments.js';
-import type { ScriptCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
-import type { ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
-import { commandsIn, type Script } from '../../src/cluster/chaos/script/script.js';
-import type { LessonView } from '../../src/explain/view/activity-views.js';
-import { electionStages } from '../../src/explain/view/election-stages.js';
-import { beginRecording, readRecording } from '../../src/explain/view/record-election.js';
-import { replayOf } from '../state/election-replay.js';
-import type { Activities } from '../state/state.js';
+import { isBlocking } from '../../src/cluster/chaos/language/commands/kv.ts';
+import type { Speed } from '../../src/cluster/chaos/language/commands/time.ts';
+import { print } from '../../src/cluster/chaos/language/print.ts';
+import { printWord } from '../../src/cluster/chaos/language/word.ts';
+import { commentsOf } from '../../src/cluster/chaos/script/comments.ts';
+import type { ScriptCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
+import type { ScriptStep } from '../../src/cluster/chaos/script/run-script.ts';
+import { commandsIn, type Script } from '../../src/cluster/chaos/script/script.ts';
+import type { LessonView } from '../../src/explain/view/activity-views.ts';
+import { electionStages } from '../../src/explain/view/election-stages.ts';
+import { beginRecording, readRecording } from '../../src/explain/view/record-election.ts';
+import { replayOf } from '../state/election-replay.ts';
+import type { Activities } from '../state/state.ts';
 
 export interface LessonOptions {
   readonly script: Script;

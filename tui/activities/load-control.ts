@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { ClientAccess } from '../../src/base/config/client-access.js';
-import type { ClusterHandle, EndedCall } from '../../src/cluster/control/handle.js';
-import type { LiveReport } from '../../src/explain/view/activity-views.js';
-import type { Activities as ActivityState, Toast } from '../state/state.js';
-import { LiveCheck } from './live/live-check.js';
-import type { LoadPace } from './live/live-load.js';
-import { isChangedSince } from './live/logged-changes.js';
-import { justEnded, userCommand } from './live/user-command.js';
+import type { ClientAccess } from '../../src/base/config/client-access.ts';
+import type { ClusterHandle, EndedCall } from '../../src/cluster/control/handle.ts';
+import type { LiveReport } from '../../src/explain/view/activity-views.ts';
+import type { Activities as ActivityState, Toast } from '../state/state.ts';
+import { LiveCheck } from './live/live-check.ts';
+import type { LoadPace } from './live/live-load.ts';
+import { isChangedSince } from './live/logged-changes.ts';
+import { justEnded, userCommand } from './live/user-command.ts';
 
 /** Interval for renewing the recording of calls, which the cluster stops if it is not renewed. */
 const NOTED_ANEW_MS = 5 * 60_000;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { messageOf } from '../../src/base/text/errors.js';
-import type { SeenMessages } from '../../src/cluster/router/message-tap.js';
-import type { LinkMessages } from '../../src/explain/view/link-messages.js';
-import type { LinkAt } from '../../src/explain/view/selected.js';
-import { type Poll, poll } from './poll.js';
+import { messageOf } from '../../src/base/text/errors.ts';
+import type { SeenMessages } from '../../src/cluster/router/message-tap.ts';
+import type { LinkMessages } from '../../src/explain/view/link-messages.ts';
+import type { LinkAt } from '../../src/explain/view/selected.ts';
+import { type Poll, poll } from './poll.ts';
 
 /** Short enough that no message is missed, because the cluster keeps only the last few hundred messages of a link. */
 const LOOK_MS = 250;

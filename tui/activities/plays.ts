@@ -4,11 +4,11 @@
  * @module
  */
 import { readdirSync, statSync } from 'node:fs';
-import { firstSentence, shippedScripts } from '../../src/base/config/shipped-scripts.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { readText } from '../../src/base/text/read-text.js';
-import { SCENES } from '../../src/explain/tour/scenes.js';
-import type { Play } from '../state/play.js';
+import { firstSentence, shippedScripts } from '../../src/base/config/shipped-scripts.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { readText } from '../../src/base/text/read-text.ts';
+import { SCENES } from '../../src/explain/tour/scenes.ts';
+import type { Play } from '../state/play.ts';
 
 /** The menu lists a larger script without its first sentence. */
 const MAX_READ_BYTES = 100_000;

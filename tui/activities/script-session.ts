@@ -5,17 +5,17 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
+import { noteText } from '../../src/cluster/chaos/script/outcome-text.ts';
 import {
   runOnCluster,
   type ScriptCluster,
   type ScriptOutcome,
-} from '../../src/cluster/chaos/script/run-on-cluster.js';
-import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
-import type { CommandResult, Sender } from '../../src/cluster/control/handle.js';
-import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.js';
-import { keptText, outcomeOf } from '../state/event-lines.js';
-import type { Lesson } from './lesson.js';
+} from '../../src/cluster/chaos/script/run-on-cluster.ts';
+import type { Script, Statement } from '../../src/cluster/chaos/script/script.ts';
+import type { CommandResult, Sender } from '../../src/cluster/control/handle.ts';
+import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.ts';
+import { keptText, outcomeOf } from '../state/event-lines.ts';
+import type { Lesson } from './lesson.ts';
 
 function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] {
   return statements.flatMap(statement => {

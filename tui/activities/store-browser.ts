@@ -4,16 +4,16 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import { nodeNames } from '../../src/base/display/format.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.js';
-import { isForeign } from '../../src/explain/view/status-facts.js';
-import type { KeyFilter } from '../../src/store/node/status/key-sample.js';
-import { type Replicas, type ReplicatedKey, type Standing, standingOf } from '../state/replicas.js';
-import { keyReport } from './key-report.js';
-import { KeySearch, type SearchResult } from './key-search.js';
-import type { KeySources, ReadValues, Replica } from './key-sources.js';
+import { nodeNames } from '../../src/base/display/format.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.ts';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
+import type { KeyFilter } from '../../src/store/node/status/key-sample.ts';
+import { type Replicas, type ReplicatedKey, type Standing, standingOf } from '../state/replicas.ts';
+import { keyReport } from './key-report.ts';
+import { KeySearch, type SearchResult } from './key-search.ts';
+import type { KeySources, ReadValues, Replica } from './key-sources.ts';
 
 /** Maximum number of keys that stay listed because only some replicas have them. */
 const MAX_LAGGING_KEYS = 50;

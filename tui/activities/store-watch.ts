@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { ClientAccess } from '../../src/base/config/client-access.js';
-import { bytesOfText } from '../../src/base/stored-text.js';
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import type { LocalCommand } from '../state/local-command.js';
-import type { Activities as ActivityState } from '../state/state.js';
-import { KeySources } from './key-sources.js';
-import { type KeyInterest, StoreBrowser } from './store-browser.js';
+import type { ClientAccess } from '../../src/base/config/client-access.ts';
+import { bytesOfText } from '../../src/base/stored-text.ts';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import type { LocalCommand } from '../state/local-command.ts';
+import type { Activities as ActivityState } from '../state/state.ts';
+import { KeySources } from './key-sources.ts';
+import { type KeyInterest, StoreBrowser } from './store-browser.ts';
 
 const TURN_MS = 250;
 /** After a change, the nodes are read in this many turns in a row. */

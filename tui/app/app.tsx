@@ -1,13 +1,13 @@
 import { useStdout } from 'ink';
 import { memo, useEffect, useSyncExternalStore } from 'react';
-import { MotionContext } from '../hooks/use-app-state.js';
-import { useKeys } from '../hooks/use-keys.js';
-import { CLEAR } from '../ink-workarounds/full-screen.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import type { StateStore } from '../state/store.js';
-import type { KeyPress } from '../terminal/input.js';
-import type { Themes } from '../theme/theme.js';
-import { Screen } from './screen.js';
+import { MotionContext } from '../hooks/use-app-state.ts';
+import { useKeys } from '../hooks/use-keys.ts';
+import { CLEAR } from '../ink-workarounds/full-screen.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import type { StateStore } from '../state/store.ts';
+import type { KeyPress } from '../terminal/input.ts';
+import type { Themes } from '../theme/theme.ts';
+import { Screen } from './screen.tsx';
 
 export interface AppProps {
   readonly store: StateStore;

@@ -5,13 +5,13 @@
  */
 import chalk from 'chalk';
 import { Box, render } from 'ink';
-import type { FullScreen } from '../ink-workarounds/full-screen.js';
-import type { KeyStream } from '../ink-workarounds/key-stream.js';
-import { MouseAreas } from '../ink-workarounds/mouse-areas.js';
-import type { Pointed } from '../state/pointed.js';
-import { App, type AppProps } from './app.js';
+import type { FullScreen } from '../ink-workarounds/full-screen.ts';
+import type { KeyStream } from '../ink-workarounds/key-stream.ts';
+import { MouseAreas } from '../ink-workarounds/mouse-areas.ts';
+import type { Pointed } from '../state/pointed.ts';
+import { App, type AppProps } from './app.tsx';
 
-export { screenText } from './screen-text.js';
+export { screenText } from './screen-text.tsx';
 
 export interface MountOptions extends AppProps {
   readonly stdin: KeyStream;

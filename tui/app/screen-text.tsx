@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
-import { asciiOutput } from '../terminal/ascii-output.js';
-import { Screen, type ScreenProps } from './screen.js';
+import { asciiOutput } from '../terminal/ascii-output.ts';
+import { Screen, type ScreenProps } from './screen.tsx';
 
 /** Renders one screen as text without colours. */
 export function screenText(props: ScreenProps): string {

@@ -1,10 +1,10 @@
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import { Frame } from '../components/frame.js';
-import { Picture } from '../components/picture.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import { captionHeight } from '../layout/caption-height.js';
-import { captionLines } from '../layout/caption-lines.js';
-import { span } from '../pictures/rows.js';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import { Frame } from '../components/frame.tsx';
+import { Picture } from '../components/picture.tsx';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { captionHeight } from '../layout/caption-height.ts';
+import { captionLines } from '../layout/caption-lines.ts';
+import { span } from '../pictures/rows.ts';
 
 /** The caption of the guided tour: what to watch, and the outcome. */
 export function Caption({ tour }: { readonly tour: TourView }) {

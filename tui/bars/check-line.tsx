@@ -1,16 +1,16 @@
-import { count, grouped } from '../../src/base/display/format.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { effectOfLosing, reachableVoters } from '../../src/explain/texts/quorum-effect.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { Clickable } from '../components/clickable.js';
-import { FitRow } from '../components/fit-row.js';
-import { Line } from '../components/line.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { hasLinkFault } from '../layout/screen-layout.js';
-import { type Row, rowWidth, span } from '../pictures/rows.js';
-import type { State } from '../state/state.js';
+import { count, grouped } from '../../src/base/display/format.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { effectOfLosing, reachableVoters } from '../../src/explain/texts/quorum-effect.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { Clickable } from '../components/clickable.tsx';
+import { FitRow } from '../components/fit-row.tsx';
+import { Line } from '../components/line.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { hasLinkFault } from '../layout/screen-layout.ts';
+import { type Row, rowWidth, span } from '../pictures/rows.ts';
+import type { State } from '../state/state.ts';
 
 /** Cells before the line within the welcome text, and between its two parts. */
 const MARGINS = 6;

@@ -1,13 +1,13 @@
 import { Spacer } from 'ink';
-import { maskLogin } from '../../src/base/text/secrets.js';
-import { TOO_LONG } from '../actions/prompt-input.js';
-import { FitRow } from '../components/fit-row.js';
-import { Line } from '../components/line.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useLanguage } from '../hooks/use-app-state.js';
-import { MAX_ASSISTED_LINE } from '../state/prompt/line-editor.js';
-import { suggestionFor } from '../state/suggestion.js';
-import { TextInput } from './text-input.js';
+import { maskLogin } from '../../src/base/text/secrets.ts';
+import { TOO_LONG } from '../actions/prompt-input.ts';
+import { FitRow } from '../components/fit-row.tsx';
+import { Line } from '../components/line.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useLanguage } from '../hooks/use-app-state.ts';
+import { MAX_ASSISTED_LINE } from '../state/prompt/line-editor.ts';
+import { suggestionFor } from '../state/suggestion.ts';
+import { TextInput } from './text-input.tsx';
 
 /** Commands to begin with. */
 const OFFERED = [

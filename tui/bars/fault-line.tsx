@@ -1,9 +1,9 @@
 import { Box } from 'ink';
-import { count } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import { useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { span } from '../pictures/rows.js';
+import { count } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import { useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { span } from '../pictures/rows.ts';
 
 /**
  * Names the active faults for as long as they last. Events only say when a fault began, and scroll away. The line lies on the lower edge

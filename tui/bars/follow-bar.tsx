@@ -1,13 +1,13 @@
 import { Box } from 'ink';
-import { storedText } from '../../src/base/display/text.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import { messageName } from '../../src/cluster/common/reasons/step-text.js';
-import { Picture } from '../components/picture.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { barLines } from '../layout/step-lines.js';
-import { type Row, rowWidth, span, type View } from '../pictures/rows.js';
-import { NEXT_EVENT } from '../state/following.js';
-import { shownJobs } from '../state/jobs.js';
+import { storedText } from '../../src/base/display/text.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import { messageName } from '../../src/cluster/common/reasons/step-text.ts';
+import { Picture } from '../components/picture.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { barLines } from '../layout/step-lines.ts';
+import { type Row, rowWidth, span, type View } from '../pictures/rows.ts';
+import { NEXT_EVENT } from '../state/following.ts';
+import { shownJobs } from '../state/jobs.ts';
 
 /** The name of what is followed, and its milestones. A narrow screen shows only the milestones. */
 function milestoneRow({ subject, milestones }: Followed, { theme: { glyphs } }: View, width: number): Row {

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { clockTime, compact, duration, milliseconds } from '../../src/base/display/format.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { justElected } from '../../src/explain/texts/voting.js';
-import { type WriteBlock, writeBlockOf } from '../../src/explain/texts/write-block.js';
-import { leadersTerm, reportsRaft, standsStill } from '../../src/explain/view/status-facts.js';
-import { hasCheckLine } from '../layout/screen-layout.js';
-import { inverse, type Row, type Span, span, type View } from '../pictures/rows.js';
-import { isOverview } from '../state/overview.js';
-import { runningMsSince } from '../state/picture.js';
-import type { ReplayPosition, State } from '../state/state.js';
+import { clockTime, compact, duration, milliseconds } from '../../src/base/display/format.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { justElected } from '../../src/explain/texts/voting.ts';
+import { type WriteBlock, writeBlockOf } from '../../src/explain/texts/write-block.ts';
+import { leadersTerm, reportsRaft, standsStill } from '../../src/explain/view/status-facts.ts';
+import { hasCheckLine } from '../layout/screen-layout.ts';
+import { inverse, type Row, type Span, span, type View } from '../pictures/rows.ts';
+import { isOverview } from '../state/overview.ts';
+import { runningMsSince } from '../state/picture.ts';
+import type { ReplayPosition, State } from '../state/state.ts';
 
 /** Formats a latency. 0 means that there was no write in the last second. */
 function latency(ms: number): string {

@@ -1,10 +1,10 @@
 import { Box } from 'ink';
-import { count } from '../../src/base/display/format.js';
-import { FitRow } from '../components/fit-row.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { headerMode, headerParts } from './header-parts.js';
+import { count } from '../../src/base/display/format.ts';
+import { FitRow } from '../components/fit-row.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { headerMode, headerParts } from './header-parts.ts';
 
 /** The first row: leader, quorum, and whether the cluster can write. On a narrow screen the last parts are left out. */
 export function Header() {

@@ -1,15 +1,15 @@
 import { Box } from 'ink';
-import { duration } from '../../src/base/display/format.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { KeyHint } from '../components/key-hint.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { jobsWithoutCall } from '../layout/reply-lines.js';
-import { type Row, span } from '../pictures/rows.js';
-import { bar } from '../pictures/sparkline.js';
-import { type Job, shownJobs } from '../state/jobs.js';
-import type { State } from '../state/state.js';
-import type { Glyphs } from '../theme/theme.js';
+import { duration } from '../../src/base/display/format.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { KeyHint } from '../components/key-hint.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { jobsWithoutCall } from '../layout/reply-lines.ts';
+import { type Row, span } from '../pictures/rows.ts';
+import { bar } from '../pictures/sparkline.ts';
+import { type Job, shownJobs } from '../state/jobs.ts';
+import type { State } from '../state/state.ts';
+import type { Glyphs } from '../theme/theme.ts';
 
 const BAR_WIDTH = 8;
 const MAX_NAME_LENGTH = 32;

@@ -1,15 +1,15 @@
 import { Box } from 'ink';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { FitRow } from '../components/fit-row.js';
-import { KeyHint } from '../components/key-hint.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.js';
-import { hasJobLine, hasLinkFault } from '../layout/screen-layout.js';
-import { isGuided, isLesson } from '../state/guided.js';
-import { shownJobs } from '../state/jobs.js';
-import { isOverview } from '../state/overview.js';
-import type { Mode, State } from '../state/state.js';
-import { hasTroubledWrite } from '../state/write-fates.js';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { FitRow } from '../components/fit-row.tsx';
+import { KeyHint } from '../components/key-hint.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.ts';
+import { hasJobLine, hasLinkFault } from '../layout/screen-layout.ts';
+import { isGuided, isLesson } from '../state/guided.ts';
+import { shownJobs } from '../state/jobs.ts';
+import { isOverview } from '../state/overview.ts';
+import type { Mode, State } from '../state/state.ts';
+import { hasTroubledWrite } from '../state/write-fates.ts';
 
 /** The key as shown, its action, and the key that a click on the hint presses. */
 type Hint = readonly [shown: string, word: string, press: string];

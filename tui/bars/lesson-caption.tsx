@@ -1,12 +1,12 @@
-import { fit, printable } from '../../src/base/display/text.js';
-import type { LessonView } from '../../src/explain/view/activity-views.js';
-import { Frame } from '../components/frame.js';
-import { Picture } from '../components/picture.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import { FRAME_HEIGHT } from '../layout/frame-size.js';
-import { lessonPage } from '../layout/lesson-lines.js';
-import { span } from '../pictures/rows.js';
-import { isRecorded } from '../state/overview.js';
+import { fit, printable } from '../../src/base/display/text.ts';
+import type { LessonView } from '../../src/explain/view/activity-views.ts';
+import { Frame } from '../components/frame.tsx';
+import { Picture } from '../components/picture.tsx';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { FRAME_HEIGHT } from '../layout/frame-size.ts';
+import { lessonPage } from '../layout/lesson-lines.ts';
+import { span } from '../pictures/rows.ts';
+import { isRecorded } from '../state/overview.ts';
 
 /** Cells of the upper edge that the title leaves to the note. */
 const NOTE_WIDTH = 34;

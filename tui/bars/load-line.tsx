@@ -1,12 +1,12 @@
 import { Box } from 'ink';
-import { Cell } from '../components/cell.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { newestText, SERIES, seriesValues } from '../pictures/load-series.js';
-import { span } from '../pictures/rows.js';
-import { barChart } from '../pictures/sparkline.js';
-import { shownSamples } from '../state/shown-samples.js';
+import { Cell } from '../components/cell.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { newestText, SERIES, seriesValues } from '../pictures/load-series.ts';
+import { span } from '../pictures/rows.ts';
+import { barChart } from '../pictures/sparkline.ts';
+import { shownSamples } from '../state/shown-samples.ts';
 
 const SHOWN = [SERIES.writes, SERIES.p99, SERIES.dropped];
 const VALUE_WIDTH = 8;

@@ -1,15 +1,15 @@
 import { Box } from 'ink';
-import { printable } from '../../src/base/display/text.js';
-import { maskLogin } from '../../src/base/text/secrets.js';
-import { KeyHint } from '../components/key-hint.js';
-import { Line } from '../components/line.js';
-import { Styled } from '../components/styled.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import { yesKey } from '../keys/keys.js';
-import { isRecorded } from '../state/overview.js';
-import { filteredList } from '../state/state.js';
-import { CommandLine } from './command-line.js';
-import { TextInput } from './text-input.js';
+import { printable } from '../../src/base/display/text.ts';
+import { maskLogin } from '../../src/base/text/secrets.ts';
+import { KeyHint } from '../components/key-hint.tsx';
+import { Line } from '../components/line.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { yesKey } from '../keys/keys.ts';
+import { isRecorded } from '../state/overview.ts';
+import { filteredList } from '../state/state.ts';
+import { CommandLine } from './command-line.tsx';
+import { TextInput } from './text-input.tsx';
 
 /** The last row, where the user types. */
 export function Prompt() {

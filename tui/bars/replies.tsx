@@ -1,8 +1,8 @@
-import { Picture } from '../components/picture.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { MORE_INDENT, type ReplyLine, replyLines } from '../layout/reply-lines.js';
-import { type Row, span } from '../pictures/rows.js';
-import type { Glyphs } from '../theme/theme.js';
+import { Picture } from '../components/picture.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { MORE_INDENT, type ReplyLine, replyLines } from '../layout/reply-lines.ts';
+import { type Row, span } from '../pictures/rows.ts';
+import type { Glyphs } from '../theme/theme.ts';
 
 const LOOKS = {
   good: ['ok', 'good'],

@@ -1,8 +1,8 @@
-import { clusterAfter } from '../../src/base/display/clusters.js';
-import { lastCells, printable } from '../../src/base/display/text.js';
-import { Styled } from '../components/styled.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import type { Line } from '../state/prompt/line-editor.js';
+import { clusterAfter } from '../../src/base/display/clusters.ts';
+import { lastCells, printable } from '../../src/base/display/text.ts';
+import { Styled } from '../components/styled.tsx';
+import { useAppState } from '../hooks/use-app-state.ts';
+import type { Line } from '../state/prompt/line-editor.ts';
 
 /** Minimum number of cells that stay visible to the right of the cursor in a long line. */
 const AFTER_CURSOR = 8;

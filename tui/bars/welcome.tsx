@@ -1,12 +1,12 @@
 import { Box } from 'ink';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { FitRow } from '../components/fit-row.js';
-import { KeyHint } from '../components/key-hint.js';
-import { Line } from '../components/line.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { hasCheckLine } from '../layout/screen-layout.js';
-import { CheckLine } from './check-line.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { FitRow } from '../components/fit-row.tsx';
+import { KeyHint } from '../components/key-hint.tsx';
+import { Line } from '../components/line.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { hasCheckLine } from '../layout/screen-layout.ts';
+import { CheckLine } from './check-line.tsx';
 
 /** A shell command that connects to the cluster, once a node is up. */
 function Connection({ status }: { readonly status: ClusterStatus | null }) {

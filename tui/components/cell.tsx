@@ -1,7 +1,7 @@
 import { Box } from 'ink';
 import { memo } from 'react';
-import { Spans } from '../ink-workarounds/spans.js';
-import type { StyleName } from '../theme/theme.js';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import type { StyleName } from '../theme/theme.ts';
 
 interface CellProps {
   readonly width: number;

@@ -1,7 +1,7 @@
 import { Box, type BoxProps } from 'ink';
 import type { PropsWithChildren } from 'react';
-import type { Click } from '../state/pointed.js';
-import { useMouseArea } from './use-mouse-area.js';
+import type { Click } from '../state/pointed.ts';
+import { useMouseArea } from './use-mouse-area.ts';
 
 interface ClickableProps extends BoxProps {
   /** The effect of a click. A function receives the clicked column and row within the box. */

@@ -1,12 +1,12 @@
 import { Box, type BoxProps, Spacer } from 'ink';
 import type { PropsWithChildren } from 'react';
-import { useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { type Row, type Span, span } from '../pictures/rows.js';
-import type { StyleName } from '../theme/theme.js';
-import { FitRow } from './fit-row.js';
-import { Styled } from './styled.js';
-import { useMouseArea } from './use-mouse-area.js';
+import { useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { type Row, type Span, span } from '../pictures/rows.ts';
+import type { StyleName } from '../theme/theme.ts';
+import { FitRow } from './fit-row.tsx';
+import { Styled } from './styled.tsx';
+import { useMouseArea } from './use-mouse-area.ts';
 
 const SPACE = span(' ');
 

@@ -1,7 +1,7 @@
 import { memo } from 'react';
-import type { StyleName } from '../theme/theme.js';
-import { Clickable } from './clickable.js';
-import { Styled } from './styled.js';
+import type { StyleName } from '../theme/theme.ts';
+import { Clickable } from './clickable.tsx';
+import { Styled } from './styled.tsx';
 
 interface KeyHintProps {
   /** The key as it is shown. */

@@ -1,5 +1,5 @@
 import { Box } from 'ink';
-import { Styled, type StyledProps } from './styled.js';
+import { Styled, type StyledProps } from './styled.tsx';
 
 /** One row of text. It keeps its height when it is empty. */
 export function Line(props: StyledProps) {

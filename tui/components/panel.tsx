@@ -1,10 +1,10 @@
 import type { PropsWithChildren } from 'react';
-import { useAppState } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
-import { type Span, span } from '../pictures/rows.js';
-import { digitOf, PANEL_TITLES, type PanelId } from '../state/state.js';
-import { Frame } from './frame.js';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.ts';
+import { type Span, span } from '../pictures/rows.ts';
+import { digitOf, PANEL_TITLES, type PanelId } from '../state/state.ts';
+import { Frame } from './frame.tsx';
 
 /** Panels whose content is not recorded. They show the present while the other panels show the past. */
 const ALWAYS_PRESENT: readonly PanelId[] = ['store', 'clients', 'session'];

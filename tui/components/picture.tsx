@@ -1,6 +1,6 @@
 import { Box } from 'ink';
-import { Spans } from '../ink-workarounds/spans.js';
-import type { Row } from '../pictures/rows.js';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import type { Row } from '../pictures/rows.ts';
 
 /** Shows rows of styled text below each other. */
 export function Picture({ rows }: { readonly rows: readonly Row[] }) {

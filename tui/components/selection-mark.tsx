@@ -1,5 +1,5 @@
-import { useTheme } from '../hooks/use-app-state.js';
-import { Cell } from './cell.js';
+import { useTheme } from '../hooks/use-app-state.ts';
+import { Cell } from './cell.tsx';
 
 /** The first cell of a row in a list. */
 export function SelectionMark({ isSelected }: { readonly isSelected: boolean }) {

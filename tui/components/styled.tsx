@@ -1,8 +1,8 @@
 import { Text } from 'ink';
 import { Children, memo, type ReactNode } from 'react';
-import { useTheme } from '../hooks/use-app-state.js';
-import { cellText } from '../ink-workarounds/cell-text.js';
-import type { StyleName } from '../theme/theme.js';
+import { useTheme } from '../hooks/use-app-state.ts';
+import { cellText } from '../ink-workarounds/cell-text.ts';
+import type { StyleName } from '../theme/theme.ts';
 
 export interface StyledProps {
   readonly as?: StyleName | undefined;

@@ -1,8 +1,8 @@
 import type { DOMElement } from 'ink';
 import { useContext } from 'react';
-import { PanelContext } from '../hooks/use-panel.js';
-import { markArea } from '../ink-workarounds/mouse-areas.js';
-import type { Click } from '../state/pointed.js';
+import { PanelContext } from '../hooks/use-panel.ts';
+import { markArea } from '../ink-workarounds/mouse-areas.ts';
+import type { Click } from '../state/pointed.ts';
 
 /**
  * Returns the `ref` that makes a box a target of the mouse.

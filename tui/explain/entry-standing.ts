@@ -7,10 +7,10 @@
  *
  * @module
  */
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { leaderOf, type Voting, votesByLog, votingOf } from '../../src/explain/texts/voting.js';
-import { contradicts, termAt } from '../../src/explain/view/log-terms.js';
-import type { EntryAt } from '../../src/explain/view/selected.js';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { leaderOf, type Voting, votesByLog, votingOf } from '../../src/explain/texts/voting.ts';
+import { contradicts, termAt } from '../../src/explain/view/log-terms.ts';
+import type { EntryAt } from '../../src/explain/view/selected.ts';
 
 export interface Standing extends Voting {
   readonly index: number;

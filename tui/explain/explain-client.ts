@@ -4,11 +4,11 @@
  * @module
  */
 
-import { compact, duration } from '../../src/base/display/format.js';
-import { storedText } from '../../src/base/display/text.js';
-import { faultText } from '../../src/cluster/chaos/language/commands/print-clients.js';
-import type { Explanation } from '../../src/explain/texts/explanation.js';
-import type { ClientsView, ShownClient } from '../../src/explain/view/activity-views.js';
+import { compact, duration } from '../../src/base/display/format.ts';
+import { storedText } from '../../src/base/display/text.ts';
+import { faultText } from '../../src/cluster/chaos/language/commands/print-clients.ts';
+import type { Explanation } from '../../src/explain/texts/explanation.ts';
+import type { ClientsView, ShownClient } from '../../src/explain/view/activity-views.ts';
 
 const STATES: Readonly<Record<ShownClient['state'], string>> = {
   idle: 'It has received a reply to every command.',

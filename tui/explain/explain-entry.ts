@@ -5,16 +5,16 @@
  * @module
  */
 
-import { clockTime, count, grouped, nodeNames } from '../../src/base/display/format.js';
-import { storedText } from '../../src/base/display/text.js';
-import { RULES } from '../../src/cluster/common/reasons/reason-text.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import type { Explanation } from '../../src/explain/texts/explanation.js';
-import { votesByLog } from '../../src/explain/texts/voting.js';
-import { conflicts, termAt } from '../../src/explain/view/log-terms.js';
-import type { EntryAt } from '../../src/explain/view/selected.js';
-import type { EntryKnowledge } from '../state/entry-content.js';
-import { type Standing, standingOf } from './entry-standing.js';
+import { clockTime, count, grouped, nodeNames } from '../../src/base/display/format.ts';
+import { storedText } from '../../src/base/display/text.ts';
+import { RULES } from '../../src/cluster/common/reasons/reason-text.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import type { Explanation } from '../../src/explain/texts/explanation.ts';
+import { votesByLog } from '../../src/explain/texts/voting.ts';
+import { conflicts, termAt } from '../../src/explain/view/log-terms.ts';
+import type { EntryAt } from '../../src/explain/view/selected.ts';
+import type { EntryKnowledge } from '../state/entry-content.ts';
+import { type Standing, standingOf } from './entry-standing.ts';
 
 /** Formats an argument. Long arguments arrive cut off, with an ellipsis at the end. */
 const argumentText = (arg: string): string =>

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { grouped, probability } from '../../src/base/display/format.js';
-import type { ClusterStatus, LinkStatus } from '../../src/contract/status/status.js';
-import type { Explanation } from '../../src/explain/texts/explanation.js';
-import { isRecorded } from '../../src/explain/texts/voting.js';
-import { linkFaultTexts } from '../../src/explain/view/link-fault-texts.js';
-import { isForeign } from '../../src/explain/view/status-facts.js';
+import { grouped, probability } from '../../src/base/display/format.ts';
+import type { ClusterStatus, LinkStatus } from '../../src/contract/status/status.ts';
+import type { Explanation } from '../../src/explain/texts/explanation.ts';
+import { isRecorded } from '../../src/explain/texts/voting.ts';
+import { linkFaultTexts } from '../../src/explain/view/link-fault-texts.ts';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
 
 function lossText({ faults, from, to }: LinkStatus): string {
   if (faults.drop === 0) return `Messages from n${from} to n${to} are not dropped.`;

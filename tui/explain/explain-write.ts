@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { printable } from '../../src/base/display/text.js';
-import { commitText, entryText } from '../../src/cluster/common/actions/commit-text.js';
-import type { WriteCopy } from '../../src/cluster/common/actions/followed.js';
-import type { CommittedWrite, Doubt, WriteFate } from '../../src/cluster/common/actions/write-fate.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { votingOf } from '../../src/explain/texts/voting.js';
+import { printable } from '../../src/base/display/text.ts';
+import { commitText, entryText } from '../../src/cluster/common/actions/commit-text.ts';
+import type { WriteCopy } from '../../src/cluster/common/actions/followed.ts';
+import type { CommittedWrite, Doubt, WriteFate } from '../../src/cluster/common/actions/write-fate.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { votingOf } from '../../src/explain/texts/voting.ts';
 
 const namesOf = (nodes: readonly number[]): string => nodes.map(node => `n${node}`).join(', ');
 

@@ -4,24 +4,24 @@
  * @module
  */
 
-import { count } from '../../src/base/display/format.js';
-import { storedText } from '../../src/base/display/text.js';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { explainMessage } from '../../src/explain/texts/explain-message.js';
-import { explainNode } from '../../src/explain/texts/explain-node.js';
-import { type Explanation, paceLines } from '../../src/explain/texts/explanation.js';
-import { reachableVoters } from '../../src/explain/texts/quorum-effect.js';
-import { isRecorded, leaderOf, votingOf } from '../../src/explain/texts/voting.js';
-import type { EntryKnowledge } from '../state/entry-content.js';
-import { isSameClient, selectedClient } from '../state/lists/clients.js';
-import { selectedKey } from '../state/lists/key-list.js';
-import { selectedMessage } from '../state/lists/message-list.js';
-import { entryCursor, selectedEvent } from '../state/lists/selection.js';
-import type { State, Subject } from '../state/state.js';
-import { explainClient } from './explain-client.js';
-import { entryHolders, explainEntry } from './explain-entry.js';
-import { explainEvent } from './explain-event.js';
-import { explainLink } from './explain-link.js';
+import { count } from '../../src/base/display/format.ts';
+import { storedText } from '../../src/base/display/text.ts';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { explainMessage } from '../../src/explain/texts/explain-message.ts';
+import { explainNode } from '../../src/explain/texts/explain-node.ts';
+import { type Explanation, paceLines } from '../../src/explain/texts/explanation.ts';
+import { reachableVoters } from '../../src/explain/texts/quorum-effect.ts';
+import { isRecorded, leaderOf, votingOf } from '../../src/explain/texts/voting.ts';
+import type { EntryKnowledge } from '../state/entry-content.ts';
+import { isSameClient, selectedClient } from '../state/lists/clients.ts';
+import { selectedKey } from '../state/lists/key-list.ts';
+import { selectedMessage } from '../state/lists/message-list.ts';
+import { entryCursor, selectedEvent } from '../state/lists/selection.ts';
+import type { State, Subject } from '../state/state.ts';
+import { explainClient } from './explain-client.ts';
+import { entryHolders, explainEntry } from './explain-entry.ts';
+import { explainEvent } from './explain-event.ts';
+import { explainLink } from './explain-link.ts';
 
 function explainQuorum(status: ClusterStatus): Explanation {
   const reachable = reachableVoters(status);

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import type { EntryAt } from '../../src/explain/view/selected.js';
-import type { EntryContent, EntryKnowledge } from '../state/entry-content.js';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import type { EntryAt } from '../../src/explain/view/selected.ts';
+import type { EntryContent, EntryKnowledge } from '../state/entry-content.ts';
 
 /** Returns the reply of the first node that has the entry. */
 export async function readEntry(

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
-import { Stage } from '../../src/explain/tour/stage.js';
-import { Tour } from '../../src/explain/tour/tour.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import { startGuest, TOUR_NODES } from '../activities/guest-cluster.js';
-import { CaptionTrace } from '../activities/replay/caption-trace.js';
-import type { Arguments } from '../start/arguments.js';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.ts';
+import { Stage } from '../../src/explain/tour/stage.ts';
+import { Tour } from '../../src/explain/tour/tour.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import { startGuest, TOUR_NODES } from '../activities/guest-cluster.ts';
+import { CaptionTrace } from '../activities/replay/caption-trace.ts';
+import type { Arguments } from '../start/arguments.ts';
 
 export interface HeadlessTour {
   /** Name of the scene to play; null: all scenes. */

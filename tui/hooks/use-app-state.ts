@@ -1,7 +1,7 @@
 import { createContext, useContext } from 'react';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import type { State } from '../state/state.js';
-import type { Theme } from '../theme/theme.js';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import type { State } from '../state/state.ts';
+import type { Theme } from '../theme/theme.ts';
 
 export const StateContext = createContext<State | null>(null);
 export const ThemeContext = createContext<Theme | null>(null);

@@ -1,6 +1,6 @@
 import { type Key, useInput } from 'ink';
 import { useCallback } from 'react';
-import type { KeyPress } from '../terminal/input.js';
+import type { KeyPress } from '../terminal/input.ts';
 
 /** Names in the table of keys, by the flags of Ink. */
 const NAMES = {

@@ -1,6 +1,6 @@
 import { createContext, useContext } from 'react';
-import type { Size } from '../layout/frame-size.js';
-import type { PanelId } from '../state/state.js';
+import type { Size } from '../layout/frame-size.ts';
+import type { PanelId } from '../state/state.ts';
 
 /** A panel, and the number of cells inside its frame. */
 export interface PanelSlot extends Size {

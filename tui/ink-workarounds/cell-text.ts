@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { clustersOf, isSimple } from '../../src/base/display/clusters.js';
+import { clustersOf, isSimple } from '../../src/base/display/clusters.ts';
 
 /** Ends a style that no theme uses. Ink joins no characters across it. */
 const BREAK = '\x1b[55m';

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { clustersOf, isSimple } from '../../src/base/display/clusters.js';
+import { clustersOf, isSimple } from '../../src/base/display/clusters.ts';
 
 /** `y2` is the first hidden row. No component clips columns. */
 interface Clip {

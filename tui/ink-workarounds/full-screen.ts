@@ -11,8 +11,8 @@
 import { EventEmitter } from 'node:events';
 import { writeSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { isSimple, textWidth } from '../../src/base/display/clusters.js';
-import { asciiOutput } from '../terminal/ascii-output.js';
+import { isSimple, textWidth } from '../../src/base/display/clusters.ts';
+import { asciiOutput } from '../terminal/ascii-output.ts';
 
 /** The part of a terminal's output stream that this module uses. */
 export interface TerminalOutput extends NodeJS.EventEmitter {

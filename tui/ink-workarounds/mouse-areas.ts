@@ -7,8 +7,8 @@
  * @module
  */
 import { type DOMElement, measureElement } from 'ink';
-import type { Click, Pointed } from '../state/pointed.js';
-import type { PanelId } from '../state/state.js';
+import type { Click, Pointed } from '../state/pointed.ts';
+import type { PanelId } from '../state/state.ts';
 
 interface MouseArea {
   /** Null: the box is outside the panels, or in a window. */

@@ -1,10 +1,10 @@
 import chalk, { type ChalkInstance, type ForegroundColorName } from 'chalk';
 import { Text, Transform } from 'ink';
 import { memo } from 'react';
-import { useTheme } from '../hooks/use-app-state.js';
-import { fitRow, mergeSpans, type Row, rowWidth } from '../pictures/rows.js';
-import type { TextStyle } from '../theme/theme.js';
-import { cellText } from './cell-text.js';
+import { useTheme } from '../hooks/use-app-state.ts';
+import { fitRow, mergeSpans, type Row, rowWidth } from '../pictures/rows.ts';
+import type { TextStyle } from '../theme/theme.ts';
+import { cellText } from './cell-text.ts';
 
 /** No terminal is wider. */
 const MAX_WIDTH = 1_000;

@@ -7,7 +7,7 @@
  * @module
  */
 import { stripVTControlCharacters } from 'node:util';
-import { textWidth } from '../../src/base/display/clusters.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
 
 export const stringWidth = (text: string): number =>
   textWidth(text.includes('\x1b') ? stripVTControlCharacters(text) : text);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { KeyBinding } from './key-binding.js';
+import type { KeyBinding } from './key-binding.ts';
 
 export const ACTIVITY_KEYS: readonly KeyBinding[] = [
   {

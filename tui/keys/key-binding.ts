@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { PanelId } from '../state/state.js';
-import type { ReplayMove } from '../state/step.js';
+import type { PanelId } from '../state/state.ts';
+import type { ReplayMove } from '../state/step.ts';
 
 export type ActionName =
   | 'quit'

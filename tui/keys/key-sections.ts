@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { KEYS, type KeyBinding, type KeyScope } from './keys.js';
+import { KEYS, type KeyBinding, type KeyScope } from './keys.ts';
 
 /** Sections of the help and of the manual. Each lists the keys of one scope. */
 export const KEY_SECTIONS: readonly {

@@ -5,16 +5,16 @@
  * @module
  */
 
-import { availableElection, type ElectionContext } from '../state/election-replay.js';
-import { willStandStill } from '../state/expected-speed.js';
-import { isGuided } from '../state/guided.js';
-import type { PanelId, State } from '../state/state.js';
-import { ACTIVITY_KEYS } from './activity-keys.js';
-import { CLIENT_KEYS } from './client-keys.js';
-import type { ActionName, KeyBinding, KeyScope } from './key-binding.js';
-import { TIME_KEYS } from './time-keys.js';
+import { availableElection, type ElectionContext } from '../state/election-replay.ts';
+import { willStandStill } from '../state/expected-speed.ts';
+import { isGuided } from '../state/guided.ts';
+import type { PanelId, State } from '../state/state.ts';
+import { ACTIVITY_KEYS } from './activity-keys.ts';
+import { CLIENT_KEYS } from './client-keys.ts';
+import type { ActionName, KeyBinding, KeyScope } from './key-binding.ts';
+import { TIME_KEYS } from './time-keys.ts';
 
-export type { ActionName, KeyBinding, KeyScope } from './key-binding.js';
+export type { ActionName, KeyBinding, KeyScope } from './key-binding.ts';
 
 const NODE_PANELS = ['nodes', 'log', 'roles'] as const;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { KeyBinding } from './key-binding.js';
+import type { KeyBinding } from './key-binding.ts';
 
 export const TIME_KEYS: readonly KeyBinding[] = [
   {

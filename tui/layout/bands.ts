@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { PanelId } from '../state/state.js';
+import type { PanelId } from '../state/state.ts';
 
 export const MIN_COLUMNS = 60;
 export const MIN_ROWS = 16;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { State } from '../state/state.js';
-import { captionLines } from './caption-lines.js';
-import { FRAME_HEIGHT } from './frame-size.js';
-import { replyRowCount } from './reply-lines.js';
+import type { State } from '../state/state.ts';
+import { captionLines } from './caption-lines.ts';
+import { FRAME_HEIGHT } from './frame-size.ts';
+import { replyRowCount } from './reply-lines.ts';
 
 /** Rows for the caption and the replies together. Most steps fit, so the picture rarely moves. */
 const USUAL_ROWS = 10;

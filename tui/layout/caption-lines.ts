@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { printable, wrap } from '../../src/base/display/text.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import type { StyleName } from '../theme/theme.js';
-import { FRAME_WIDTH } from './frame-size.js';
+import { printable, wrap } from '../../src/base/display/text.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import type { StyleName } from '../theme/theme.ts';
+import { FRAME_WIDTH } from './frame-size.ts';
 
 const MAX_TEXT_WIDTH = 120;
 /** A narrower screen has no room for the summary of a scene below its last result. */

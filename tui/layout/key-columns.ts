@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { textWidth } from '../../src/base/display/clusters.js';
-import { compact } from '../../src/base/display/format.js';
-import { storedText } from '../../src/base/display/text.js';
-import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.js';
-import type { State } from '../state/state.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { compact } from '../../src/base/display/format.ts';
+import { storedText } from '../../src/base/display/text.ts';
+import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.ts';
+import type { State } from '../state/state.ts';
 
 export const MIN_VALUE_WIDTH = 6;
 export const MAX_CELL_WIDTH = 24;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { fit, printable, wrap } from '../../src/base/display/text.js';
-import type { LessonView } from '../../src/explain/view/activity-views.js';
-import type { State } from '../state/state.js';
-import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
+import { fit, printable, wrap } from '../../src/base/display/text.ts';
+import type { LessonView } from '../../src/explain/view/activity-views.ts';
+import type { State } from '../state/state.ts';
+import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.ts';
 
 const MAX_TEXT_WIDTH = 120;
 /** Share of the screen's rows that the text may fill. */

@@ -6,8 +6,8 @@
  * @module
  */
 
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import type { PanelId } from '../state/state.js';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import type { PanelId } from '../state/state.ts';
 import {
   type Band,
   type LayoutInput,
@@ -15,8 +15,8 @@ import {
   linksWidth,
   type PlacedPanel,
   TABLE_FRAME,
-} from './bands.js';
-import { FRAME_HEIGHT } from './frame-size.js';
+} from './bands.ts';
+import { FRAME_HEIGHT } from './frame-size.ts';
 
 const WIDE_COLUMNS = 120;
 /** So few nodes fit into the small ring with all their words. */

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { textWidth } from '../../src/base/display/clusters.js';
-import { fit, printable, wrap } from '../../src/base/display/text.js';
-import { replyHeading } from '../../src/cluster/chaos/open-calls.js';
-import { type ClientLine, clientLines } from '../../src/explain/texts/client-lines.js';
-import { type Job, shownJobs } from '../state/jobs.js';
-import type { State, Toast } from '../state/state.js';
-import { captionLines } from './caption-lines.js';
-import { FRAME_HEIGHT } from './frame-size.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { fit, printable, wrap } from '../../src/base/display/text.ts';
+import { replyHeading } from '../../src/cluster/chaos/open-calls.ts';
+import { type ClientLine, clientLines } from '../../src/explain/texts/client-lines.ts';
+import { type Job, shownJobs } from '../state/jobs.ts';
+import type { State, Toast } from '../state/state.ts';
+import { captionLines } from './caption-lines.ts';
+import { FRAME_HEIGHT } from './frame-size.ts';
 
 export interface ReplyLine extends Omit<Toast, 'kind'> {
   readonly kind: Toast['kind'] | 'waiting';

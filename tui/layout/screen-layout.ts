@@ -1,18 +1,18 @@
-import { activeFaults, faultyLinks } from '../../src/explain/view/faults.js';
-import { isForeign } from '../../src/explain/view/status-facts.js';
-import { steppedRecord } from '../state/following.js';
-import { isGuided, isLesson } from '../state/guided.js';
-import { isOverview, isRecorded } from '../state/overview.js';
-import { replayMomentOf } from '../state/replay-moment.js';
-import type { PanelId, State } from '../state/state.js';
-import { type Layout, layoutOf } from './bands.js';
-import { captionHeight } from './caption-height.js';
-import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
-import { replicaTableWidth } from './key-columns.js';
-import { lessonHeight } from './lesson-lines.js';
-import { type OverviewChoices, overviewBands } from './overview-bands.js';
-import { jobsWithoutCall, replyRowCount } from './reply-lines.js';
-import { followBarRows, listedRecord, stepLines } from './step-lines.js';
+import { activeFaults, faultyLinks } from '../../src/explain/view/faults.ts';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
+import { steppedRecord } from '../state/following.ts';
+import { isGuided, isLesson } from '../state/guided.ts';
+import { isOverview, isRecorded } from '../state/overview.ts';
+import { replayMomentOf } from '../state/replay-moment.ts';
+import type { PanelId, State } from '../state/state.ts';
+import { type Layout, layoutOf } from './bands.ts';
+import { captionHeight } from './caption-height.ts';
+import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.ts';
+import { replicaTableWidth } from './key-columns.ts';
+import { lessonHeight } from './lesson-lines.ts';
+import { type OverviewChoices, overviewBands } from './overview-bands.ts';
+import { jobsWithoutCall, replyRowCount } from './reply-lines.ts';
+import { followBarRows, listedRecord, stepLines } from './step-lines.ts';
 
 /** Minimum height of a screen with the welcome text or the line of the live check. On smaller screens the panels need every row. */
 const MIN_ROOMY_ROWS = 20;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { printable, wrap } from '../../src/base/display/text.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import { steppedRecord } from '../state/following.js';
-import { isOverview } from '../state/overview.js';
-import type { State } from '../state/state.js';
+import { printable, wrap } from '../../src/base/display/text.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import { steppedRecord } from '../state/following.ts';
+import { isOverview } from '../state/overview.ts';
+import type { State } from '../state/state.ts';
 
 /** The milestones, and what comes next. */
 const BAR_ROWS = 2;

@@ -1,14 +1,14 @@
-import { clockTime, latency } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import { callColumns, callLine } from '../../src/cluster/chaos/call-life.js';
-import { isNotable } from '../../src/cluster/control/clients/recent-calls.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { FRAME_HEIGHT } from '../layout/frame-size.js';
-import { windowStart } from '../layout/window-start.js';
-import { type Row, span } from '../pictures/rows.js';
-import { outcomeWord } from '../state/event-lines.js';
-import type { OverlayProps } from './overlay-props.js';
-import { ScrollWindow } from './scroll-window.js';
+import { clockTime, latency } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import { callColumns, callLine } from '../../src/cluster/chaos/call-life.ts';
+import { isNotable } from '../../src/cluster/control/clients/recent-calls.ts';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { FRAME_HEIGHT } from '../layout/frame-size.ts';
+import { windowStart } from '../layout/window-start.ts';
+import { type Row, span } from '../pictures/rows.ts';
+import { outcomeWord } from '../state/event-lines.ts';
+import type { OverlayProps } from './overlay-props.ts';
+import { ScrollWindow } from './scroll-window.tsx';
 
 /** The user's own calls, then those of clients, slow and unanswered ones first. */
 export function CallsWindow({ mode: { calls, own = [], at, problem }, area }: OverlayProps<'calls'>) {

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { fit, wrap } from '../../src/base/display/text.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { bindingsOf, KEY_SECTIONS } from '../keys/key-sections.js';
-import { type KeyScope, PROMPT_KEYS, shownKeys } from '../keys/keys.js';
-import { plainText, type Row, rowWidth, span, type View } from '../pictures/rows.js';
-import { isOverview } from '../state/overview.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import type { PanelId, State } from '../state/state.js';
-import { digitOf, PANEL_TITLES, PANELS } from '../state/state.js';
+import { fit, wrap } from '../../src/base/display/text.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { bindingsOf, KEY_SECTIONS } from '../keys/key-sections.ts';
+import { type KeyScope, PROMPT_KEYS, shownKeys } from '../keys/keys.ts';
+import { plainText, type Row, rowWidth, span, type View } from '../pictures/rows.ts';
+import { isOverview } from '../state/overview.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import type { PanelId, State } from '../state/state.ts';
+import { digitOf, PANEL_TITLES, PANELS } from '../state/state.ts';
 
 const KEY_WIDTH = 18;
 const USAGE_WIDTH = 26;

@@ -1,10 +1,10 @@
-import { printable } from '../../src/base/display/text.js';
-import { useAppState, useLanguage, useTheme } from '../hooks/use-app-state.js';
-import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
-import { helpRows, shortHelpRows } from './help-rows.js';
-import type { OverlayProps } from './overlay-props.js';
-import { ScrollWindow } from './scroll-window.js';
-import { withoutSlivers } from './window.js';
+import { printable } from '../../src/base/display/text.ts';
+import { useAppState, useLanguage, useTheme } from '../hooks/use-app-state.ts';
+import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.ts';
+import { helpRows, shortHelpRows } from './help-rows.ts';
+import type { OverlayProps } from './overlay-props.ts';
+import { ScrollWindow } from './scroll-window.tsx';
+import { withoutSlivers } from './window.tsx';
 
 const WIDTH = 110;
 

@@ -1,14 +1,14 @@
-import { fit, printable } from '../../src/base/display/text.js';
-import { Clickable } from '../components/clickable.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { FRAME_HEIGHT } from '../layout/frame-size.js';
-import { windowStart } from '../layout/window-start.js';
-import { type Row, span } from '../pictures/rows.js';
-import type { Play } from '../state/play.js';
-import type { OverlayProps } from './overlay-props.js';
-import { ScrollWindow } from './scroll-window.js';
-import { withoutSlivers } from './window.js';
+import { fit, printable } from '../../src/base/display/text.ts';
+import { Clickable } from '../components/clickable.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { FRAME_HEIGHT } from '../layout/frame-size.ts';
+import { windowStart } from '../layout/window-start.ts';
+import { type Row, span } from '../pictures/rows.ts';
+import type { Play } from '../state/play.ts';
+import type { OverlayProps } from './overlay-props.ts';
+import { ScrollWindow } from './scroll-window.tsx';
+import { withoutSlivers } from './window.tsx';
 
 const WIDTH = 100;
 const NAME_WIDTH = 24;

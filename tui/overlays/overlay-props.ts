@@ -1,5 +1,5 @@
-import type { Size } from '../layout/frame-size.js';
-import type { Mode } from '../state/state.js';
+import type { Size } from '../layout/frame-size.ts';
+import type { Mode } from '../state/state.ts';
 
 export interface OverlayProps<Kind extends Mode['kind']> {
   readonly mode: Extract<Mode, { readonly kind: Kind }>;

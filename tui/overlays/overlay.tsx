@@ -1,10 +1,10 @@
-import { useAppState } from '../hooks/use-app-state.js';
-import type { Size } from '../layout/frame-size.js';
-import { CallsWindow } from './calls-window.js';
-import { HelpWindow } from './help-window.js';
-import { MenuWindow } from './menu-window.js';
-import { QuestionWindow } from './question-window.js';
-import { TextWindow } from './text-window.js';
+import { useAppState } from '../hooks/use-app-state.ts';
+import type { Size } from '../layout/frame-size.ts';
+import { CallsWindow } from './calls-window.tsx';
+import { HelpWindow } from './help-window.tsx';
+import { MenuWindow } from './menu-window.tsx';
+import { QuestionWindow } from './question-window.tsx';
+import { TextWindow } from './text-window.tsx';
 
 /** The window of the current mode, if it has one. `area` is the size of all panels together. */
 export function Overlay({ area }: { readonly area: Size }) {

@@ -1,11 +1,11 @@
 import { Box, Text } from 'ink';
-import { printable } from '../../src/base/display/text.js';
-import { KeyHint } from '../components/key-hint.js';
-import { Styled } from '../components/styled.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import { yesKey } from '../keys/keys.js';
-import type { OverlayProps } from './overlay-props.js';
-import { Window, withoutSlivers } from './window.js';
+import { printable } from '../../src/base/display/text.ts';
+import { KeyHint } from '../components/key-hint.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { yesKey } from '../keys/keys.ts';
+import type { OverlayProps } from './overlay-props.ts';
+import { Window, withoutSlivers } from './window.tsx';
 
 const WIDTH = 72;
 

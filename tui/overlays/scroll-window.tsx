@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react';
-import { count } from '../../src/base/display/format.js';
-import { Picture } from '../components/picture.js';
-import { useTheme } from '../hooks/use-app-state.js';
-import { FRAME_HEIGHT, type Size } from '../layout/frame-size.js';
-import type { Row } from '../pictures/rows.js';
-import { Window } from './window.js';
+import { count } from '../../src/base/display/format.ts';
+import { Picture } from '../components/picture.tsx';
+import { useTheme } from '../hooks/use-app-state.ts';
+import { FRAME_HEIGHT, type Size } from '../layout/frame-size.ts';
+import type { Row } from '../pictures/rows.ts';
+import { Window } from './window.tsx';
 
 interface ScrollWindowProps extends Size {
   readonly title: string;

@@ -1,15 +1,15 @@
 import { useMemo } from 'react';
-import { textWidth } from '../../src/base/display/clusters.js';
-import { clockTime } from '../../src/base/display/format.js';
-import { verdictAtStart } from '../../src/base/display/result-lines.js';
-import { printable, wrap } from '../../src/base/display/text.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
-import { windowRoom } from '../layout/screen-layout.js';
-import { type Row, span } from '../pictures/rows.js';
-import type { OverlayProps } from './overlay-props.js';
-import { ScrollWindow } from './scroll-window.js';
-import { withoutSlivers } from './window.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { clockTime } from '../../src/base/display/format.ts';
+import { verdictAtStart } from '../../src/base/display/result-lines.ts';
+import { printable, wrap } from '../../src/base/display/text.ts';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.ts';
+import { windowRoom } from '../layout/screen-layout.ts';
+import { type Row, span } from '../pictures/rows.ts';
+import type { OverlayProps } from './overlay-props.ts';
+import { ScrollWindow } from './scroll-window.tsx';
+import { withoutSlivers } from './window.tsx';
 
 const MIN_WIDTH = 40;
 /** An emoji of several parts has the most UTF-16 code units for each cell. */

@@ -1,7 +1,7 @@
 import type { PropsWithChildren } from 'react';
-import { Frame } from '../components/frame.js';
-import { useAppState } from '../hooks/use-app-state.js';
-import { span } from '../pictures/rows.js';
+import { Frame } from '../components/frame.tsx';
+import { useAppState } from '../hooks/use-app-state.ts';
+import { span } from '../pictures/rows.ts';
 
 /** Narrower remains of the panels on both sides of a window would be unreadable. */
 const MIN_MARGINS = 20;

@@ -1,18 +1,18 @@
 import { useMemo } from 'react';
-import { fit, storedText } from '../../src/base/display/text.js';
-import { electionStages } from '../../src/explain/view/election-stages.js';
-import { Clickable } from '../components/clickable.js';
-import { Panel } from '../components/panel.js';
-import { Picture } from '../components/picture.js';
-import { useAppState, useMovingState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { clusterRing, ringScene } from '../pictures/cluster-ring.js';
-import { ringKey } from '../pictures/node-label.js';
-import { span } from '../pictures/rows.js';
-import { isOverview } from '../state/overview.js';
-import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.js';
-import type { State } from '../state/state.js';
-import { NodesPanel } from './nodes-panel.js';
+import { fit, storedText } from '../../src/base/display/text.ts';
+import { electionStages } from '../../src/explain/view/election-stages.ts';
+import { Clickable } from '../components/clickable.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Picture } from '../components/picture.tsx';
+import { useAppState, useMovingState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { clusterRing, ringScene } from '../pictures/cluster-ring.ts';
+import { ringKey } from '../pictures/node-label.ts';
+import { span } from '../pictures/rows.ts';
+import { isOverview } from '../state/overview.ts';
+import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.ts';
+import type { State } from '../state/state.ts';
+import { NodesPanel } from './nodes-panel.tsx';
 
 /** Share of the panel's width that the name of the key may take in the title. */
 const KEY_SHARE = 0.3;

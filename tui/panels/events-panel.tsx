@@ -1,23 +1,23 @@
 import { Box } from 'ink';
 import { memo } from 'react';
-import { clockTime } from '../../src/base/display/format.js';
-import { printable, wrap } from '../../src/base/display/text.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import { NIL_TEXT, type WriteFate } from '../../src/cluster/common/actions/write-fate.js';
-import { Cell } from '../components/cell.js';
-import { Clickable } from '../components/clickable.js';
-import { Panel } from '../components/panel.js';
-import { Picture } from '../components/picture.js';
-import { SelectionMark } from '../components/selection-mark.js';
-import { shortestFate, shortFate } from '../explain/explain-write.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { listedRecord, stepLines } from '../layout/step-lines.js';
-import { windowStart } from '../layout/window-start.js';
-import { beforeReply, fitRow, type Row, rowWidth, type Span, span } from '../pictures/rows.js';
-import { type EventLine, type EventLineKind, kindName, selectLines } from '../state/event-lines.js';
-import type { Glyphs, StyleName } from '../theme/theme.js';
+import { clockTime } from '../../src/base/display/format.ts';
+import { printable, wrap } from '../../src/base/display/text.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import { NIL_TEXT, type WriteFate } from '../../src/cluster/common/actions/write-fate.ts';
+import { Cell } from '../components/cell.tsx';
+import { Clickable } from '../components/clickable.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Picture } from '../components/picture.tsx';
+import { SelectionMark } from '../components/selection-mark.tsx';
+import { shortestFate, shortFate } from '../explain/explain-write.ts';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { listedRecord, stepLines } from '../layout/step-lines.ts';
+import { windowStart } from '../layout/window-start.ts';
+import { beforeReply, fitRow, type Row, rowWidth, type Span, span } from '../pictures/rows.ts';
+import { type EventLine, type EventLineKind, kindName, selectLines } from '../state/event-lines.ts';
+import type { Glyphs, StyleName } from '../theme/theme.ts';
 
 const KIND_STYLES: Readonly<Record<EventLineKind, StyleName>> = {
   election: 'candidate',

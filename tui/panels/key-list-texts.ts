@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { count, grouped } from '../../src/base/display/format.js';
-import { printable, storedText } from '../../src/base/display/text.js';
-import type { StoreView } from '../../src/explain/view/activity-views.js';
-import { KEY_ORDERS } from '../state/lists/key-list.js';
-import { orderText } from '../state/ordering.js';
-import type { State } from '../state/state.js';
+import { count, grouped } from '../../src/base/display/format.ts';
+import { printable, storedText } from '../../src/base/display/text.ts';
+import type { StoreView } from '../../src/explain/view/activity-views.ts';
+import { KEY_ORDERS } from '../state/lists/key-list.ts';
+import { orderText } from '../state/ordering.ts';
+import type { State } from '../state/state.ts';
 
 export const isFiltered = ({ prefix, contained }: StoreView): boolean =>
   prefix !== '' || contained !== undefined;

@@ -1,22 +1,22 @@
 import { Box } from 'ink';
-import { count, probability } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { faultyLinks } from '../../src/explain/view/faults.js';
-import { Cell } from '../components/cell.js';
-import { Clickable } from '../components/clickable.js';
-import { Line } from '../components/line.js';
-import { Panel } from '../components/panel.js';
-import { Picture } from '../components/picture.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { FRAME_HEIGHT } from '../layout/frame-size.js';
-import { LINKS_SUMMARY_HEIGHT } from '../layout/overview-bands.js';
-import { LABEL_WIDTH, linkDetail, linkMatrix } from '../pictures/link-matrix.js';
-import { span } from '../pictures/rows.js';
-import { isOverview } from '../state/overview.js';
-import type { LinkMetric } from '../state/state.js';
+import { count, probability } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { faultyLinks } from '../../src/explain/view/faults.ts';
+import { Cell } from '../components/cell.tsx';
+import { Clickable } from '../components/clickable.tsx';
+import { Line } from '../components/line.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Picture } from '../components/picture.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { FRAME_HEIGHT } from '../layout/frame-size.ts';
+import { LINKS_SUMMARY_HEIGHT } from '../layout/overview-bands.ts';
+import { LABEL_WIDTH, linkDetail, linkMatrix } from '../pictures/link-matrix.ts';
+import { span } from '../pictures/rows.ts';
+import { isOverview } from '../state/overview.ts';
+import type { LinkMetric } from '../state/state.ts';
 
 const METRIC_TITLES: Readonly<Record<LinkMetric, string>> = {
   loss: 'loss',

@@ -1,15 +1,15 @@
 import { Box } from 'ink';
-import { Cell } from '../components/cell.js';
-import { Line } from '../components/line.js';
-import { Panel } from '../components/panel.js';
-import { Picture } from '../components/picture.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { newestText, SERIES, type Series, seriesValues } from '../pictures/load-series.js';
-import { span } from '../pictures/rows.js';
-import { barChart } from '../pictures/sparkline.js';
-import { isRecorded } from '../state/overview.js';
-import { shownSamples } from '../state/shown-samples.js';
+import { Cell } from '../components/cell.tsx';
+import { Line } from '../components/line.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Picture } from '../components/picture.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { newestText, SERIES, type Series, seriesValues } from '../pictures/load-series.ts';
+import { span } from '../pictures/rows.ts';
+import { barChart } from '../pictures/sparkline.ts';
+import { isRecorded } from '../state/overview.ts';
+import { shownSamples } from '../state/shown-samples.ts';
 
 const NAME_WIDTH = 8;
 const VALUE_WIDTH = 9;

@@ -1,6 +1,6 @@
 import { Box } from 'ink';
-import { clockTime } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
+import { clockTime } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
 import {
   fateText,
   isLost,
@@ -8,21 +8,21 @@ import {
   messageText,
   numberOf,
   type SeenMessage,
-} from '../../src/explain/view/messages.js';
-import { isForeign } from '../../src/explain/view/status-facts.js';
-import { Cell } from '../components/cell.js';
-import { Clickable } from '../components/clickable.js';
-import { Line } from '../components/line.js';
-import { Panel } from '../components/panel.js';
-import { SelectionMark } from '../components/selection-mark.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { windowStart } from '../layout/window-start.js';
-import { span } from '../pictures/rows.js';
-import { selectedMessage, shownMessages } from '../state/lists/message-list.js';
-import type { State } from '../state/state.js';
-import type { StyleName } from '../theme/theme.js';
+} from '../../src/explain/view/messages.ts';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
+import { Cell } from '../components/cell.tsx';
+import { Clickable } from '../components/clickable.tsx';
+import { Line } from '../components/line.tsx';
+import { Panel } from '../components/panel.tsx';
+import { SelectionMark } from '../components/selection-mark.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { windowStart } from '../layout/window-start.ts';
+import { span } from '../pictures/rows.ts';
+import { selectedMessage, shownMessages } from '../state/lists/message-list.ts';
+import type { State } from '../state/state.ts';
+import type { StyleName } from '../theme/theme.ts';
 
 /** Minimum widths of a panel that shows the term of each message, and its time. */
 const TERM_WIDTH = 90;

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { bytes, compact, duration, milliseconds } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import type { ClusterStatus, NodeStatus, RaftStatus } from '../../src/contract/status/status.js';
-import { votesOf } from '../../src/explain/texts/voting.js';
-import type { VisiblePart } from '../../src/explain/view/activity-views.js';
-import { nodeFaults } from '../../src/explain/view/faults.js';
-import { isForeign, userKeys } from '../../src/explain/view/status-facts.js';
-import { timerLeft } from '../pictures/node-look.js';
-import { bar } from '../pictures/sparkline.js';
-import { runningMsSince } from '../state/picture.js';
-import type { State } from '../state/state.js';
-import type { Glyphs, StyleName } from '../theme/theme.js';
+import { bytes, compact, duration, milliseconds } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../src/contract/status/status.ts';
+import { votesOf } from '../../src/explain/texts/voting.ts';
+import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
+import { nodeFaults } from '../../src/explain/view/faults.ts';
+import { isForeign, userKeys } from '../../src/explain/view/status-facts.ts';
+import { timerLeft } from '../pictures/node-look.ts';
+import { bar } from '../pictures/sparkline.ts';
+import { runningMsSince } from '../state/picture.ts';
+import type { State } from '../state/state.ts';
+import type { Glyphs, StyleName } from '../theme/theme.ts';
 
 interface Cell {
   readonly text: string;

@@ -1,9 +1,9 @@
-import type { NodeStatus } from '../../src/contract/status/status.js';
-import { nodeFaults } from '../../src/explain/view/faults.js';
-import { Cell } from '../components/cell.js';
-import { SelectionMark } from '../components/selection-mark.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { nodeLook } from '../pictures/node-look.js';
+import type { NodeStatus } from '../../src/contract/status/status.ts';
+import { nodeFaults } from '../../src/explain/view/faults.ts';
+import { Cell } from '../components/cell.tsx';
+import { SelectionMark } from '../components/selection-mark.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { nodeLook } from '../pictures/node-look.ts';
 
 /** The first cells of a node's row: the selection, the name and the role. The name of a node with a fault has the colour of errors. */
 export function NodeName({ node }: { readonly node: NodeStatus }) {

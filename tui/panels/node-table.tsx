@@ -1,13 +1,13 @@
 import { Box } from 'ink';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { Cell } from '../components/cell.js';
-import { Clickable } from '../components/clickable.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { NODE_ORDERS } from '../state/lists/node-list.js';
-import { orderText } from '../state/ordering.js';
-import { columnsFor } from './node-columns.js';
-import { NodeName } from './node-name.js';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { Cell } from '../components/cell.tsx';
+import { Clickable } from '../components/clickable.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { NODE_ORDERS } from '../state/lists/node-list.ts';
+import { orderText } from '../state/ordering.ts';
+import { columnsFor } from './node-columns.ts';
+import { NodeName } from './node-name.tsx';
 
 interface HeadingProps {
   /** Name of the order that a click selects. */

@@ -1,21 +1,21 @@
 import { Box } from 'ink';
-import { compact } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import type { NodeStatus } from '../../src/contract/status/status.js';
-import { Cell } from '../components/cell.js';
-import { Clickable } from '../components/clickable.js';
-import { Line } from '../components/line.js';
-import { Panel } from '../components/panel.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { windowStart } from '../layout/window-start.js';
-import { span } from '../pictures/rows.js';
-import { listedNodes, NODE_ORDERS } from '../state/lists/node-list.js';
-import { orderText } from '../state/ordering.js';
-import { NAME_WIDTH } from './node-columns.js';
-import { NodeName } from './node-name.js';
-import { NodeTable } from './node-table.js';
+import { compact } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import type { NodeStatus } from '../../src/contract/status/status.ts';
+import { Cell } from '../components/cell.tsx';
+import { Clickable } from '../components/clickable.tsx';
+import { Line } from '../components/line.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { windowStart } from '../layout/window-start.ts';
+import { span } from '../pictures/rows.ts';
+import { listedNodes, NODE_ORDERS } from '../state/lists/node-list.ts';
+import { orderText } from '../state/ordering.ts';
+import { NAME_WIDTH } from './node-columns.ts';
+import { NodeName } from './node-name.tsx';
+import { NodeTable } from './node-table.tsx';
 
 const MIN_PAIRS_WIDTH = 45;
 

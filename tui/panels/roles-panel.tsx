@@ -1,20 +1,20 @@
 import { Box } from 'ink';
-import { count } from '../../src/base/display/format.js';
-import { reportsRaft } from '../../src/explain/view/status-facts.js';
-import { Cell } from '../components/cell.js';
-import { Clickable } from '../components/clickable.js';
-import { Panel } from '../components/panel.js';
-import { Picture } from '../components/picture.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { windowStart } from '../layout/window-start.js';
-import { leaderRow, roleRows, timeAxis } from '../pictures/roles.js';
-import { span } from '../pictures/rows.js';
-import { listedNodes } from '../state/lists/node-list.js';
-import { STEP_MS } from '../state/samples.js';
-import { shownSamples } from '../state/shown-samples.js';
+import { count } from '../../src/base/display/format.ts';
+import { reportsRaft } from '../../src/explain/view/status-facts.ts';
+import { Cell } from '../components/cell.tsx';
+import { Clickable } from '../components/clickable.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Picture } from '../components/picture.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { windowStart } from '../layout/window-start.ts';
+import { leaderRow, roleRows, timeAxis } from '../pictures/roles.ts';
+import { span } from '../pictures/rows.ts';
+import { listedNodes } from '../state/lists/node-list.ts';
+import { STEP_MS } from '../state/samples.ts';
+import { shownSamples } from '../state/shown-samples.ts';
 
 const LABEL_WIDTH = 4;
 /** Height of each node's band in a tall panel. */

@@ -1,17 +1,17 @@
 import { Box } from 'ink';
-import { count, duration, latency } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.js';
-import { Cell } from '../components/cell.js';
-import { Line } from '../components/line.js';
-import { Panel } from '../components/panel.js';
-import { Styled } from '../components/styled.js';
-import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { usePanel } from '../hooks/use-panel.js';
-import { Spans } from '../ink-workarounds/spans.js';
-import { windowStart } from '../layout/window-start.js';
-import { type Span, span } from '../pictures/rows.js';
-import type { Glyphs, StyleName } from '../theme/theme.js';
+import { count, duration, latency } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.ts';
+import { Cell } from '../components/cell.tsx';
+import { Line } from '../components/line.tsx';
+import { Panel } from '../components/panel.tsx';
+import { Styled } from '../components/styled.tsx';
+import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { usePanel } from '../hooks/use-panel.ts';
+import { Spans } from '../ink-workarounds/spans.tsx';
+import { windowStart } from '../layout/window-start.ts';
+import { type Span, span } from '../pictures/rows.ts';
+import type { Glyphs, StyleName } from '../theme/theme.ts';
 
 const MARKS: Readonly<Record<ScriptStepView['state'], readonly [keyof Glyphs, StyleName] | null>> = {
   waiting: null,

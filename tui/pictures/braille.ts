@@ -4,9 +4,9 @@
  * @module
  */
 
-import { clustersOf, textWidth } from '../../src/base/display/clusters.js';
-import type { StyleName } from '../theme/theme.js';
-import type { Row } from './rows.js';
+import { clustersOf, textWidth } from '../../src/base/display/clusters.ts';
+import type { StyleName } from '../theme/theme.ts';
+import type { Row } from './rows.ts';
 
 const DOTS_ACROSS = 2;
 const DOTS_DOWN = 4;

@@ -3,28 +3,28 @@
  *
  * @module
  */
-import { textWidth } from '../../src/base/display/clusters.js';
-import { printable, wrap } from '../../src/base/display/text.js';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { islandsOf } from '../../src/explain/texts/islands.js';
-import { votingOf } from '../../src/explain/texts/voting.js';
-import { electionStages } from '../../src/explain/view/election-stages.js';
-import type { Size } from '../layout/frame-size.js';
-import { hasSingleFlights } from '../state/flights.js';
-import { steppedRecord } from '../state/following.js';
-import { isGuided, isLesson } from '../state/guided.js';
-import { isRecorded } from '../state/overview.js';
-import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.js';
-import type { State } from '../state/state.js';
-import { Braille, between, type Dot } from './braille.js';
-import { electionLabelRows } from './election-label.js';
-import { drawReplay, drawStep } from './followed-messages.js';
-import { drawIslandFrame, type IslandFrame, islandFrames } from './island-frames.js';
-import { boxOf, cellOf, pathBetween, startOf } from './label-box.js';
-import { labelRows, sceneLabelRows } from './node-label.js';
-import { fitRow, type Row, rowWidth, span, type View } from './rows.js';
-import { type Group, LABELS, type Places, ringSeats, rowSeats, SCENE_LABELS } from './seating.js';
-import { drawFlights, drawFollowers, drawTraffic, type Ring } from './traffic.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { printable, wrap } from '../../src/base/display/text.ts';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { islandsOf } from '../../src/explain/texts/islands.ts';
+import { votingOf } from '../../src/explain/texts/voting.ts';
+import { electionStages } from '../../src/explain/view/election-stages.ts';
+import type { Size } from '../layout/frame-size.ts';
+import { hasSingleFlights } from '../state/flights.ts';
+import { steppedRecord } from '../state/following.ts';
+import { isGuided, isLesson } from '../state/guided.ts';
+import { isRecorded } from '../state/overview.ts';
+import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.ts';
+import type { State } from '../state/state.ts';
+import { Braille, between, type Dot } from './braille.ts';
+import { electionLabelRows } from './election-label.ts';
+import { drawReplay, drawStep } from './followed-messages.ts';
+import { drawIslandFrame, type IslandFrame, islandFrames } from './island-frames.ts';
+import { boxOf, cellOf, pathBetween, startOf } from './label-box.ts';
+import { labelRows, sceneLabelRows } from './node-label.ts';
+import { fitRow, type Row, rowWidth, span, type View } from './rows.ts';
+import { type Group, LABELS, type Places, ringSeats, rowSeats, SCENE_LABELS } from './seating.ts';
+import { drawFlights, drawFollowers, drawTraffic, type Ring } from './traffic.ts';
 
 /** From this height, the panel always has room for the sentence of a replay. */
 const TALL_HEIGHT = 18;

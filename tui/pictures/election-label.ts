@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { count } from '../../src/base/display/format.js';
-import type { NodeStatus } from '../../src/contract/status/status.js';
-import type { Part } from '../../src/explain/view/election-stages.js';
-import type { Size } from '../layout/frame-size.js';
-import type { ElectionMoment } from '../state/election-replay.js';
-import { isLesson } from '../state/guided.js';
-import { activityOf } from '../state/samples.js';
-import type { State } from '../state/state.js';
-import type { Glyphs, StyleName } from '../theme/theme.js';
-import { termSpan, valueSpan } from './node-label.js';
-import { LEARNER, type Look, lookOf } from './node-look.js';
-import { type Row, rowWidth, span, type View } from './rows.js';
+import { count } from '../../src/base/display/format.ts';
+import type { NodeStatus } from '../../src/contract/status/status.ts';
+import type { Part } from '../../src/explain/view/election-stages.ts';
+import type { Size } from '../layout/frame-size.ts';
+import type { ElectionMoment } from '../state/election-replay.ts';
+import { isLesson } from '../state/guided.ts';
+import { activityOf } from '../state/samples.ts';
+import type { State } from '../state/state.ts';
+import type { Glyphs, StyleName } from '../theme/theme.ts';
+import { termSpan, valueSpan } from './node-label.ts';
+import { LEARNER, type Look, lookOf } from './node-look.ts';
+import { type Row, rowWidth, span, type View } from './rows.ts';
 
 /** From this width, the first row of a label has room for the role. */
 const MIN_ROLE_WIDTH = 14;

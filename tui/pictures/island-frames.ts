@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { count } from '../../src/base/display/format.js';
-import type { Island } from '../../src/explain/texts/islands.js';
-import type { Voting } from '../../src/explain/texts/voting.js';
-import type { Size } from '../layout/frame-size.js';
-import type { StyleName, Theme } from '../theme/theme.js';
-import type { Braille } from './braille.js';
-import type { Area } from './seating.js';
+import { count } from '../../src/base/display/format.ts';
+import type { Island } from '../../src/explain/texts/islands.ts';
+import type { Voting } from '../../src/explain/texts/voting.ts';
+import type { Size } from '../layout/frame-size.ts';
+import type { StyleName, Theme } from '../theme/theme.ts';
+import type { Braille } from './braille.ts';
+import type { Area } from './seating.ts';
 
 const MIN_WIDTH = 15;
 /** From this width of the picture on, the gaps between the islands are wide. */

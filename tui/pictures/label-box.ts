@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Braille, Dot } from './braille.js';
-import { between } from './braille.js';
-import { type Row, rowWidth } from './rows.js';
+import type { Braille, Dot } from './braille.ts';
+import { between } from './braille.ts';
+import { type Row, rowWidth } from './rows.ts';
 
 /** All values are in dots. The box includes one empty cell on its left and right. */
 export interface LabelBox {

@@ -4,20 +4,20 @@
  * @module
  */
 
-import { compact, probability } from '../../src/base/display/format.js';
-import { fitRight } from '../../src/base/display/text.js';
-import { hasFault, isPerfect } from '../../src/contract/link-faults.js';
-import type { ClusterStatus, LinkStatus } from '../../src/contract/status/status.js';
-import { linkFaultTexts } from '../../src/explain/view/link-fault-texts.js';
-import { linkCellWidth } from '../layout/bands.js';
-import type { Size } from '../layout/frame-size.js';
-import { windowStart } from '../layout/window-start.js';
-import type { LinkRate } from '../state/link-rates.js';
-import { listedLinks } from '../state/lists/link-list.js';
-import { isOverview } from '../state/overview.js';
-import type { LinkMetric } from '../state/state.js';
-import type { Glyphs, StyleName } from '../theme/theme.js';
-import { type Row, type Span, span, type View } from './rows.js';
+import { compact, probability } from '../../src/base/display/format.ts';
+import { fitRight } from '../../src/base/display/text.ts';
+import { hasFault, isPerfect } from '../../src/contract/link-faults.ts';
+import type { ClusterStatus, LinkStatus } from '../../src/contract/status/status.ts';
+import { linkFaultTexts } from '../../src/explain/view/link-fault-texts.ts';
+import { linkCellWidth } from '../layout/bands.ts';
+import type { Size } from '../layout/frame-size.ts';
+import { windowStart } from '../layout/window-start.ts';
+import type { LinkRate } from '../state/link-rates.ts';
+import { listedLinks } from '../state/lists/link-list.ts';
+import { isOverview } from '../state/overview.ts';
+import type { LinkMetric } from '../state/state.ts';
+import type { Glyphs, StyleName } from '../theme/theme.ts';
+import { type Row, type Span, span, type View } from './rows.ts';
 
 interface Shown {
   readonly text: string;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { compact, milliseconds } from '../../src/base/display/format.js';
-import type { Sample } from '../state/samples.js';
-import type { StyleName } from '../theme/theme.js';
+import { compact, milliseconds } from '../../src/base/display/format.ts';
+import type { Sample } from '../state/samples.ts';
+import type { StyleName } from '../theme/theme.ts';
 
 export interface Series {
   readonly name: string;

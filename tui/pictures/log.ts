@@ -4,16 +4,16 @@
  * @module
  */
 
-import { compact } from '../../src/base/display/format.js';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { type LogColumn, logColumns } from '../../src/explain/view/log-columns.js';
-import { conflicts, contradicts, outlineOf, termAt } from '../../src/explain/view/log-terms.js';
-import type { EntryAt } from '../../src/explain/view/selected.js';
-import type { EntryPosition } from '../../src/store/raft/types/decision.js';
-import { activityOf } from '../state/samples.js';
-import type { StyleName, Theme } from '../theme/theme.js';
-import { lookOf } from './node-look.js';
-import { inverse, type Row, type Span, span } from './rows.js';
+import { compact } from '../../src/base/display/format.ts';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { type LogColumn, logColumns } from '../../src/explain/view/log-columns.ts';
+import { conflicts, contradicts, outlineOf, termAt } from '../../src/explain/view/log-terms.ts';
+import type { EntryAt } from '../../src/explain/view/selected.ts';
+import type { EntryPosition } from '../../src/store/raft/types/decision.ts';
+import { activityOf } from '../state/samples.ts';
+import type { StyleName, Theme } from '../theme/theme.ts';
+import { lookOf } from './node-look.ts';
+import { inverse, type Row, type Span, span } from './rows.ts';
 
 const TERM_STYLES: readonly StyleName[] = ['term0', 'term1', 'term2', 'term3', 'term4', 'term5'];
 /** Width and height of an entry that is drawn as a box. */

@@ -3,24 +3,24 @@
  *
  * @module
  */
-import { compact, count } from '../../src/base/display/format.js';
-import { fit } from '../../src/base/display/text.js';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import type { VisiblePart } from '../../src/explain/view/activity-views.js';
-import { nodeFaults } from '../../src/explain/view/faults.js';
-import type { Size } from '../layout/frame-size.js';
-import { playedElection } from '../state/election-replay.js';
-import { followedCopies, steppedRecord } from '../state/following.js';
-import { isGuided, isLesson } from '../state/guided.js';
-import { isRecorded } from '../state/overview.js';
-import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.js';
-import { activityOf } from '../state/samples.js';
-import type { State } from '../state/state.js';
-import { entriesBehind } from './log.js';
-import { lookOf, nodeLook, timerLeft } from './node-look.js';
-import { valueText } from './replica-table.js';
-import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.js';
-import { bar } from './sparkline.js';
+import { compact, count } from '../../src/base/display/format.ts';
+import { fit } from '../../src/base/display/text.ts';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
+import { nodeFaults } from '../../src/explain/view/faults.ts';
+import type { Size } from '../layout/frame-size.ts';
+import { playedElection } from '../state/election-replay.ts';
+import { followedCopies, steppedRecord } from '../state/following.ts';
+import { isGuided, isLesson } from '../state/guided.ts';
+import { isRecorded } from '../state/overview.ts';
+import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.ts';
+import { activityOf } from '../state/samples.ts';
+import type { State } from '../state/state.ts';
+import { entriesBehind } from './log.ts';
+import { lookOf, nodeLook, timerLeft } from './node-look.ts';
+import { valueText } from './replica-table.ts';
+import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.ts';
+import { bar } from './sparkline.ts';
 
 /** A smaller lag is the normal distance between two reports. */
 const MIN_SHOWN_LAG = 3;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { NodeStatus } from '../../src/contract/status/status.js';
-import { type Activity, activityOf } from '../state/samples.js';
-import type { Glyphs, StyleName } from '../theme/theme.js';
+import type { NodeStatus } from '../../src/contract/status/status.ts';
+import { type Activity, activityOf } from '../state/samples.ts';
+import type { Glyphs, StyleName } from '../theme/theme.ts';
 
 export interface Look {
   readonly glyph: keyof Glyphs;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { textWidth } from '../../src/base/display/clusters.js';
-import { shortNames } from '../../src/base/display/short-names.js';
-import { fit, storedText } from '../../src/base/display/text.js';
-import type { StoredKey } from '../../src/explain/view/activity-views.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { shortNames } from '../../src/base/display/short-names.ts';
+import { fit, storedText } from '../../src/base/display/text.ts';
+import type { StoredKey } from '../../src/explain/view/activity-views.ts';
 import {
   hasSizes,
   KEY_SHARE,
@@ -16,16 +16,16 @@ import {
   sizeText,
   WIDE_MARK,
   wantedWidth,
-} from '../layout/key-columns.js';
+} from '../layout/key-columns.ts';
 import {
   type Replicas,
   type ReplicatedKey,
   type ReplicaValue,
   type Standing,
   standingOf,
-} from '../state/replicas.js';
-import type { Glyphs } from '../theme/theme.js';
-import { type Row, type Span, span, type View } from './rows.js';
+} from '../state/replicas.ts';
+import type { Glyphs } from '../theme/theme.ts';
+import { type Row, type Span, span, type View } from './rows.ts';
 
 /** In narrower cells, long values would show too little. */
 const READABLE_CELL_WIDTH = 13;

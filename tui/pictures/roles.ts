@@ -4,10 +4,10 @@
  * @module
  */
 
-import { type Sample, STEP_MS } from '../state/samples.js';
-import type { Theme } from '../theme/theme.js';
-import { lookOf } from './node-look.js';
-import { mergeSpans, type Row, span } from './rows.js';
+import { type Sample, STEP_MS } from '../state/samples.ts';
+import type { Theme } from '../theme/theme.ts';
+import { lookOf } from './node-look.ts';
+import { mergeSpans, type Row, span } from './rows.ts';
 
 const TICK_SECONDS = 10;
 

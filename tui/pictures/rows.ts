@@ -4,10 +4,10 @@
  * @module
  */
 
-import { textWidth } from '../../src/base/display/clusters.js';
-import { fit } from '../../src/base/display/text.js';
-import type { State } from '../state/state.js';
-import type { StyleName, Theme } from '../theme/theme.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { fit } from '../../src/base/display/text.ts';
+import type { State } from '../state/state.ts';
+import type { StyleName, Theme } from '../theme/theme.ts';
 
 /** The input of a picture. */
 export interface View {

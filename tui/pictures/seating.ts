@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Size } from '../layout/frame-size.js';
-import type { Dot } from './braille.js';
-import { cellOf } from './label-box.js';
+import type { Size } from '../layout/frame-size.ts';
+import type { Dot } from './braille.ts';
+import { cellOf } from './label-box.ts';
 
 export type Places = ReadonlyMap<number, Dot>;
 

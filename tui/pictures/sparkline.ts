@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Size } from '../layout/frame-size.js';
-import type { Glyphs } from '../theme/theme.js';
+import type { Size } from '../layout/frame-size.ts';
+import type { Glyphs } from '../theme/theme.ts';
 
 /**
  * Draws one bar for each value, the last one at the right end. The scale goes from 0 to the largest value, or to `top`

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { compact } from '../../src/base/display/format.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { isRoutine, messageText, numberOf } from '../../src/explain/view/messages.js';
-import { type Flight, flightsOf, spokenOf } from '../state/flights.js';
-import type { StyleName, Theme } from '../theme/theme.js';
-import type { Braille, Dot } from './braille.js';
-import { arrowhead, between } from './braille.js';
-import { type Row, span, type View } from './rows.js';
+import { compact } from '../../src/base/display/format.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { isRoutine, messageText, numberOf } from '../../src/explain/view/messages.ts';
+import { type Flight, flightsOf, spokenOf } from '../state/flights.ts';
+import type { StyleName, Theme } from '../theme/theme.ts';
+import type { Braille, Dot } from './braille.ts';
+import { arrowhead, between } from './braille.ts';
+import { type Row, span, type View } from './rows.ts';
 
 /** Time in which a mark travels to the receiver and back. */
 const ROUND_TRIP_MS = 2_400;

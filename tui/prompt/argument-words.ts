@@ -5,9 +5,9 @@
  */
 import { readdirSync } from 'node:fs';
 import { sep } from 'node:path';
-import { READ_COMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.js';
-import { fromHome } from '../../src/base/text/home-path.js';
-import { quoteBytes, quoteText } from '../../src/cluster/chaos/language/quote.js';
+import { READ_COMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.ts';
+import { fromHome } from '../../src/base/text/home-path.ts';
+import { quoteBytes, quoteText } from '../../src/cluster/chaos/language/quote.ts';
 
 const TAKES_KEY: ReadonlySet<string> = new Set([
   ...READ_COMMANDS,

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { commandHelp, complete, hint } from '../../src/cluster/chaos/language/complete.js';
-import { WORKLOAD_NAMES } from '../../src/harness/workloads/node-workload-names.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import { inCommandLanguage, redisNames, withoutColon } from '../state/prompt/redis-lines.js';
-import { withLocalCommands } from './local-commands.js';
-import { mistakeIn } from './mistakes.js';
+import { commandHelp, complete, hint } from '../../src/cluster/chaos/language/complete.ts';
+import { WORKLOAD_NAMES } from '../../src/harness/workloads/node-workload-names.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import { inCommandLanguage, redisNames, withoutColon } from '../state/prompt/redis-lines.ts';
+import { withLocalCommands } from './local-commands.ts';
+import { mistakeIn } from './mistakes.ts';
 
 export const CHAOS_LANGUAGE: CommandLanguage = withLocalCommands({
   complete: (line, cursor, nodes, messages) => {

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { scriptFileOf } from '../../src/base/config/shipped-scripts.js';
-import { InvalidValue } from '../../src/base/text/invalid-value.js';
-import { nameOfFile, readText } from '../../src/base/text/read-text.js';
-import type { ParseContext } from '../../src/cluster/chaos/language/parse.js';
-import { hasCommands, parseScript, type Script, ScriptError } from '../../src/cluster/chaos/script/script.js';
-import type { LocalCommand } from '../state/local-command.js';
-import { inCommandLanguage, withoutColon } from '../state/prompt/redis-lines.js';
-import { parseLocal } from './local-commands.js';
-import { asTyped } from './mistakes.js';
-import { parseTest } from './test-command.js';
+import { scriptFileOf } from '../../src/base/config/shipped-scripts.ts';
+import { InvalidValue } from '../../src/base/text/invalid-value.ts';
+import { nameOfFile, readText } from '../../src/base/text/read-text.ts';
+import type { ParseContext } from '../../src/cluster/chaos/language/parse.ts';
+import { hasCommands, parseScript, type Script, ScriptError } from '../../src/cluster/chaos/script/script.ts';
+import type { LocalCommand } from '../state/local-command.ts';
+import { inCommandLanguage, withoutColon } from '../state/prompt/redis-lines.ts';
+import { parseLocal } from './local-commands.ts';
+import { asTyped } from './mistakes.ts';
+import { parseTest } from './test-command.ts';
 
 /** Replaces semicolons outside quotes with line ends, as in `put a 1; get a`. */
 function execText(text: string): string {

@@ -8,8 +8,8 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { holdsSecret } from '../../src/base/text/secrets.js';
-import { MAX_HISTORY } from '../state/prompt/command-history.js';
+import { holdsSecret } from '../../src/base/text/secrets.ts';
+import { MAX_HISTORY } from '../state/prompt/command-history.ts';
 
 /** Returns `$XDG_STATE_HOME/raftkv/history`, by default under `~/.local/state`. */
 export function historyPath(env: NodeJS.ProcessEnv): string {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { shippedScripts } from '../../src/base/config/shipped-scripts.js';
-import { SCENE_NAMES } from '../../src/explain/tour/scenes.js';
-import type { LocalCommand } from '../state/local-command.js';
-import { THEME_CHOICES } from '../state/look.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import { argumentWords } from './argument-words.js';
-import { parseTest, TEST_EXPERIMENTS, TEST_OPTIONS } from './test-command.js';
+import { shippedScripts } from '../../src/base/config/shipped-scripts.ts';
+import { SCENE_NAMES } from '../../src/explain/tour/scenes.ts';
+import type { LocalCommand } from '../state/local-command.ts';
+import { THEME_CHOICES } from '../state/look.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import { argumentWords } from './argument-words.ts';
+import { parseTest, TEST_EXPERIMENTS, TEST_OPTIONS } from './test-command.ts';
 
 export type LocalParse =
   | { readonly kind: 'local'; readonly command: LocalCommand }

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { loadMatrix } from '../../src/base/config/load-config.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { fromHome } from '../../src/base/text/home-path.js';
-import { outputFile, writeOutputFile } from '../../src/base/text/output-file.js';
-import { addSecretOfLogin, addSecretsIn } from '../../src/base/text/secrets.js';
-import { withFiles } from '../../src/cluster/chaos/local-files.js';
-import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
-import { inCommandLanguage } from '../state/prompt/redis-lines.js';
-import { mistakeIn } from './mistakes.js';
+import { loadMatrix } from '../../src/base/config/load-config.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { fromHome } from '../../src/base/text/home-path.ts';
+import { outputFile, writeOutputFile } from '../../src/base/text/output-file.ts';
+import { addSecretOfLogin, addSecretsIn } from '../../src/base/text/secrets.ts';
+import { withFiles } from '../../src/cluster/chaos/local-files.ts';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
+import { inCommandLanguage } from '../state/prompt/redis-lines.ts';
+import { mistakeIn } from './mistakes.ts';
 
 export type Execute = (line: string) => Promise<CommandResult>;
 

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { isCommandName } from '../../src/cluster/chaos/language/command-table.js';
-import { nearestName, type ParseContext, parse } from '../../src/cluster/chaos/language/parse.js';
-import { CommandSyntaxError } from '../../src/cluster/chaos/language/syntax-error.js';
-import { isOneTypoAway } from '../../src/cluster/chaos/language/typo.js';
-import { inCommandLanguage, REDIS_NAMES } from '../state/prompt/redis-lines.js';
-import { LOCAL_NAMES } from './local-commands.js';
+import { isCommandName } from '../../src/cluster/chaos/language/command-table.ts';
+import { nearestName, type ParseContext, parse } from '../../src/cluster/chaos/language/parse.ts';
+import { CommandSyntaxError } from '../../src/cluster/chaos/language/syntax-error.ts';
+import { isOneTypoAway } from '../../src/cluster/chaos/language/typo.ts';
+import { inCommandLanguage, REDIS_NAMES } from '../state/prompt/redis-lines.ts';
+import { LOCAL_NAMES } from './local-commands.ts';
 
 const MIN_GUESSED_LENGTH = 3;
 const MAX_SUGGESTIONS = 3;

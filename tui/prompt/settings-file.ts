@@ -6,15 +6,15 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../src/base/text/errors.js';
-import { readText } from '../../src/base/text/read-text.js';
-import { TextError } from '../../src/base/text/text-error.js';
-import { parse } from '../../src/cluster/chaos/language/parse.js';
-import { isKeyName, KEYS } from '../keys/keys.js';
-import { THEME_CHOICES } from '../state/look.js';
-import { DEFAULT_SETTINGS, type Settings } from '../state/settings.js';
-import { parseLocal } from './local-commands.js';
-import { parseTest } from './test-command.js';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { readText } from '../../src/base/text/read-text.ts';
+import { TextError } from '../../src/base/text/text-error.ts';
+import { parse } from '../../src/cluster/chaos/language/parse.ts';
+import { isKeyName, KEYS } from '../keys/keys.ts';
+import { THEME_CHOICES } from '../state/look.ts';
+import { DEFAULT_SETTINGS, type Settings } from '../state/settings.ts';
+import { parseLocal } from './local-commands.ts';
+import { parseTest } from './test-command.ts';
 
 /** Returns `$XDG_CONFIG_HOME/raftkv/tui.conf`, by default under `~/.config`. */
 export function settingsPath(env: NodeJS.ProcessEnv): string {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import type { ExperimentName } from '../../src/harness/experiments.js';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import type { ExperimentName } from '../../src/harness/experiments.ts';
 
 export const TEST_EXPERIMENTS = {
   test: ['static', 'dynamic', 'kill-leader', 'value-size', 'kill-nodes'],

@@ -5,8 +5,8 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { VIEW_NAMES, type ViewName } from '../state/state.js';
-import { historyPath } from './history-file.js';
+import { VIEW_NAMES, type ViewName } from '../state/state.ts';
+import { historyPath } from './history-file.ts';
 
 const viewPath = (env: NodeJS.ProcessEnv): string => join(dirname(historyPath(env)), 'view');
 

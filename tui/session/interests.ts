@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { isForeign } from '../../src/explain/view/status-facts.js';
-import type { WantedFates } from '../activities/fate-watch.js';
-import type { FollowInterest } from '../activities/follow-watch.js';
-import type { WatchedKeys } from '../activities/store-watch.js';
-import { isShown } from '../layout/screen-layout.js';
-import { isStopped } from '../state/following.js';
-import { isGuided } from '../state/guided.js';
-import { selectedKey } from '../state/lists/key-list.js';
-import { hasOverviewRoom, isOverview } from '../state/overview.js';
-import type { State } from '../state/state.js';
-import { openFateIds } from '../state/write-fates.js';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
+import type { WantedFates } from '../activities/fate-watch.ts';
+import type { FollowInterest } from '../activities/follow-watch.ts';
+import type { WatchedKeys } from '../activities/store-watch.ts';
+import { isShown } from '../layout/screen-layout.ts';
+import { isStopped } from '../state/following.ts';
+import { isGuided } from '../state/guided.ts';
+import { selectedKey } from '../state/lists/key-list.ts';
+import { hasOverviewRoom, isOverview } from '../state/overview.ts';
+import type { State } from '../state/state.ts';
+import { openFateIds } from '../state/write-fates.ts';
 
 export function watchedKeysOf(state: State): WatchedKeys | null {
   const { replicas, jobs, events, mode, phase, following } = state;

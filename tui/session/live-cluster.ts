@@ -6,27 +6,27 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Bug } from '../../src/base/text/bug.js';
-import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
-import { NewBugs } from '../../src/contract/status/new-bugs.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { isForeign, isServing } from '../../src/explain/view/status-facts.js';
-import { Activities } from '../activities/activities.js';
-import { watchElection } from '../activities/election-watch.js';
-import type { Poll } from '../activities/poll.js';
-import { CaptionTrace } from '../activities/replay/caption-trace.js';
-import { isShown } from '../layout/screen-layout.js';
-import { expectedTime, willStandStill } from '../state/expected-speed.js';
-import { hasSingleFlights } from '../state/flights.js';
-import { type GuestFacts, type Home, homeOf, withGuest } from '../state/guest.js';
-import { openMessages, watchedLink } from '../state/lists/message-list.js';
-import type { SessionEvent } from '../state/session-event.js';
-import type { Activities as ActivityViews } from '../state/state.js';
-import type { Cause, StateStore } from '../state/store.js';
-import { followInterestOf, replaysElections, wantedFatesOf, watchedKeysOf } from './interests.js';
-import { Rest } from './rest.js';
-import type { SessionOptions } from './session-options.js';
-import { Silence } from './silence.js';
+import type { Bug } from '../../src/base/text/bug.ts';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
+import { NewBugs } from '../../src/contract/status/new-bugs.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { isForeign, isServing } from '../../src/explain/view/status-facts.ts';
+import { Activities } from '../activities/activities.ts';
+import { watchElection } from '../activities/election-watch.ts';
+import type { Poll } from '../activities/poll.ts';
+import { CaptionTrace } from '../activities/replay/caption-trace.ts';
+import { isShown } from '../layout/screen-layout.ts';
+import { expectedTime, willStandStill } from '../state/expected-speed.ts';
+import { hasSingleFlights } from '../state/flights.ts';
+import { type GuestFacts, type Home, homeOf, withGuest } from '../state/guest.ts';
+import { openMessages, watchedLink } from '../state/lists/message-list.ts';
+import type { SessionEvent } from '../state/session-event.ts';
+import type { Activities as ActivityViews } from '../state/state.ts';
+import type { Cause, StateStore } from '../state/store.ts';
+import { followInterestOf, replaysElections, wantedFatesOf, watchedKeysOf } from './interests.ts';
+import { Rest } from './rest.ts';
+import type { SessionOptions } from './session-options.ts';
+import { Silence } from './silence.ts';
 
 /** Interval of the status snapshots while the user waits for the first leader, and while a guest cluster is shown. */
 const STARTING_INTERVAL_MS = 50;

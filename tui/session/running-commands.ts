@@ -6,16 +6,16 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import { lateReplyTo } from '../../src/cluster/chaos/open-calls.js';
-import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import type { ScreenSize } from '../../src/harness/screen/result-screen.js';
-import { executeWithFiles } from '../prompt/local-files.js';
-import { parseTest, type TestRequest } from '../prompt/test-command.js';
-import { timeEffectOf } from '../state/expected-speed.js';
-import { actionOf } from '../state/jobs.js';
-import { isFault } from '../state/send.js';
-import type { SessionEvent } from '../state/session-event.js';
+import { lateReplyTo } from '../../src/cluster/chaos/open-calls.ts';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import type { ScreenSize } from '../../src/harness/screen/result-screen.ts';
+import { executeWithFiles } from '../prompt/local-files.ts';
+import { parseTest, type TestRequest } from '../prompt/test-command.ts';
+import { timeEffectOf } from '../state/expected-speed.ts';
+import { actionOf } from '../state/jobs.ts';
+import { isFault } from '../state/send.ts';
+import type { SessionEvent } from '../state/session-event.ts';
 
 type Report = Extract<SessionEvent, { kind: 'answer' | 'late-reply' | 'progress' }>;
 
@@ -140,7 +140,7 @@ export class RunningCommands {
     const onProgress = (progress: string, takesMs: number): void =>
       this.#context.report({ kind: 'progress', id, progress, takesMs });
     const running = this.#context.pauseLoad().then(async resume => {
-      const { runTest } = await import('../activities/harness-test.js');
+      const { runTest } = await import('../activities/harness-test.ts');
       return runTest(test, { handle, signal, onProgress, room: this.#context.room }).finally(resume);
     });
     this.#test = running;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import { ReplayPlayer } from '../activities/replay/recorded-cluster.js';
-import type { SessionSource } from '../start/open-cluster.js';
-import type { SessionEvent } from '../state/session-event.js';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import { ReplayPlayer } from '../activities/replay/recorded-cluster.ts';
+import type { SessionSource } from '../start/open-cluster.ts';
+import type { SessionEvent } from '../state/session-event.ts';
 
 /** Time limit for stopping the cluster. A slower cluster ends with the process. */
 const STOP_LIMIT_MS = 5000;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { MountedApp } from '../app/mount.js';
-import type { KeyStream } from '../ink-workarounds/key-stream.js';
-import type { SessionEvent } from '../state/session-event.js';
-import type { State } from '../state/state.js';
-import type { InputEvent, KeyPress } from '../terminal/input.js';
-import { QuietInput } from './quiet-input.js';
+import type { MountedApp } from '../app/mount.tsx';
+import type { KeyStream } from '../ink-workarounds/key-stream.ts';
+import type { SessionEvent } from '../state/session-event.ts';
+import type { State } from '../state/state.ts';
+import type { InputEvent, KeyPress } from '../terminal/input.ts';
+import { QuietInput } from './quiet-input.ts';
 
 interface InputContext {
   readonly happen: (sessionEvent: SessionEvent) => void;

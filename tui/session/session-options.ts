@@ -3,16 +3,16 @@
  *
  * @module
  */
-import type { ClientAccess } from '../../src/base/config/client-access.js';
-import type { Script } from '../../src/cluster/chaos/script/script.js';
-import type { HistoryFile } from '../prompt/history-file.js';
-import type { SessionSource } from '../start/open-cluster.js';
-import type { Look } from '../state/look.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import type { Settings } from '../state/settings.js';
-import type { SessionFacts } from '../state/state.js';
-import type { CastFile } from '../terminal/cast-file.js';
-import type { Themes } from '../theme/theme.js';
+import type { ClientAccess } from '../../src/base/config/client-access.ts';
+import type { Script } from '../../src/cluster/chaos/script/script.ts';
+import type { HistoryFile } from '../prompt/history-file.ts';
+import type { SessionSource } from '../start/open-cluster.ts';
+import type { Look } from '../state/look.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import type { Settings } from '../state/settings.ts';
+import type { SessionFacts } from '../state/state.ts';
+import type { CastFile } from '../terminal/cast-file.ts';
+import type { Themes } from '../theme/theme.ts';
 
 export interface SessionOptions {
   readonly source: SessionSource;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { count, duration } from '../../src/base/display/format.js';
-import { printable, wrap } from '../../src/base/display/text.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { activeFaults } from '../../src/explain/view/faults.js';
-import { leadersTerm } from '../../src/explain/view/status-facts.js';
-import type { State } from '../state/state.js';
+import { count, duration } from '../../src/base/display/format.ts';
+import { printable, wrap } from '../../src/base/display/text.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { activeFaults } from '../../src/explain/view/faults.ts';
+import { leadersTerm } from '../../src/explain/view/status-facts.ts';
+import type { State } from '../state/state.ts';
 
 /** An attached cluster keeps its faults after this program. */
 function remainingFaults(status: ClusterStatus, columns: number): readonly string[] {

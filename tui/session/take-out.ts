@@ -4,15 +4,15 @@
  * @module
  */
 
-import { count } from '../../src/base/display/format.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { writeOutputFile } from '../../src/base/text/output-file.js';
-import type { pageOfPast } from '../activities/page/past-page.js';
-import { loadApp } from '../app/load-app.js';
-import type { ScreenProps } from '../app/screen.js';
-import type { FullScreen } from '../ink-workarounds/full-screen.js';
-import { shownLine } from '../state/event-lines.js';
-import type { Toast } from '../state/state.js';
+import { count } from '../../src/base/display/format.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { writeOutputFile } from '../../src/base/text/output-file.ts';
+import type { pageOfPast } from '../activities/page/past-page.ts';
+import { loadApp } from '../app/load-app.ts';
+import type { ScreenProps } from '../app/screen.tsx';
+import type { FullScreen } from '../ink-workarounds/full-screen.ts';
+import { shownLine } from '../state/event-lines.ts';
+import type { Toast } from '../state/state.ts';
 
 const reported = (kind: Toast['kind'], text: string): Toast => ({ kind, line: '', text });
 
@@ -21,7 +21,7 @@ const failed = (error: unknown): Toast => reported('bad', messageOf(error));
 export async function copyOut(text: string, screen: FullScreen): Promise<Toast> {
   const lines = text.split('\n');
   try {
-    const { copyText } = await import('../terminal/clipboard.js');
+    const { copyText } = await import('../terminal/clipboard.ts');
     const where = await copyText(text, process.env, sequence => screen.send(sequence));
     return reported(
       'good',
@@ -49,5 +49,5 @@ export const screenOut = (screen: ScreenProps): Promise<Toast> =>
 /** Writes the past as a page for a browser. The code for the page is loaded on demand. */
 export const pageOut = (past: Parameters<typeof pageOfPast>[0]): Promise<Toast> =>
   fileOut('page for a browser', 'html', async () =>
-    (await import('../activities/page/past-page.js')).pageOfPast(past),
+    (await import('../activities/page/past-page.ts')).pageOfPast(past),
   );

@@ -5,23 +5,23 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { textWidth } from '../../src/base/display/clusters.js';
-import { count, latency } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import { replyHeading } from '../../src/cluster/chaos/open-calls.js';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.js';
-import type { TourView } from '../../src/explain/view/activity-views.js';
-import { leaderKills } from '../../src/explain/view/status-facts.js';
-import { ACTIONS } from '../actions/actions.js';
-import { askIfAttached } from '../actions/attached-keys.js';
-import { callsKey, takeCalls } from '../actions/calls-input.js';
-import { filterKey } from '../actions/filter-input.js';
-import { helpKey } from '../actions/help-input.js';
-import { menuKey } from '../actions/menu-input.js';
-import { mouseInput } from '../actions/mouse-input.js';
-import { takeDetails, withFreshExplanation } from '../actions/open-explanation.js';
+import { textWidth } from '../../src/base/display/clusters.ts';
+import { count, latency } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import { replyHeading } from '../../src/cluster/chaos/open-calls.ts';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.ts';
+import type { TourView } from '../../src/explain/view/activity-views.ts';
+import { leaderKills } from '../../src/explain/view/status-facts.ts';
+import { ACTIONS } from '../actions/actions.ts';
+import { askIfAttached } from '../actions/attached-keys.ts';
+import { callsKey, takeCalls } from '../actions/calls-input.ts';
+import { filterKey } from '../actions/filter-input.ts';
+import { helpKey } from '../actions/help-input.ts';
+import { menuKey } from '../actions/menu-input.ts';
+import { mouseInput } from '../actions/mouse-input.ts';
+import { takeDetails, withFreshExplanation } from '../actions/open-explanation.ts';
 import {
   isTypedAhead,
   pasteText,
@@ -30,14 +30,14 @@ import {
   runLine,
   withRefusalTold,
   withRest,
-} from '../actions/prompt-input.js';
-import { ignoreKey } from '../actions/questions.js';
-import { sendWaitingStep } from '../actions/time-actions.js';
-import { beginText, endWord, typeKey } from '../actions/typed-word.js';
-import { bindingOf } from '../keys/keys.js';
-import { windowRoom } from '../layout/screen-layout.js';
-import { parseTest } from '../prompt/test-command.js';
-import { isElectionOpen, withElectionEnded } from '../state/election-replay.js';
+} from '../actions/prompt-input.ts';
+import { ignoreKey } from '../actions/questions.ts';
+import { sendWaitingStep } from '../actions/time-actions.ts';
+import { beginText, endWord, typeKey } from '../actions/typed-word.ts';
+import { bindingOf } from '../keys/keys.ts';
+import { windowRoom } from '../layout/screen-layout.ts';
+import { parseTest } from '../prompt/test-command.ts';
+import { isElectionOpen, withElectionEnded } from '../state/election-replay.ts';
 import {
   addClusterEvents,
   addCommand,
@@ -48,7 +48,7 @@ import {
   selectLines,
   shownLine,
   withFate,
-} from '../state/event-lines.js';
+} from '../state/event-lines.ts';
 import {
   isOlder,
   isStopped,
@@ -56,22 +56,22 @@ import {
   recordIn,
   withoutFinishedRecord,
   withStepLines,
-} from '../state/following.js';
-import { placeOfSelected } from '../state/lists/clients.js';
-import { withSelectedKey } from '../state/lists/key-list.js';
-import { hasOverviewRoom, isOverview } from '../state/overview.js';
-import { actNow, showPast, showPresent, takeMeanwhile } from '../state/past.js';
-import { isRestarted, nextPicture } from '../state/picture.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
-import { setLine } from '../state/prompt/line-editor.js';
-import { withReplayAt } from '../state/replay-moment.js';
-import type { SessionEvent } from '../state/session-event.js';
-import type { Activities, Phase, State, Toast } from '../state/state.js';
-import { andThen, only, type Surroundings, type Transition, withEffect } from '../state/step.js';
-import { forgetFailed } from '../state/undo.js';
-import { withFates } from '../state/write-fates.js';
-import type { TerminalAnswer } from '../terminal/answers.js';
-import type { KeyPress } from '../terminal/input.js';
+} from '../state/following.ts';
+import { placeOfSelected } from '../state/lists/clients.ts';
+import { withSelectedKey } from '../state/lists/key-list.ts';
+import { hasOverviewRoom, isOverview } from '../state/overview.ts';
+import { actNow, showPast, showPresent, takeMeanwhile } from '../state/past.ts';
+import { isRestarted, nextPicture } from '../state/picture.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
+import { setLine } from '../state/prompt/line-editor.ts';
+import { withReplayAt } from '../state/replay-moment.ts';
+import type { SessionEvent } from '../state/session-event.ts';
+import type { Activities, Phase, State, Toast } from '../state/state.ts';
+import { andThen, only, type Surroundings, type Transition, withEffect } from '../state/step.ts';
+import { forgetFailed } from '../state/undo.ts';
+import { withFates } from '../state/write-fates.ts';
+import type { TerminalAnswer } from '../terminal/answers.ts';
+import type { KeyPress } from '../terminal/input.ts';
 
 /**
  * Keys that scroll a reply opened above the prompt. Any other key closes the reply and goes to the prompt, so that text

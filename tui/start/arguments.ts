@@ -6,11 +6,11 @@
 
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { parseHostPort } from '../../src/base/addresses/host-port.js';
-import { didYouMean } from '../../src/base/text/closest.js';
-import { messageOf } from '../../src/base/text/errors.js';
-import { outputFile } from '../../src/base/text/output-file.js';
-import { THEME_CHOICES, THEME_NAMES, type ThemeChoice } from '../state/look.js';
+import { parseHostPort } from '../../src/base/addresses/host-port.ts';
+import { didYouMean } from '../../src/base/text/closest.ts';
+import { messageOf } from '../../src/base/text/errors.ts';
+import { outputFile } from '../../src/base/text/output-file.ts';
+import { THEME_CHOICES, THEME_NAMES, type ThemeChoice } from '../state/look.ts';
 
 export interface Arguments {
   readonly config: string | null;

@@ -10,17 +10,17 @@ import {
   controlPortsOf,
   type NodeAddress,
   plain,
-} from '../../src/base/client/index.js';
-import { objectOfReply } from '../../src/base/client/json-reply.js';
-import type { ClientAccess } from '../../src/base/config/client-access.js';
-import { AttachedControls } from '../../src/cluster/chaos/remote/attached-controls.js';
-import { executeRemotely } from '../../src/cluster/chaos/remote/remote-command.js';
-import { withRemoteRecordings } from '../../src/cluster/chaos/remote-recordings.js';
-import { LONGEST_TIMER_MS } from '../../src/cluster/common/time/real-time.js';
-import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { HeldClients } from './held-clients.js';
-import { HeldSpeed } from './held-speed.js';
+} from '../../src/base/client/index.ts';
+import { objectOfReply } from '../../src/base/client/json-reply.ts';
+import type { ClientAccess } from '../../src/base/config/client-access.ts';
+import { AttachedControls } from '../../src/cluster/chaos/remote/attached-controls.ts';
+import { executeRemotely } from '../../src/cluster/chaos/remote/remote-command.ts';
+import { withRemoteRecordings } from '../../src/cluster/chaos/remote-recordings.ts';
+import { LONGEST_TIMER_MS } from '../../src/cluster/common/time/real-time.ts';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { HeldClients } from './held-clients.ts';
+import { HeldSpeed } from './held-speed.ts';
 
 /** Minimum interval between status requests: at most five a second, because each status over TCP costs the replying node time. */
 const POLL_INTERVAL_MS = 200;

@@ -5,25 +5,25 @@
  */
 
 import { basename } from 'node:path';
-import { parseHostPort } from '../../src/base/addresses/host-port.js';
-import { listenHost } from '../../src/base/addresses/listen-addresses.js';
-import { choosePorts, startAtPorts } from '../../src/base/client/index.js';
-import { clientAccess } from '../../src/base/config/client-access.js';
-import { type ClusterConfig, nodeCountOf } from '../../src/base/config/cluster-config.js';
-import { loadConfig, loadMatrix } from '../../src/base/config/load-config.js';
-import { unusedMatrixNotice } from '../../src/base/config/matrix-beside.js';
-import { loadUsers } from '../../src/base/config/users.js';
-import { withSettings } from '../../src/base/config/with-settings.js';
-import { InvalidValue } from '../../src/base/text/invalid-value.js';
-import { print } from '../../src/cluster/chaos/language/print.js';
-import type { Script } from '../../src/cluster/chaos/script/script.js';
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
-import type { ClusterOptions } from '../../src/cluster/library/cluster-options.js';
-import { readTrace } from '../../src/explain/replay/trace-events.js';
-import { Replay } from '../activities/replay/replay.js';
-import { changeOf } from '../state/command-changes.js';
-import { READ_ONLY } from '../state/send.js';
-import type { Arguments } from './arguments.js';
+import { parseHostPort } from '../../src/base/addresses/host-port.ts';
+import { listenHost } from '../../src/base/addresses/listen-addresses.ts';
+import { choosePorts, startAtPorts } from '../../src/base/client/index.ts';
+import { clientAccess } from '../../src/base/config/client-access.ts';
+import { type ClusterConfig, nodeCountOf } from '../../src/base/config/cluster-config.ts';
+import { loadConfig, loadMatrix } from '../../src/base/config/load-config.ts';
+import { unusedMatrixNotice } from '../../src/base/config/matrix-beside.ts';
+import { loadUsers } from '../../src/base/config/users.ts';
+import { withSettings } from '../../src/base/config/with-settings.ts';
+import { InvalidValue } from '../../src/base/text/invalid-value.ts';
+import { print } from '../../src/cluster/chaos/language/print.ts';
+import type { Script } from '../../src/cluster/chaos/script/script.ts';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
+import type { ClusterOptions } from '../../src/cluster/library/cluster-options.ts';
+import { readTrace } from '../../src/explain/replay/trace-events.ts';
+import { Replay } from '../activities/replay/replay.ts';
+import { changeOf } from '../state/command-changes.ts';
+import { READ_ONLY } from '../state/send.ts';
+import type { Arguments } from './arguments.ts';
 
 /** Opens a cluster. `signal` cancels the start. `onLaunch` is called when the rest of the start needs nothing from this thread. */
 type Open = (signal: AbortSignal, onLaunch?: () => void) => Promise<ClusterHandle>;
@@ -69,7 +69,7 @@ export function planConnect(target: string, holdsSpeed: boolean): ClusterPlan {
     nodes: 0,
     store: target,
     source: cluster(async () => {
-      const { attach } = await import('./attach.js');
+      const { attach } = await import('./attach.ts');
       const address = parseHostPort(target);
       if (address === null) throw new InvalidValue(`expected HOST:PORT, found ${target}`);
       return attach(address, clientAccess(null, process.env), holdsSpeed);
@@ -91,12 +91,12 @@ async function loadStart({
   etcdPort,
 }: Arguments): Promise<(options: ClusterOptions) => Promise<ClusterHandle>> {
   if (node !== null) {
-    const { startOwnNodes } = await import('../../tools/challenge/start-own-nodes.js');
+    const { startOwnNodes } = await import('../../tools/challenge/start-own-nodes.ts');
     const timeout = startTimeout === null ? {} : { startTimeoutMs: 1_000 * startTimeout };
     return async options => (await startOwnNodes({ ...options, ...timeout, program: node })).cluster;
   }
-  if (spawn === null) return (await import('../../src/index.js')).startCluster;
-  const { startEtcdCluster } = await import('../../src/cluster/external/etcd/start-etcd-cluster.js');
+  if (spawn === null) return (await import('../../src/index.ts')).startCluster;
+  const { startEtcdCluster } = await import('../../src/cluster/external/etcd/start-etcd-cluster.ts');
   return options => startEtcdCluster(etcdPort === null ? options : { ...options, etcdPort });
 }
 

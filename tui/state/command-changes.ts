@@ -4,17 +4,17 @@
  * @module
  */
 
-import { READ_COMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.js';
+import { READ_COMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.ts';
 import {
   COMMANDS,
   isCommandName,
   type PlainAction,
   rowOf,
   withoutTry,
-} from '../../src/cluster/chaos/language/command-table.js';
-import { type Change, DATA, OTHER } from '../../src/cluster/chaos/language/commands/command-row.js';
-import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
-import { isKeyCommand } from './jobs.js';
+} from '../../src/cluster/chaos/language/command-table.ts';
+import { type Change, DATA, OTHER } from '../../src/cluster/chaos/language/commands/command-row.ts';
+import { parseQuietly } from '../../src/cluster/chaos/local-files.ts';
+import { isKeyCommand } from './jobs.ts';
 
 /** True for a form that only reads, of a command that otherwise changes something. */
 function isReadingForm(line: string): boolean {

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.js';
-import { decisiveStage, type ElectionStage, electionStages } from '../../src/explain/view/election-stages.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { isGuided } from './guided.js';
-import type { ElectionReplay, State } from './state.js';
+import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
+import { decisiveStage, type ElectionStage, electionStages } from '../../src/explain/view/election-stages.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { isGuided } from './guided.ts';
+import type { ElectionReplay, State } from './state.ts';
 
 const STAGE_MS = 1_200;
 const BRIEF_STAGE_MS = 400;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { count } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
-import { maskLogin } from '../../src/base/text/secrets.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
-import { commandText, eventOf, eventText, lossText } from '../../src/cluster/common/events/event-text.js';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import { detailOf } from '../../src/cluster/old-data/old-texts.js';
-import type { EventDetail, LossDetail } from '../../src/contract/status/event-detail.js';
-import type { ClusterEvent, ClusterEventKind, ClusterStatus } from '../../src/contract/status/status.js';
-import { textFilter } from './text-filter.js';
+import { count } from '../../src/base/display/format.ts';
+import { printable } from '../../src/base/display/text.ts';
+import { maskLogin } from '../../src/base/text/secrets.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import type { WriteFate } from '../../src/cluster/common/actions/write-fate.ts';
+import { commandText, eventOf, eventText, lossText } from '../../src/cluster/common/events/event-text.ts';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import { detailOf } from '../../src/cluster/old-data/old-texts.ts';
+import type { EventDetail, LossDetail } from '../../src/contract/status/event-detail.ts';
+import type { ClusterEvent, ClusterEventKind, ClusterStatus } from '../../src/contract/status/status.ts';
+import { textFilter } from './text-filter.ts';
 
 /** Maximum distance of a line that still counts new losses. The user no longer looks at lines further up. */
 const NEAR_LINES = 10;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { PlainAction } from '../../src/cluster/chaos/language/command-table.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
+import type { PlainAction } from '../../src/cluster/chaos/language/command-table.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
 
 /** What a command does to time. `nodes`: it kills, pauses or resumes nodes, which changes what the next step follows. */
 export type TimeEffect =

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { SeenMessage, SeenMessages } from '../../src/cluster/router/message-tap.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { isRoutine } from '../../src/explain/view/messages.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { isGuided } from './guided.js';
-import { isOverview } from './overview.js';
-import type { State } from './state.js';
+import type { SeenMessage, SeenMessages } from '../../src/cluster/router/message-tap.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { isRoutine } from '../../src/explain/view/messages.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { isGuided } from './guided.ts';
+import { isOverview } from './overview.ts';
+import type { State } from './state.ts';
 
 /** Command that returns the messages in flight. Any node can reply, because the data belongs to the router. */
 export const FLIGHTS_QUERY = 'debug flights 0';

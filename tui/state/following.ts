@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { FollowEnd } from '../../src/cluster/common/actions/action.js';
-import type { Followed, WriteCopy } from '../../src/cluster/common/actions/followed.js';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import { keepsOffice } from '../../src/explain/texts/voting.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { addSteps } from './event-lines.js';
-import { isGuided } from './guided.js';
-import type { State } from './state.js';
+import type { FollowEnd } from '../../src/cluster/common/actions/action.ts';
+import type { Followed, WriteCopy } from '../../src/cluster/common/actions/followed.ts';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import { keepsOffice } from '../../src/explain/texts/voting.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { addSteps } from './event-lines.ts';
+import { isGuided } from './guided.ts';
+import type { State } from './state.ts';
 
 export const NEXT_EVENT = 'step event';
 export const DROP_MESSAGE = 'step drop';

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { NO_EVENTS } from './event-lines.js';
-import { NO_PICTURE, nextPicture } from './picture.js';
-import type { PanelId, SessionFacts, State } from './state.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { NO_EVENTS } from './event-lines.ts';
+import { NO_PICTURE, nextPicture } from './picture.ts';
+import type { PanelId, SessionFacts, State } from './state.ts';
 
 /** Parts of the state that are restored when the other cluster is closed. */
 const HOME = [

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { State } from './state.js';
+import type { State } from './state.ts';
 
 /** Whether a script from the menu is on the screen. */
 export const isLesson = ({ lesson }: Partial<Pick<State, 'lesson'>>): boolean => lesson?.isGuided === true;

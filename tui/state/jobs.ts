@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type PlainAction, withoutTry } from '../../src/cluster/chaos/language/command-table.js';
-import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
-import type { TimeEffect } from './expected-speed.js';
-import { inCommandLanguage } from './prompt/redis-lines.js';
+import { type PlainAction, withoutTry } from '../../src/cluster/chaos/language/command-table.ts';
+import { parseQuietly } from '../../src/cluster/chaos/local-files.ts';
+import type { TimeEffect } from './expected-speed.ts';
+import { inCommandLanguage } from './prompt/redis-lines.ts';
 
 export interface Job {
   /** Id of the command's line in the events. */

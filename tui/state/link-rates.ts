@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterStatus, LinkStatus } from '../../src/contract/status/status.js';
+import type { ClusterStatus, LinkStatus } from '../../src/contract/status/status.ts';
 
 export interface LinkRate {
   readonly messagesPerSecond: number;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { LinkAt } from '../../src/explain/view/selected.js';
-import type { ThemeChoice } from './look.js';
+import type { LinkAt } from '../../src/explain/view/selected.ts';
+import type { ThemeChoice } from './look.ts';
 
 export type LocalCommand =
   | { readonly kind: 'quit' }

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import { playedElection } from './election-replay.js';
-import { isOverview } from './overview.js';
-import { replayMomentOf } from './replay-moment.js';
-import type { State } from './state.js';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import { playedElection } from './election-replay.ts';
+import { isOverview } from './overview.ts';
+import { replayMomentOf } from './replay-moment.ts';
+import type { State } from './state.ts';
 
 /** Time between two frames during a slow replay, while messages travel, and while only a job shows its progress. */
 const REPLAY_GAP_MS = 80;

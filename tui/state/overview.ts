@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { isForeign } from '../../src/explain/view/status-facts.js';
-import { playedElection } from './election-replay.js';
-import type { State } from './state.js';
+import { isForeign } from '../../src/explain/view/status-facts.ts';
+import { playedElection } from './election-replay.ts';
+import type { State } from './state.ts';
 
 const MIN_COLUMNS = 70;
 const MIN_ROWS = 20;

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { pictureOf } from './picture.js';
-import type { SessionEvent } from './session-event.js';
-import type { Present, State } from './state.js';
-import type { Transition } from './step.js';
+import { pictureOf } from './picture.ts';
+import type { SessionEvent } from './session-event.ts';
+import type { Present, State } from './state.ts';
+import type { Transition } from './step.ts';
 
 type Replayed = Extract<SessionEvent, { readonly kind: 'replayed' }>;
 

@@ -1,12 +1,12 @@
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { isRecorded } from '../../src/explain/texts/voting.js';
-import type { LessonView, TourView } from '../../src/explain/view/activity-views.js';
-import type { LinkMessages } from '../../src/explain/view/link-messages.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
-import type { EventLines } from './event-lines.js';
-import { type LinkRates, nextRates } from './link-rates.js';
-import type { Replicas } from './replicas.js';
-import { addSample, type Sample } from './samples.js';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { isRecorded } from '../../src/explain/texts/voting.ts';
+import type { LessonView, TourView } from '../../src/explain/view/activity-views.ts';
+import type { LinkMessages } from '../../src/explain/view/link-messages.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
+import type { EventLines } from './event-lines.ts';
+import { type LinkRates, nextRates } from './link-rates.ts';
+import type { Replicas } from './replicas.ts';
+import { addSample, type Sample } from './samples.ts';
 
 export const NO_PICTURE: Picture = {
   status: null,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LocalCommand } from './local-command.js';
+import type { LocalCommand } from './local-command.ts';
 
 export interface Play {
   /** Name as typed after `scene` or `run`; empty: the whole tour. */

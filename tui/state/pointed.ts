@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PanelId, State } from './state.js';
+import type { PanelId, State } from './state.ts';
 
 /** Effect of a click: it presses a key, or it changes the selection. */
 export type Click = { readonly press: string } | { readonly select: Partial<State> };

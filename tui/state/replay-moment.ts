@@ -3,18 +3,18 @@
  *
  * @module
  */
-import type { FollowedMessage } from '../../src/cluster/common/reasons/fact.js';
-import { electionStages } from '../../src/explain/view/election-stages.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
+import type { FollowedMessage } from '../../src/cluster/common/reasons/fact.ts';
+import { electionStages } from '../../src/explain/view/election-stages.ts';
+import { standsStill } from '../../src/explain/view/status-facts.ts';
 import {
   type ElectionMoment,
   electionOfTour,
   isElectionOpen,
   playedElection,
   withElectionAt,
-} from './election-replay.js';
-import type { State } from './state.js';
-import { playedWrite, withWriteAt } from './write-replay.js';
+} from './election-replay.ts';
+import type { State } from './state.ts';
+import { playedWrite, withWriteAt } from './write-replay.ts';
 
 export interface ReplayMoment {
   readonly text: string;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ValueSummary } from '../../src/store/node/status/key-sample.js';
+import type { ValueSummary } from '../../src/store/node/status/key-sample.ts';
 
 /** The digest is null if the node provides none. */
 export type ReadValue = Omit<ValueSummary, 'digest'> & { readonly digest: string | null };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 
 /** Activities of a node. If a node had several during one step, the first one in this list is shown. */
 export const ACTIVITIES = [

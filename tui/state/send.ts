@@ -4,18 +4,18 @@
  * @module
  */
 
-import { maskLogin } from '../../src/base/text/secrets.js';
-import { print } from '../../src/cluster/chaos/language/print.js';
-import { MAX_COMMAND_CHARACTERS } from '../../src/cluster/common/events/event-text.js';
-import { changeOf, mayWrite } from './command-changes.js';
-import { addCommand, shownLine } from './event-lines.js';
-import { timeEffectOf, willStandStill } from './expected-speed.js';
-import { withoutFinishedRecord } from './following.js';
-import { actionOf, isKeyCommand, type Job, plannedMs } from './jobs.js';
-import type { State } from './state.js';
-import type { Effect, Transition } from './step.js';
-import { rememberBefore } from './undo.js';
-import { readKey, withoutCommittedWrite, withWrite, writtenKey } from './write-replay.js';
+import { maskLogin } from '../../src/base/text/secrets.ts';
+import { print } from '../../src/cluster/chaos/language/print.ts';
+import { MAX_COMMAND_CHARACTERS } from '../../src/cluster/common/events/event-text.ts';
+import { changeOf, mayWrite } from './command-changes.ts';
+import { addCommand, shownLine } from './event-lines.ts';
+import { timeEffectOf, willStandStill } from './expected-speed.ts';
+import { withoutFinishedRecord } from './following.ts';
+import { actionOf, isKeyCommand, type Job, plannedMs } from './jobs.ts';
+import type { State } from './state.ts';
+import type { Effect, Transition } from './step.ts';
+import { rememberBefore } from './undo.ts';
+import { readKey, withoutCommittedWrite, withWrite, writtenKey } from './write-replay.ts';
 
 /** Maximum number of commands without a reply. Further commands are rejected with a message. */
 export const MAX_RUNNING = 1000;

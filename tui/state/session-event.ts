@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { LateReply } from '../../src/cluster/chaos/open-calls.js';
-import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.js';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../../src/contract/status/status.js';
-import type { LessonView, TourView } from '../../src/explain/view/activity-views.js';
-import type { LinkMessages } from '../../src/explain/view/link-messages.js';
-import type { EntryAt } from '../../src/explain/view/selected.js';
-import type { TerminalAnswer } from '../terminal/answers.js';
-import type { KeyPress, MouseEvent, Paste } from '../terminal/input.js';
-import type { EntryKnowledge } from './entry-content.js';
-import type { EventLines } from './event-lines.js';
-import type { Picture } from './picture.js';
-import type { Pointed } from './pointed.js';
-import type { Activities, Phase, ReplayPosition, Toast } from './state.js';
-import type { PolledFates } from './write-fates.js';
+import type { LateReply } from '../../src/cluster/chaos/open-calls.ts';
+import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.ts';
+import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import type { LessonView, TourView } from '../../src/explain/view/activity-views.ts';
+import type { LinkMessages } from '../../src/explain/view/link-messages.ts';
+import type { EntryAt } from '../../src/explain/view/selected.ts';
+import type { TerminalAnswer } from '../terminal/answers.ts';
+import type { KeyPress, MouseEvent, Paste } from '../terminal/input.ts';
+import type { EntryKnowledge } from './entry-content.ts';
+import type { EventLines } from './event-lines.ts';
+import type { Picture } from './picture.ts';
+import type { Pointed } from './pointed.ts';
+import type { Activities, Phase, ReplayPosition, Toast } from './state.ts';
+import type { PolledFates } from './write-fates.ts';
 
 export type SessionEvent =
   | {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ThemeChoice } from './look.js';
+import type { ThemeChoice } from './look.ts';
 
 export interface Settings {
   /** Null: the file sets no theme. */

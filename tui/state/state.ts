@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Change } from '../../src/cluster/chaos/language/commands/command-row.js';
-import type { Followed } from '../../src/cluster/common/actions/followed.js';
-import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.js';
-import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.js';
-import type { SeenMessages } from '../../src/cluster/router/message-tap.js';
-import type { LinkStatus, NodeStatus } from '../../src/contract/status/status.js';
+import type { Change } from '../../src/cluster/chaos/language/commands/command-row.ts';
+import type { Followed } from '../../src/cluster/common/actions/followed.ts';
+import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
+import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.ts';
+import type { SeenMessages } from '../../src/cluster/router/message-tap.ts';
+import type { LinkStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import type {
   ClientsView,
   LessonView,
@@ -19,20 +19,20 @@ import type {
   ShownClient,
   StoreView,
   TourView,
-} from '../../src/explain/view/activity-views.js';
-import type { LinkMessages, MessageFilter } from '../../src/explain/view/link-messages.js';
-import type { EntryAt, LinkAt } from '../../src/explain/view/selected.js';
-import type { EntryKnowledge } from './entry-content.js';
-import { type EventLine, type EventLines, type EventQuery, NO_EVENTS } from './event-lines.js';
-import type { Job } from './jobs.js';
-import type { Look } from './look.js';
-import { FIRST_COLUMN, type Order } from './ordering.js';
-import { NO_PICTURE, type Picture } from './picture.js';
-import type { Play } from './play.js';
-import { type CommandHistory, historyOf } from './prompt/command-history.js';
-import { EMPTY_LINE, type Line } from './prompt/line-editor.js';
-import type { Replicas } from './replicas.js';
-import type { Settings } from './settings.js';
+} from '../../src/explain/view/activity-views.ts';
+import type { LinkMessages, MessageFilter } from '../../src/explain/view/link-messages.ts';
+import type { EntryAt, LinkAt } from '../../src/explain/view/selected.ts';
+import type { EntryKnowledge } from './entry-content.ts';
+import { type EventLine, type EventLines, type EventQuery, NO_EVENTS } from './event-lines.ts';
+import type { Job } from './jobs.ts';
+import type { Look } from './look.ts';
+import { FIRST_COLUMN, type Order } from './ordering.ts';
+import { NO_PICTURE, type Picture } from './picture.ts';
+import type { Play } from './play.ts';
+import { type CommandHistory, historyOf } from './prompt/command-history.ts';
+import { EMPTY_LINE, type Line } from './prompt/line-editor.ts';
+import type { Replicas } from './replicas.ts';
+import type { Settings } from './settings.ts';
 
 /** Panels in the order of the digits that focus them. */
 export const PANELS = [

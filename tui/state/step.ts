@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { TourMove } from '../../src/explain/tour/tour.js';
-import type { EntryAt } from '../../src/explain/view/selected.js';
-import type { LocalCommand } from './local-command.js';
-import type { CommandLanguage } from './prompt/command-language.js';
-import type { State } from './state.js';
+import type { TourMove } from '../../src/explain/tour/tour.ts';
+import type { EntryAt } from '../../src/explain/view/selected.ts';
+import type { LocalCommand } from './local-command.ts';
+import type { CommandLanguage } from './prompt/command-language.ts';
+import type { State } from './state.ts';
 
 export type Effect =
   /** Send a command to the cluster. Its reply arrives with `id`. `follows`: it waits for the reply to the previous command. */

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { activeFaults } from '../../src/explain/view/faults.js';
-import type { State } from './state.js';
+import { activeFaults } from '../../src/explain/view/faults.ts';
+import type { State } from './state.ts';
 
 /** `input`: the user waits for the change. `status`: the cluster has reported. `motion`: the next frame of a movement is due. */
 export type Cause = 'input' | 'status' | 'motion';

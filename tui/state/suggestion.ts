@@ -4,8 +4,8 @@
  * @module
  */
 
-import { walk } from './prompt/command-history.js';
-import type { State } from './state.js';
+import { walk } from './prompt/command-history.ts';
+import type { State } from './state.ts';
 
 /** Returns the rest of the newest line in the history that begins with the typed text; empty if there is none. */
 export function suggestionFor(state: State): string {

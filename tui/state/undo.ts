@@ -5,11 +5,11 @@
  * @module
  */
 
-import { withLaterNodes } from '../../src/cluster/router/inherited-faults.js';
-import { linkSettings } from '../../src/contract/link-faults.js';
-import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
-import { changeOf } from './command-changes.js';
-import type { State, Undoable } from './state.js';
+import { withLaterNodes } from '../../src/cluster/router/inherited-faults.ts';
+import { linkSettings } from '../../src/contract/link-faults.ts';
+import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
+import { changeOf } from './command-changes.ts';
+import type { State, Undoable } from './state.ts';
 
 /** Maximum number of commands that can be undone. Older commands are dropped. */
 const MAX_UNDO = 100;

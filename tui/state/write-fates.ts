@@ -9,10 +9,10 @@ import {
   type ListedFate,
   TYPED_LINE_LENGTH,
   type WriteFate,
-} from '../../src/cluster/common/actions/write-fate.js';
-import type { EntryPosition } from '../../src/store/raft/types/decision.js';
-import { addFateLine, type EventLine, type EventLines, shownLine } from './event-lines.js';
-import { inCommandLanguage } from './prompt/redis-lines.js';
+} from '../../src/cluster/common/actions/write-fate.ts';
+import type { EntryPosition } from '../../src/store/raft/types/decision.ts';
+import { addFateLine, type EventLine, type EventLines, shownLine } from './event-lines.ts';
+import { inCommandLanguage } from './prompt/redis-lines.ts';
 
 /** The reply of the cluster to one request for the fates. */
 export interface PolledFates {

@@ -5,8 +5,8 @@
  */
 
 import { closeSync, writeSync } from 'node:fs';
-import { openOutputFile } from '../../src/base/text/output-file.js';
-import { maskSecrets } from '../../src/base/text/secrets.js';
+import { openOutputFile } from '../../src/base/text/output-file.ts';
+import { maskSecrets } from '../../src/base/text/secrets.ts';
 
 export interface CastSize {
   readonly columns: number;

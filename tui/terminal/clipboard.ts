@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { runToEnd } from '../../src/base/system/run-to-end.js';
+import { runToEnd } from '../../src/base/system/run-to-end.ts';
 
 /** Limit of most terminals. They may silently cut longer text. */
 const MAX_BYTES = 74_000;

@@ -11,7 +11,7 @@ import {
   STRING_BEGUN,
   STRING_START,
   type TerminalAnswer,
-} from './answers.js';
+} from './answers.ts';
 
 /**
  * A pressed key. `name` is the character itself, or a name such as `enter`, `up`, `ctrl-c`, `alt-b` or `shift-tab`.

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isWindows } from '../../src/base/system/windows.js';
-import { type InputEvent, InputSplitter } from './input.js';
+import { isWindows } from '../../src/base/system/windows.ts';
+import { type InputEvent, InputSplitter } from './input.ts';
 
 /** Time after which an incomplete escape sequence is decoded as the Escape key. */
 const ESCAPE_WAIT_MS = 30;

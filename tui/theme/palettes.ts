@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Background, ThemeName } from '../state/look.js';
+import type { Background, ThemeName } from '../state/look.ts';
 
 export const STYLE_NAMES = [
   'plain',

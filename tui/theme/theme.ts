@@ -4,10 +4,10 @@
  * @module
  */
 import type { BoxProps, TextProps } from 'ink';
-import { type Background, type Look, type ThemeName, themeOf } from '../state/look.js';
-import { type Appearance, appearancesOf, STYLE_NAMES, type StyleName } from './palettes.js';
+import { type Background, type Look, type ThemeName, themeOf } from '../state/look.ts';
+import { type Appearance, appearancesOf, STYLE_NAMES, type StyleName } from './palettes.ts';
 
-export type { StyleName } from './palettes.js';
+export type { StyleName } from './palettes.ts';
 
 /** 0: no colour, 1: the 16 colours, 2: 256 colours, 3: true colour. */
 export type ColorLevel = 0 | 1 | 2 | 3;

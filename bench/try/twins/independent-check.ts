@@ -9,7 +9,7 @@ import { EventEmitter } from 'node:events';
 import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
 import type { Redis } from 'ioredis';
-import { FAMILIES, needsRace, type Read, type Twins } from './generate.js';
+import { FAMILIES, needsRace, type Read, type Twins } from './generate.ts';
 
 export interface TwinModule {
   open(url: string): Promise<unknown>;

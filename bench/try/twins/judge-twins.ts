@@ -10,12 +10,12 @@ import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { Redis } from 'ioredis';
 import { ExploreError, startRedis } from 'raftkv-tui/test';
-import type { TryResult } from '../../../tools/try/session/try-result.js';
-import type { RuleFields } from '../../../tools/try/verdict/rules.js';
-import { scratchFolder } from '../../scratch.js';
-import { runTry } from '../run-try.js';
-import { failedCallOf, isSuite, needsRace, type Runner, type Twins } from './generate.js';
-import { isWrong, type TwinModule } from './independent-check.js';
+import type { TryResult } from '../../../tools/try/session/try-result.ts';
+import type { RuleFields } from '../../../tools/try/verdict/rules.ts';
+import { scratchFolder } from '../../scratch.ts';
+import { runTry } from '../run-try.ts';
+import { failedCallOf, isSuite, needsRace, type Runner, type Twins } from './generate.ts';
+import { isWrong, type TwinModule } from './independent-check.ts';
 
 /** `listed`: a pass with a risk, a failed test, an untested race, or a failure after the call whose error the twin mishandles. */
 type Verdict = TryResult['verdict'] | 'listed';
@@ -25,7 +25,7 @@ export interface JudgedTwins extends Twins {
   readonly verdicts: { readonly correct: Verdict; readonly wrong: Verdict };
 }
 
-const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const [NEWER, OLDER] = ['tests/runners', 'bench/try/twins/older-runners'];
 const UNREPEATABLE: readonly Runner[] = ['uvu', 'tape'];
 const MAX_RUNS = 12;

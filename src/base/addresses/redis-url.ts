@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { addSecret, percentDecoded } from '../text/secrets.js';
+import { addSecret, percentDecoded } from '../text/secrets.ts';
 
 export interface RedisUrl {
   readonly host: string;

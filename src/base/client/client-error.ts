@@ -4,8 +4,8 @@
  * @module
  */
 
-import { noteBug, withVerdict } from '../text/bug-log.js';
-import { bugText } from '../text/bug-text.js';
+import { noteBug, withVerdict } from '../text/bug-log.ts';
+import { bugText } from '../text/bug-text.ts';
 
 /**
  * - `refused`, `unreachable`, `not-connected`: the command was never sent.

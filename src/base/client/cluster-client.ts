@@ -4,8 +4,8 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { READ_COMMANDS } from '../command-names.js';
-import { asClientError, ClientError } from './client-error.js';
+import { READ_COMMANDS } from '../command-names.ts';
+import { asClientError, ClientError } from './client-error.ts';
 import {
   type ClientConnection,
   type CommandOutcome,
@@ -14,9 +14,9 @@ import {
   isNodesFault,
   type NodeAddress,
   passes,
-} from './connection.js';
-import type { ClientReply } from './reply.js';
-import type { ClientArgument } from './request.js';
+} from './connection.ts';
+import type { ClientReply } from './reply.ts';
+import type { ClientArgument } from './request.ts';
 
 const READS: ReadonlySet<string> = new Set([...READ_COMMANDS, 'ping', 'echo']);
 const HARMLESS_RAFT_COMMANDS: ReadonlySet<string> = new Set(['status', 'leader', 'debug']);

@@ -6,12 +6,12 @@
  */
 import { createConnection, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { asClientError, ClientError } from './client-error.js';
-import type { TextEncoding } from './decode-reply.js';
-import { receiveFrom } from './receive-from.js';
-import type { ClientReply } from './reply.js';
-import { ReplyParser } from './reply-parser.js';
-import { type ClientArgument, encodeRequest } from './request.js';
+import { asClientError, ClientError } from './client-error.ts';
+import type { TextEncoding } from './decode-reply.ts';
+import { receiveFrom } from './receive-from.ts';
+import type { ClientReply } from './reply.ts';
+import { ReplyParser } from './reply-parser.ts';
+import { type ClientArgument, encodeRequest } from './request.ts';
 
 export interface NodeAddress {
   readonly host: string;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type ConnectOptions, connect, type NodeAddress } from './connection.js';
-import { plain } from './reply.js';
+import { type ConnectOptions, connect, type NodeAddress } from './connection.ts';
+import { plain } from './reply.ts';
 
 /** The part of the cluster's status that identifies the process which replied. */
 interface Origin {

@@ -5,16 +5,16 @@
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { asClientError, ClientError } from './client-error.js';
+import { asClientError, ClientError } from './client-error.ts';
 import {
   type CommandOutcome,
   type ConnectOptions,
   connect,
   isNodesFault,
   type NodeAddress,
-} from './connection.js';
-import type { ClientReply } from './reply.js';
-import type { ClientArgument } from './request.js';
+} from './connection.ts';
+import type { ClientReply } from './reply.ts';
+import type { ClientArgument } from './request.ts';
 
 export interface FindOptions extends Omit<ConnectOptions, 'host' | 'port' | 'timeoutMs' | 'signal'> {
   /** The nodes, in the order in which they are tried. */

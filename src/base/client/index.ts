@@ -3,11 +3,11 @@
  *
  * @module
  */
-export { ClientError } from './client-error.js';
-export { ClusterClient } from './cluster-client.js';
-export { ClientConnection, connect, type NodeAddress } from './connection.js';
-export { controlPortsOf } from './control-ports.js';
-export { findNode } from './find-node.js';
-export { type ClientReply, type PlainReply, plain } from './reply.js';
-export type { ClientArgument } from './request.js';
-export { checkNobodyAccepts, choosePorts, PortTaken, startAtPorts } from './taken-ports.js';
+export { ClientError } from './client-error.ts';
+export { ClusterClient } from './cluster-client.ts';
+export { ClientConnection, connect, type NodeAddress } from './connection.ts';
+export { controlPortsOf } from './control-ports.ts';
+export { findNode } from './find-node.ts';
+export { type ClientReply, type PlainReply, plain } from './reply.ts';
+export type { ClientArgument } from './request.ts';
+export { checkNobodyAccepts, choosePorts, PortTaken, startAtPorts } from './taken-ports.ts';

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ClientError } from './client-error.js';
+import { ClientError } from './client-error.ts';
 
 /** @throws ClientError `protocol` for any other text */
 export function objectOfReply(text: string): object {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { ClientError } from './client-error.js';
-import { type DecodedReply, type DecodeOptions, decodeReply, type TextEncoding } from './decode-reply.js';
-import type { ClientReply } from './reply.js';
-import { ReplyFrames } from './reply-frames.js';
+import { ClientError } from './client-error.ts';
+import { type DecodedReply, type DecodeOptions, decodeReply, type TextEncoding } from './decode-reply.ts';
+import type { ClientReply } from './reply.ts';
+import { ReplyFrames } from './reply-frames.ts';
 
 export class ReplyParser {
   readonly #options: DecodeOptions;

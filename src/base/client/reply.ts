@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { DecodedReply } from './decode-reply.js';
+import type { DecodedReply } from './decode-reply.ts';
 
 /** Only a connection with `keepsTypes` adds `typed`: the whole reply as RESP3 has sent it. */
 export type ClientReply = Resp2Reply & { readonly typed?: DecodedReply };

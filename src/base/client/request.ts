@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { ClientError } from './client-error.js';
-import type { TextEncoding } from './decode-reply.js';
+import { ClientError } from './client-error.ts';
+import type { TextEncoding } from './decode-reply.ts';
 
 /** Text is sent in the client's encoding, bytes are sent unchanged. */
 export type ClientArgument = string | number | bigint | Uint8Array;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { CommandOutcome } from './connection.js';
-import { type PlainReply, plain } from './reply.js';
+import type { CommandOutcome } from './connection.ts';
+import { type PlainReply, plain } from './reply.ts';
 
 export type Answer =
   | { readonly kind: 'yes'; readonly reply: PlainReply }

@@ -5,10 +5,10 @@
  */
 
 import { createConnection, createServer } from 'node:net';
-import { isWildcard, listenAddresses } from '../addresses/listen-addresses.js';
-import { OperationFailed } from '../console/cli-error.js';
-import { isWindows } from '../system/windows.js';
-import { connect } from './connection.js';
+import { isWildcard, listenAddresses } from '../addresses/listen-addresses.ts';
+import { OperationFailed } from '../console/cli-error.ts';
+import { isWindows } from '../system/windows.ts';
+import { connect } from './connection.ts';
 
 interface PortRange {
   readonly first: number;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { parseRedisUrl } from '../addresses/redis-url.js';
-import { clientAccess } from '../config/client-access.js';
-import { InvalidOperation } from '../console/cli-error.js';
-import { credentialsFor, credentialsIn } from '../console/store-credentials.js';
-import { withoutPassword } from '../console/without-password.js';
-import type { ConnectOptions } from './connection.js';
+import { parseRedisUrl } from '../addresses/redis-url.ts';
+import { clientAccess } from '../config/client-access.ts';
+import { InvalidOperation } from '../console/cli-error.ts';
+import { credentialsFor, credentialsIn } from '../console/store-credentials.ts';
+import { withoutPassword } from '../console/without-password.ts';
+import type { ConnectOptions } from './connection.ts';
 
 export type TargetAddress = Omit<ConnectOptions, 'timeoutMs' | 'encoding' | 'signal'> & {
   readonly database: number;

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { TextError } from '../text/text-error.js';
-import type { ClusterConfig } from './cluster-config.js';
-import { ConfigError } from './config-error.js';
-import { readCertificates, readPrivateKey } from './pem-files.js';
-import { systemAuthorities } from './system-authorities.js';
-import { PASSWORD_VARIABLE, readMeantPassword } from './users.js';
+import { TextError } from '../text/text-error.ts';
+import type { ClusterConfig } from './cluster-config.ts';
+import { ConfigError } from './config-error.ts';
+import { readCertificates, readPrivateKey } from './pem-files.ts';
+import { systemAuthorities } from './system-authorities.ts';
+import { PASSWORD_VARIABLE, readMeantPassword } from './users.ts';
 
 /** A subset of the options of `connect`. */
 export interface ClientAccess {

@@ -6,8 +6,8 @@
  * @module
  */
 
-import { plainCount } from '../text/count.js';
-import { InvalidValue } from '../text/invalid-value.js';
+import { plainCount } from '../text/count.ts';
+import { InvalidValue } from '../text/invalid-value.ts';
 
 /** Maximum number of nodes. A raft id stores the node number plus 1 in its low byte. */
 export const MAX_CONFIG_NODES = 255;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { withDecimalPoint } from '../text/decimal-comma.js';
+import { withDecimalPoint } from '../text/decimal-comma.ts';
 
 /** Returns the parsed value, or describes the expected one. */
 export type Reader<T> = (text: string) => T | Expected;

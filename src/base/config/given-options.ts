@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { closest } from '../text/closest.js';
-import { InvalidValue } from '../text/invalid-value.js';
+import { closest } from '../text/closest.ts';
+import { InvalidValue } from '../text/invalid-value.ts';
 
 /** Has each name of the options. The compiler demands a new option here too. */
 export type OptionNames<Options> = Readonly<Record<keyof Options, unknown>>;

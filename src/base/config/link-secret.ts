@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { addSecret } from '../text/secrets.js';
-import type { ClusterConfig } from './cluster-config.js';
-import { ConfigError } from './config-error.js';
-import { isComment, linesOf, readAcceptedSecrets, readPassword } from './users.js';
+import { addSecret } from '../text/secrets.ts';
+import type { ClusterConfig } from './cluster-config.ts';
+import { ConfigError } from './config-error.ts';
+import { isComment, linesOf, readAcceptedSecrets, readPassword } from './users.ts';
 
 const LINK_SECRET_VARIABLE = 'RAFTKV_LINK_SECRET';
 

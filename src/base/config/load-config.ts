@@ -6,14 +6,14 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describeFileKind, kindOfFile } from '../text/file-kind.js';
-import { fromHome } from '../text/home-path.js';
-import { isStandardInput, nameOfFile, readText } from '../text/read-text.js';
-import { TextError } from '../text/text-error.js';
-import { type ClusterConfig, DEFAULT_CONFIG, nodeCountOf, withNodeCount } from './cluster-config.js';
-import { ConfigError } from './config-error.js';
-import { type MatrixRows, parseMatrix } from './matrix-file.js';
-import { parseConfig } from './parse-config.js';
+import { describeFileKind, kindOfFile } from '../text/file-kind.ts';
+import { fromHome } from '../text/home-path.ts';
+import { isStandardInput, nameOfFile, readText } from '../text/read-text.ts';
+import { TextError } from '../text/text-error.ts';
+import { type ClusterConfig, DEFAULT_CONFIG, nodeCountOf, withNodeCount } from './cluster-config.ts';
+import { ConfigError } from './config-error.ts';
+import { type MatrixRows, parseMatrix } from './matrix-file.ts';
+import { parseConfig } from './parse-config.ts';
 
 export interface LoadConfigOptions {
   /** The file to read. Default: `config.txt` in the current folder, or else the one shipped with the package. */

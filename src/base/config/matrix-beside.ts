@@ -5,9 +5,9 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { messageOf } from '../text/errors.js';
-import { shellCommand } from '../text/shell.js';
-import { loadMatrix } from './load-config.js';
+import { messageOf } from '../text/errors.ts';
+import { shellCommand } from '../text/shell.ts';
+import { loadMatrix } from './load-config.ts';
 
 /**
  * Returns how to apply the file. Null if there is no such file, or if it has no faults.

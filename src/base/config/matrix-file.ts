@@ -6,10 +6,10 @@
  * @module
  */
 
-import { plainCount } from '../text/count.js';
-import { found } from '../text/found.js';
-import { ConfigError } from './config-error.js';
-import { type Cell, type CellRows, isBlank, type Layout, layoutOf } from './matrix-layout.js';
+import { plainCount } from '../text/count.ts';
+import { found } from '../text/found.ts';
+import { ConfigError } from './config-error.ts';
+import { type Cell, type CellRows, isBlank, type Layout, layoutOf } from './matrix-layout.ts';
 
 export type MatrixRows = readonly (readonly number[])[];
 

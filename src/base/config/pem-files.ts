@@ -5,8 +5,8 @@
  * @module
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readText } from '../text/read-text.js';
-import { ConfigError } from './config-error.js';
+import { readText } from '../text/read-text.ts';
+import { ConfigError } from './config-error.ts';
 
 const CERTIFICATE = /-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----/;
 const KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;

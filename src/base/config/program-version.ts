@@ -4,7 +4,7 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import { shippedFile } from './load-config.js';
+import { shippedFile } from './load-config.ts';
 
 export const programVersion = (): string => {
   const { version } = JSON.parse(readFileSync(shippedFile('package.json'), 'utf8')) as { version: string };

@@ -5,7 +5,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shippedFile } from './load-config.js';
+import { shippedFile } from './load-config.ts';
 
 const FOLDER = 'examples';
 const INCIDENTS = 'incidents';

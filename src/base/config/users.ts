@@ -12,13 +12,13 @@
  */
 
 import { createHash } from 'node:crypto';
-import { noteFileText } from '../text/found.js';
-import { readText } from '../text/read-text.js';
-import { addSecret } from '../text/secrets.js';
-import { TextError } from '../text/text-error.js';
-import { TYPOGRAPHIC_QUOTE } from '../text/typographic-quotes.js';
-import type { ClusterConfig } from './cluster-config.js';
-import { ConfigError } from './config-error.js';
+import { noteFileText } from '../text/found.ts';
+import { readText } from '../text/read-text.ts';
+import { addSecret } from '../text/secrets.ts';
+import { TextError } from '../text/text-error.ts';
+import { TYPOGRAPHIC_QUOTE } from '../text/typographic-quotes.ts';
+import type { ClusterConfig } from './cluster-config.ts';
+import { ConfigError } from './config-error.ts';
 
 interface MeantSecret {
   readonly text: string;

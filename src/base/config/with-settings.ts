@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { found } from '../text/found.js';
-import type { ClusterConfig, RaftSwitches } from './cluster-config.js';
-import { ConfigError } from './config-error.js';
-import { parseConfig } from './parse-config.js';
+import { found } from '../text/found.ts';
+import type { ClusterConfig, RaftSwitches } from './cluster-config.ts';
+import { ConfigError } from './config-error.ts';
+import { parseConfig } from './parse-config.ts';
 
 interface Setting {
   /** Line number in the script, starting at 1. */

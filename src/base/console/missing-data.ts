@@ -5,9 +5,9 @@
  * @module
  */
 
-import { shownKey } from '../stored-text.js';
-import { plainCount } from '../text/count.js';
-import { OperationFailed } from './cli-error.js';
+import { shownKey } from '../stored-text.ts';
+import { plainCount } from '../text/count.ts';
+import { OperationFailed } from './cli-error.ts';
 
 export type MissingData =
   /** The target has no databases with these numbers, or its address names one database. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { printableLine, textFor } from '../text/printable.js';
+import { printableLine, textFor } from '../text/printable.ts';
 
 export interface ProgressLine {
   /** @param share progress from 0 to 1, or null if the end is not known */

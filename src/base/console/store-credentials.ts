@@ -4,11 +4,11 @@
  * @module
  */
 
-import { readPassword } from '../config/users.js';
-import { addSecret, percentDecoded } from '../text/secrets.js';
-import { InvalidOperation } from './cli-error.js';
-import { printError } from './terminal.js';
-import { withoutPassword } from './without-password.js';
+import { readPassword } from '../config/users.ts';
+import { addSecret, percentDecoded } from '../text/secrets.ts';
+import { InvalidOperation } from './cli-error.ts';
+import { printError } from './terminal.ts';
+import { withoutPassword } from './without-password.ts';
 
 /** Stores in `migrate FROM TO` and `test --target TARGET`. */
 export type NamedStore = 'FROM' | 'TO' | 'TARGET';

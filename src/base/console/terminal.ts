@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { type Verdict, verdictAtStart, wrapResultLine } from '../display/result-lines.js';
-import { printBytes, textOfBytes } from '../stored-text.js';
-import { bugCount, untilRejectionsSeen } from '../text/bug-log.js';
-import { dataFor, jsonFor, printable, textFor } from '../text/printable.js';
+import { type Verdict, verdictAtStart, wrapResultLine } from '../display/result-lines.ts';
+import { printBytes, textOfBytes } from '../stored-text.ts';
+import { bugCount, untilRejectionsSeen } from '../text/bug-log.ts';
+import { dataFor, jsonFor, printable, textFor } from '../text/printable.ts';
 
 const line = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`);
 

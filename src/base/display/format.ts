@@ -4,7 +4,7 @@
  * @module
  */
 
-export { count, grouped } from '../text/count.js';
+export { count, grouped } from '../text/count.ts';
 
 /** `950`, `12.3k`, `4.5M`: at most five cells. */
 export function compact(value: number): string {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { textWidth } from './clusters.js';
-import { wrap } from './text.js';
+import { textWidth } from './clusters.ts';
+import { wrap } from './text.ts';
 
 const VERDICTS = ['PASS', 'FAIL', 'UNDECIDED'] as const;
 export type Verdict = (typeof VERDICTS)[number];

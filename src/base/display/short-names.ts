@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { clustersOf, textWidth } from './clusters.js';
+import { clustersOf, textWidth } from './clusters.ts';
 
 const ELLIPSIS = '…';
 /** Characters after a difference say more than those before it, and more than those at the beginning or end of a name. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { textWidth } from './clusters.js';
+import { textWidth } from './clusters.ts';
 
 interface TableStyle {
   /** Stands between two columns. Default: two spaces. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { escapeByte, textOfStart } from '../stored-text.js';
-import { clustersOf, isSimple, textWidth } from './clusters.js';
+import { escapeByte, textOfStart } from '../stored-text.ts';
+import { clustersOf, isSimple, textWidth } from './clusters.ts';
 
 /**
  * Characters that must be escaped before they reach the terminal: they move the cursor, reverse the text direction or

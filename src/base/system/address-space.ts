@@ -7,7 +7,7 @@
  * @module
  */
 import type { ResourceLimits } from 'node:worker_threads';
-import { readProc } from './proc-files.js';
+import { readProc } from './proc-files.ts';
 
 const MIB = 2 ** 20;
 const NO_GUARD_PAGES = '--disable-wasm-trap-handler';

@@ -8,7 +8,7 @@
  */
 import { writeSync } from 'node:fs';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { isWindows } from './windows.js';
+import { isWindows } from './windows.ts';
 
 const LOCK_NAME = 'raftkv append lock';
 const FREE = 0;

@@ -8,10 +8,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addSecretsOfVariables } from '../text/secrets.js';
-import { listProcesses, type ProcessInfo, variableFinder } from './process-table.js';
-import type { Watchdog } from './watchdog.js';
-import { demandPosix } from './windows.js';
+import { addSecretsOfVariables } from '../text/secrets.ts';
+import { listProcesses, type ProcessInfo, variableFinder } from './process-table.ts';
+import type { Watchdog } from './watchdog.ts';
+import { demandPosix } from './windows.ts';
 
 export interface ChildOptions {
   readonly cwd?: string;

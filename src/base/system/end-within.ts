@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isWindows } from './windows.js';
+import { isWindows } from './windows.ts';
 
 /**
  * Sends the process a signal if it is still running after the limit. A thread that is still starting cannot be terminated, and the process waits for

@@ -5,7 +5,7 @@
  */
 import { basename } from 'node:path';
 import { isatty } from 'node:tty';
-import { readProc } from './proc-files.js';
+import { readProc } from './proc-files.ts';
 
 /** GNU's `nohup` replaces a terminal as standard input with `/dev/null`, opened for writing only. The commands of a script inherit that. */
 const hasWriteOnlyInput = (): boolean => /^flags:\s*[0-7]*1$/m.test(readProc('self/fdinfo/0'));

@@ -4,7 +4,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { hasProc, listProc, readProc } from './proc-files.js';
+import { hasProc, listProc, readProc } from './proc-files.ts';
 
 export interface ProcessInfo {
   readonly pid: number;

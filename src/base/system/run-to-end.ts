@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { ChildExit } from './child.js';
+import type { ChildExit } from './child.ts';
 
 interface RunOptions {
   readonly cwd?: string;

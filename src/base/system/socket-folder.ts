@@ -7,7 +7,7 @@
 import { mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OperationFailed } from '../console/cli-error.js';
+import { OperationFailed } from '../console/cli-error.ts';
 
 /** The path of a socket has at most 103 bytes on macOS, and 107 on Linux. Node.js 24 silently cuts a longer one. */
 const MAX_PATH_BYTES = 103;

@@ -4,8 +4,8 @@
  * @module
  */
 import { existsSync } from 'node:fs';
-import { restartUnderLimit } from './address-space.js';
-import { wantsModules } from './unbundled.js';
+import { restartUnderLimit } from './address-space.ts';
+import { wantsModules } from './unbundled.ts';
 
 /** A package has no separate modules, and so lacks this folder. */
 const WORKERS = new URL('../../../workers', import.meta.url);

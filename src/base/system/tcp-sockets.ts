@@ -4,7 +4,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { hasProc, openFilesOf, readProc } from './proc-files.js';
+import { hasProc, openFilesOf, readProc } from './proc-files.ts';
 
 /** Returns what `lsof` prints about the TCP sockets of these processes. Empty if `lsof` is missing. */
 const lsof = (pids: readonly number[], ...args: readonly string[]): string =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasProc, readProc, readProcLink } from './proc-files.js';
+import { hasProc, readProc, readProcLink } from './proc-files.ts';
 
 /** Changes with every reboot. Empty if unknown. */
 export const bootId = (): string => readProc('sys/kernel/random/boot_id').trim();

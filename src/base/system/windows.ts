@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { OperationFailed } from '../console/cli-error.js';
+import { OperationFailed } from '../console/cli-error.ts';
 
 export const isWindows = (): boolean => process.platform === 'win32';
 

@@ -5,10 +5,10 @@
  * @module
  */
 import { appendFileSync } from 'node:fs';
-import { type Arrival, type Bug, type Bugs, causesOf, isBug, type Thrown } from './bug.js';
-import { bugText, bugTextWithStack } from './bug-text.js';
-import { hideSecrets } from './secrets.js';
-import { sourceStack } from './source-stack.js';
+import { type Arrival, type Bug, type Bugs, causesOf, isBug, type Thrown } from './bug.ts';
+import { bugText, bugTextWithStack } from './bug-text.ts';
+import { hideSecrets } from './secrets.ts';
+import { sourceStack } from './source-stack.ts';
 
 export type BugSink = (bug: Bug) => void;
 

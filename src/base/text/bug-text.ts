@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Bug } from './bug.js';
+import type { Bug } from './bug.ts';
 
 const OWN_FRAME = /^[ \t]+at (?:.* \()?((?:src|tools|tui|workers)\/[^\s:]+:\d+):\d+\)?$/gm;
 /** The caller of these functions has the bug. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { noteBug } from './bug-log.js';
+import { noteBug } from './bug-log.ts';
 
 /** Records the error if it is a bug, because the caller is about to reduce it to a text. */
 export function messageOf(error: unknown): string {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { printableLine } from './printable.js';
-import { addSecretsIn, hideSecrets } from './secrets.js';
+import { printableLine } from './printable.ts';
+import { addSecretsIn, hideSecrets } from './secrets.ts';
 
 const MAX_CHARACTERS = 60;
 /** A password file may list earlier passwords. */

@@ -18,9 +18,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { codeOf } from './errors.js';
-import { hideAllPasswords, jsonWithoutSecrets } from './secrets.js';
-import { TextError } from './text-error.js';
+import { codeOf } from './errors.ts';
+import { hideAllPasswords, jsonWithoutSecrets } from './secrets.ts';
+import { TextError } from './text-error.ts';
 
 /** The beginning of each kind of file that this program writes. */
 const KINDS = {

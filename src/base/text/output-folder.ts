@@ -8,8 +8,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type Readers, writeExactFile } from './output-file.js';
-import { TextError } from './text-error.js';
+import { type Readers, writeExactFile } from './output-file.ts';
+import { TextError } from './text-error.ts';
 
 /** Has lines `DIGEST  NAME`, as `sha256sum` prints them. */
 const RECORD = '.raftkv-written';

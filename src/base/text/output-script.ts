@@ -8,8 +8,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { extname } from 'node:path';
-import { type Readers, writeExactFile } from './output-file.js';
-import { hideAllPasswords } from './secrets.js';
+import { type Readers, writeExactFile } from './output-file.ts';
+import { hideAllPasswords } from './secrets.ts';
 
 const sealed = (text: string): string =>
   `${text}# checksum: ${createHash('sha256').update(text).digest('hex').slice(0, 8)}\n`;

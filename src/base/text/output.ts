@@ -6,11 +6,11 @@
 
 import { writeSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
-import { onceEach, reportBugsTo, reportIfBug } from './bug-log.js';
-import { bugReport } from './bug-text.js';
-import { messageOf } from './errors.js';
-import { textFor } from './printable.js';
-import { addSecretsOfArguments, addSecretsOfVariables, hideSecrets, StreamFilter } from './secrets.js';
+import { onceEach, reportBugsTo, reportIfBug } from './bug-log.ts';
+import { bugReport } from './bug-text.ts';
+import { messageOf } from './errors.ts';
+import { textFor } from './printable.ts';
+import { addSecretsOfArguments, addSecretsOfVariables, hideSecrets, StreamFilter } from './secrets.ts';
 
 /** The exit code that a shell reports for a program that SIGPIPE has ended. */
 const EXIT_CLOSED = 141;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { hideSecrets, jsonWithoutSecrets } from './secrets.js';
+import { hideSecrets, jsonWithoutSecrets } from './secrets.ts';
 
 /** Scripts whose spelling needs U+200C or U+200D after a letter, such as that of Persian. */
 const JOINING_LETTER = `[${'Arab Syrc Mong Deva Beng Guru Gujr Orya Taml Telu Knda Mlym Sinh'.replace(/(\w+) ?/g, String.raw`\p{scx=$1}`)}]`;

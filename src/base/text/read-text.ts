@@ -6,9 +6,9 @@
 import { constants } from 'node:buffer';
 import { readFileSync, readSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { decodeText, tooLarge } from './decode-text.js';
-import { codeOf } from './errors.js';
-import { TextError } from './text-error.js';
+import { decodeText, tooLarge } from './decode-text.ts';
+import { codeOf } from './errors.ts';
+import { TextError } from './text-error.ts';
 
 /** Returns whether the path means standard input. It is read by its file descriptor, because opening `/dev/stdin` fails if it is a socket. */
 export const isStandardInput = (file: string): boolean => file === '-' || file === '/dev/stdin';

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { escapeMarkup } from './markup.js';
-import { holdsLogin, LOGIN_COMMAND, PASSWORD_FORMS } from './secret-commands.js';
-import { foldCase, LONGEST_WHOLE, merged, type Range, SecretSearch } from './secret-search.js';
-import { inWindowsQuotes } from './windows-quotes.js';
+import { escapeMarkup } from './markup.ts';
+import { holdsLogin, LOGIN_COMMAND, PASSWORD_FORMS } from './secret-commands.ts';
+import { foldCase, LONGEST_WHOLE, merged, type Range, SecretSearch } from './secret-search.ts';
+import { inWindowsQuotes } from './windows-quotes.ts';
 
 const HIDDEN = '***';
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { printableLine } from './printable.js';
-import { inWindowsQuotes } from './windows-quotes.js';
+import { printableLine } from './printable.ts';
+import { inWindowsQuotes } from './windows-quotes.ts';
 
 /** Quotes a word for a POSIX shell. A NUL cannot be part of a word. */
 export const shellWord = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

@@ -5,28 +5,28 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { type ClientConnection, ClientError, connect, findNode, plain } from '../../base/client/index.js';
-import { objectOfReply } from '../../base/client/json-reply.js';
-import { type ClientAccess, clientAccess } from '../../base/config/client-access.js';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printError } from '../../base/console/terminal.js';
-import { plainCount } from '../../base/text/count.js';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import { localTime, parseTime } from '../../base/text/local-time.js';
-import { isDisputed, otherClusterText } from '../../cluster/control/status/other-clusters.js';
-import { DirectoryLocked } from '../../cluster/data/directory-lock.js';
-import { isUndo, type ReplayOptions } from '../../cluster/data/replay.js';
-import { EntryCrashes } from '../../cluster/data/replayed-state.js';
-import { entryLines } from '../../cluster/data/stored-entry.js';
-import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { addressOf, configOf, wholeNumber } from '../../flags/arguments.js';
-import { isStandardOutput } from '../../ops/backup/backup-file.js';
-import { exportData } from '../../ops/backup/export-data.js';
-import { fetchBackup } from '../../ops/backup/fetch-backup.js';
-import { readersText, type Saved } from '../../ops/backup/save-backup.js';
-import { findServing } from '../remote/connection.js';
+import { type ClientConnection, ClientError, connect, findNode, plain } from '../../base/client/index.ts';
+import { objectOfReply } from '../../base/client/json-reply.ts';
+import { type ClientAccess, clientAccess } from '../../base/config/client-access.ts';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { print, printError } from '../../base/console/terminal.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import { localTime, parseTime } from '../../base/text/local-time.ts';
+import { isDisputed, otherClusterText } from '../../cluster/control/status/other-clusters.ts';
+import { DirectoryLocked } from '../../cluster/data/directory-lock.ts';
+import { isUndo, type ReplayOptions } from '../../cluster/data/replay.ts';
+import { EntryCrashes } from '../../cluster/data/replayed-state.ts';
+import { entryLines } from '../../cluster/data/stored-entry.ts';
+import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { addressOf, configOf, wholeNumber } from '../../flags/arguments.ts';
+import { isStandardOutput } from '../../ops/backup/backup-file.ts';
+import { exportData } from '../../ops/backup/export-data.ts';
+import { fetchBackup } from '../../ops/backup/fetch-backup.ts';
+import { readersText, type Saved } from '../../ops/backup/save-backup.ts';
+import { findServing } from '../remote/connection.ts';
 
 interface BackupFlags extends AccessFlags {
   readonly connect?: string;

@@ -4,18 +4,18 @@
  * @module
  */
 import { Command } from 'commander';
-import { InvalidOperation } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
-import { isCommandName } from '../../cluster/chaos/language/command-table.js';
-import { helpText } from '../../cluster/chaos/language/help.js';
-import { lineOfWords, readMatrix, runLine } from '../remote/command-line.js';
-import type { LocatedCluster } from '../remote/connection.js';
+import { InvalidOperation } from '../../base/console/cli-error.ts';
+import { print, printJson } from '../../base/console/terminal.ts';
+import { isCommandName } from '../../cluster/chaos/language/command-table.ts';
+import { helpText } from '../../cluster/chaos/language/help.ts';
+import { lineOfWords, readMatrix, runLine } from '../remote/command-line.ts';
+import type { LocatedCluster } from '../remote/connection.ts';
 import {
   type LocationFlags,
   locateCluster,
   splitConfig,
   withLocationOptions,
-} from '../remote/locate-cluster.js';
+} from '../remote/locate-cluster.ts';
 
 interface ChaosFlags extends LocationFlags {
   readonly json?: true;

@@ -5,24 +5,24 @@
  */
 
 import { Command } from 'commander';
-import { EXIT_FAILED, EXIT_USAGE } from '../../base/console/cli-error.js';
-import { progressLine, SILENT } from '../../base/console/progress-line.js';
-import { holdVerdict, print, printError, printJson } from '../../base/console/terminal.js';
-import { onInterrupt } from '../../base/system/interrupts.js';
-import { noteBug } from '../../base/text/bug-log.js';
-import { plainCount } from '../../base/text/count.js';
-import { messageOf, systemErrorText } from '../../base/text/errors.js';
-import { excerpt } from '../../base/text/found.js';
-import { nameOfFile } from '../../base/text/read-text.js';
-import { TextError } from '../../base/text/text-error.js';
-import { wholeNumber } from '../../flags/arguments.js';
-import { type CheckResult, HistoryError, ModelError } from '../../harness/check.js';
-import { judgeHistoryFile } from '../../harness/check-file.js';
-import { isConversation } from '../../harness/conversations/recording.js';
-import { brokenIn, guaranteesText, namedProofs } from '../../harness/guarantees/verdict-text.js';
-import { findsUnwrittenZero } from '../../harness/history/initial-value.js';
-import type { Judgement } from '../../harness/judge.js';
-import { violationText } from '../violation-text.js';
+import { EXIT_FAILED, EXIT_USAGE } from '../../base/console/cli-error.ts';
+import { progressLine, SILENT } from '../../base/console/progress-line.ts';
+import { holdVerdict, print, printError, printJson } from '../../base/console/terminal.ts';
+import { onInterrupt } from '../../base/system/interrupts.ts';
+import { noteBug } from '../../base/text/bug-log.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { messageOf, systemErrorText } from '../../base/text/errors.ts';
+import { excerpt } from '../../base/text/found.ts';
+import { nameOfFile } from '../../base/text/read-text.ts';
+import { TextError } from '../../base/text/text-error.ts';
+import { wholeNumber } from '../../flags/arguments.ts';
+import { type CheckResult, HistoryError, ModelError } from '../../harness/check.ts';
+import { judgeHistoryFile } from '../../harness/check-file.ts';
+import { isConversation } from '../../harness/conversations/recording.ts';
+import { brokenIn, guaranteesText, namedProofs } from '../../harness/guarantees/verdict-text.ts';
+import { findsUnwrittenZero } from '../../harness/history/initial-value.ts';
+import type { Judgement } from '../../harness/judge.ts';
+import { violationText } from '../violation-text.ts';
 
 interface CheckFlags {
   readonly seconds?: number;

@@ -5,24 +5,24 @@
  */
 
 import { Command } from 'commander';
-import { plain } from '../../base/client/index.js';
-import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.js';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printData, printJson, printValue } from '../../base/console/terminal.js';
-import { tableLines } from '../../base/display/table.js';
-import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
-import { plainCount } from '../../base/text/count.js';
-import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.js';
-import type { KvAction } from '../../cluster/chaos/language/kv-action.js';
-import { lineOfWords, runLine } from '../remote/command-line.js';
-import { askNode, type LocatedCluster } from '../remote/connection.js';
-import { runKeyOperation } from '../remote/key-operation.js';
+import { plain } from '../../base/client/index.ts';
+import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.ts';
+import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { print, printData, printJson, printValue } from '../../base/console/terminal.ts';
+import { tableLines } from '../../base/display/table.ts';
+import { bytesOfText, textOfBytes } from '../../base/stored-text.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.ts';
+import type { KvAction } from '../../cluster/chaos/language/kv-action.ts';
+import { lineOfWords, runLine } from '../remote/command-line.ts';
+import { askNode, type LocatedCluster } from '../remote/connection.ts';
+import { runKeyOperation } from '../remote/key-operation.ts';
 import {
   type LocationFlags,
   locateCluster,
   splitConfig,
   withLocationOptions,
-} from '../remote/locate-cluster.js';
+} from '../remote/locate-cluster.ts';
 
 interface OutputFlags extends LocationFlags {
   readonly json?: true;

@@ -7,33 +7,33 @@
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { Command } from 'commander';
-import { DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { LARGEST_KEY_LIMIT, LARGEST_VALUE_LIMIT } from '../../base/config/parse-config.js';
-import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printError, printJson } from '../../base/console/terminal.js';
-import { plainCount } from '../../base/text/count.js';
-import { messageOf } from '../../base/text/errors.js';
-import { localTime } from '../../base/text/local-time.js';
-import { jsonFor, textFor } from '../../base/text/printable.js';
-import { isStandardInput, nameOfFile } from '../../base/text/read-text.js';
-import { DataDirectoryError } from '../../cluster/data/data-directory-error.js';
-import { HostLog } from '../../cluster/data/host-log.js';
+import { DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
+import { LARGEST_KEY_LIMIT, LARGEST_VALUE_LIMIT } from '../../base/config/parse-config.ts';
+import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { print, printError, printJson } from '../../base/console/terminal.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import { localTime } from '../../base/text/local-time.ts';
+import { jsonFor, textFor } from '../../base/text/printable.ts';
+import { isStandardInput, nameOfFile } from '../../base/text/read-text.ts';
+import { DataDirectoryError } from '../../cluster/data/data-directory-error.ts';
+import { HostLog } from '../../cluster/data/host-log.ts';
 import {
   type InspectedData,
   type InspectedNode,
   inspectData,
   isDataDirectory,
   problemsOf,
-} from '../../cluster/data/inspect-data.js';
-import { type HistoryRange, historyRanges, rangesText } from '../../cluster/data/log-timeline.js';
-import { entryLines, type FoundEntry, searchLog, textOfArgument } from '../../cluster/data/stored-entry.js';
-import { withLoadedBackup } from '../../ops/backup/backup-thread.js';
-import { fitOf, sizeLines } from '../../ops/backup/fit.js';
-import { rdbWarnings } from '../../ops/backup/rdb-warnings.js';
-import { describeRedisFolder } from '../../ops/backup/wrong-file.js';
-import { DiskError } from '../../store/storage/disk/disk.js';
-import type { EntryRun, SegmentReport, SnapshotReport } from '../../store/storage/inspect.js';
-import { StorageError } from '../../store/storage/storage-error.js';
+} from '../../cluster/data/inspect-data.ts';
+import { type HistoryRange, historyRanges, rangesText } from '../../cluster/data/log-timeline.ts';
+import { entryLines, type FoundEntry, searchLog, textOfArgument } from '../../cluster/data/stored-entry.ts';
+import { withLoadedBackup } from '../../ops/backup/backup-thread.ts';
+import { fitOf, sizeLines } from '../../ops/backup/fit.ts';
+import { rdbWarnings } from '../../ops/backup/rdb-warnings.ts';
+import { describeRedisFolder } from '../../ops/backup/wrong-file.ts';
+import { DiskError } from '../../store/storage/disk/disk.ts';
+import type { EntryRun, SegmentReport, SnapshotReport } from '../../store/storage/inspect.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
 
 interface InspectFlags {
   readonly log?: true;

@@ -5,28 +5,28 @@
  */
 import { createHash } from 'node:crypto';
 import { Command, Option } from 'commander';
-import { PASSWORD_VARIABLE } from '../../base/config/users.js';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { progressLine } from '../../base/console/progress-line.js';
-import { credentialsFor } from '../../base/console/store-credentials.js';
-import { print, printError, printJson } from '../../base/console/terminal.js';
-import { withoutPassword } from '../../base/console/without-password.js';
-import { isFile } from '../../base/system/search-path.js';
-import { plainCount } from '../../base/text/count.js';
-import { wholeNumber } from '../../flags/arguments.js';
-import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.js';
-import type { Compared } from '../../ops/migrate/comparison.js';
-import { withFileEnd } from '../../ops/migrate/file-end.js';
-import { migrateMatching } from '../../ops/migrate/matching-keys.js';
-import { type MigrationResult, migrate } from '../../ops/migrate/migration.js';
-import { openRedis, redisAddressOf, wantsWhenAsked } from '../../ops/migrate/redis-end.js';
-import type { StoreEnd } from '../../ops/migrate/store-end.js';
+import { PASSWORD_VARIABLE } from '../../base/config/users.ts';
+import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { progressLine } from '../../base/console/progress-line.ts';
+import { credentialsFor } from '../../base/console/store-credentials.ts';
+import { print, printError, printJson } from '../../base/console/terminal.ts';
+import { withoutPassword } from '../../base/console/without-password.ts';
+import { isFile } from '../../base/system/search-path.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { wholeNumber } from '../../flags/arguments.ts';
+import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.ts';
+import type { Compared } from '../../ops/migrate/comparison.ts';
+import { withFileEnd } from '../../ops/migrate/file-end.ts';
+import { migrateMatching } from '../../ops/migrate/matching-keys.ts';
+import { type MigrationResult, migrate } from '../../ops/migrate/migration.ts';
+import { openRedis, redisAddressOf, wantsWhenAsked } from '../../ops/migrate/redis-end.ts';
+import type { StoreEnd } from '../../ops/migrate/store-end.ts';
 import {
   ETCD_PASSWORD_VARIABLE,
   type EtcdAccessFlags,
   etcdAccessOf,
   withEtcdAccess,
-} from '../serve/etcd-flags.js';
+} from '../serve/etcd-flags.ts';
 
 interface MigrateFlags extends EtcdAccessFlags {
   readonly checkpoint?: string;
@@ -177,7 +177,7 @@ const storeAt = (text: string, store: 'FROM' | 'TO', flags: EtcdAccessFlags): Na
   const options = etcdAccessOf(endpoints, { ...flags, ...etcdPrefix }, process.env, own);
   return {
     place: endpoints,
-    open: async () => (await import('../../ops/migrate/etcd-end.js')).openEtcd(text, options),
+    open: async () => (await import('../../ops/migrate/etcd-end.ts')).openEtcd(text, options),
     borrows: async () =>
       options.password === undefined || own.password !== undefined ? null : ETCD_PASSWORD_VARIABLE,
   };

@@ -4,11 +4,11 @@
  * @module
  */
 import { Command } from 'commander';
-import { print, printJson } from '../../base/console/terminal.js';
-import { DirectoryLock } from '../../cluster/data/directory-lock.js';
-import type { HostNames } from '../../cluster/data/host-moves.js';
-import { currentHostsOf, renameHosts } from '../../cluster/data/host-names.js';
-import { readName } from '../../flags/arguments.js';
+import { print, printJson } from '../../base/console/terminal.ts';
+import { DirectoryLock } from '../../cluster/data/directory-lock.ts';
+import type { HostNames } from '../../cluster/data/host-moves.ts';
+import { currentHostsOf, renameHosts } from '../../cluster/data/host-names.ts';
+import { readName } from '../../flags/arguments.ts';
 
 export const readdressCommand = (): Command =>
   new Command('readdress')

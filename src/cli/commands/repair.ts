@@ -4,12 +4,12 @@
  * @module
  */
 import { Command } from 'commander';
-import { EXIT_FAILED, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
-import type { NodeDiagnosis } from '../../cluster/data/diagnose-node.js';
-import { DirectoryLock } from '../../cluster/data/directory-lock.js';
-import { planRepairWithReplay, type RepairPlan, rebuildNode } from '../../cluster/data/repair-node.js';
-import { wholeNumber } from '../../flags/arguments.js';
+import { EXIT_FAILED, OperationFailed } from '../../base/console/cli-error.ts';
+import { print, printJson } from '../../base/console/terminal.ts';
+import type { NodeDiagnosis } from '../../cluster/data/diagnose-node.ts';
+import { DirectoryLock } from '../../cluster/data/directory-lock.ts';
+import { planRepairWithReplay, type RepairPlan, rebuildNode } from '../../cluster/data/repair-node.ts';
+import { wholeNumber } from '../../flags/arguments.ts';
 
 interface RepairFlags {
   readonly yes?: true;

@@ -5,22 +5,22 @@
  */
 
 import { Command } from 'commander';
-import { type ClusterConfig, DEFAULT_CONFIG, nodeCountOf } from '../../base/config/cluster-config.js';
-import { ConfigError } from '../../base/config/config-error.js';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printError, printJson } from '../../base/console/terminal.js';
-import { plainCount } from '../../base/text/count.js';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import { shellCommand } from '../../base/text/shell.js';
-import { formerClusterOf, START_EMPTY } from '../../cluster/data/empty-directory.js';
-import { newestLevelOf } from '../../cluster/runtime/placement.js';
-import { configOf, wholeNumber } from '../../flags/arguments.js';
-import { type SizeLimits, sizeLines } from '../../ops/backup/fit.js';
-import type { RestoredHost } from '../../ops/backup/found-cluster.js';
-import { newestFirst } from '../../ops/backup/load-backup.js';
-import { rdbWarnings } from '../../ops/backup/rdb-warnings.js';
-import { restoreBackup } from '../../ops/backup/restore-backup.js';
-import { namesOf } from '../../store/kv/host-list.js';
+import { type ClusterConfig, DEFAULT_CONFIG, nodeCountOf } from '../../base/config/cluster-config.ts';
+import { ConfigError } from '../../base/config/config-error.ts';
+import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { print, printError, printJson } from '../../base/console/terminal.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import { formerClusterOf, START_EMPTY } from '../../cluster/data/empty-directory.ts';
+import { newestLevelOf } from '../../cluster/runtime/placement.ts';
+import { configOf, wholeNumber } from '../../flags/arguments.ts';
+import { type SizeLimits, sizeLines } from '../../ops/backup/fit.ts';
+import type { RestoredHost } from '../../ops/backup/found-cluster.ts';
+import { newestFirst } from '../../ops/backup/load-backup.ts';
+import { rdbWarnings } from '../../ops/backup/rdb-warnings.ts';
+import { restoreBackup } from '../../ops/backup/restore-backup.ts';
+import { namesOf } from '../../store/kv/host-list.ts';
 
 interface RestoreFlags {
   readonly data: string;

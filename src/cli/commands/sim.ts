@@ -5,12 +5,12 @@
  */
 
 import { Command } from 'commander';
-import { runSeeds } from '../sim/campaign-run.js';
-import { addFlags, checkFlags, type SimFlags } from '../sim/flags.js';
-import { runHosts } from '../sim/hosts-run.js';
-import { runMutants } from '../sim/mutants-run.js';
-import { runScenarios } from '../sim/scenarios-run.js';
-import { runSingle } from '../sim/single-run.js';
+import { runSeeds } from '../sim/campaign-run.ts';
+import { addFlags, checkFlags, type SimFlags } from '../sim/flags.ts';
+import { runHosts } from '../sim/hosts-run.ts';
+import { runMutants } from '../sim/mutants-run.ts';
+import { runScenarios } from '../sim/scenarios-run.ts';
+import { runSingle } from '../sim/single-run.ts';
 
 export const simCommand = (): Command =>
   addFlags(

@@ -5,18 +5,18 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
-import { plain } from '../../base/client/index.js';
-import { EXIT_FAILED, EXIT_OK } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
-import { callLine, lifeLines } from '../../cluster/chaos/call-life.js';
-import { statusText } from '../../cluster/chaos/status-text.js';
-import type { CallLife, RecentList } from '../../cluster/control/clients/recent-calls.js';
-import { doAllWork } from '../../cluster/control/status/majority-text.js';
-import { CONFIG_ARGUMENT_HELP, wholeNumber } from '../../flags/arguments.js';
-import { askCluster, type LocatedCluster, runOnControl } from '../remote/connection.js';
-import { engineText, isClusterStatus, parseStatus } from '../remote/gateway-status.js';
-import { type LocationFlags, locateCluster, withLocationOptions } from '../remote/locate-cluster.js';
-import { passesRollCall } from '../remote/roll-call.js';
+import { plain } from '../../base/client/index.ts';
+import { EXIT_FAILED, EXIT_OK } from '../../base/console/cli-error.ts';
+import { print, printJson } from '../../base/console/terminal.ts';
+import { callLine, lifeLines } from '../../cluster/chaos/call-life.ts';
+import { statusText } from '../../cluster/chaos/status-text.ts';
+import type { CallLife, RecentList } from '../../cluster/control/clients/recent-calls.ts';
+import { doAllWork } from '../../cluster/control/status/majority-text.ts';
+import { CONFIG_ARGUMENT_HELP, wholeNumber } from '../../flags/arguments.ts';
+import { askCluster, type LocatedCluster, runOnControl } from '../remote/connection.ts';
+import { engineText, isClusterStatus, parseStatus } from '../remote/gateway-status.ts';
+import { type LocationFlags, locateCluster, withLocationOptions } from '../remote/locate-cluster.ts';
+import { passesRollCall } from '../remote/roll-call.ts';
 
 interface StatusFlags extends LocationFlags {
   readonly json?: true;

@@ -8,37 +8,37 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
-import { endAtBug } from '../../../tools/challenge/challenge/end-at-bug.js';
+import { endAtBug } from '../../../tools/challenge/challenge/end-at-bug.ts';
 import {
   BEARABLE_FAULTS,
   checkOwnNodeFlags,
   nodeWorkloadOf,
   type OwnNodeFlags,
   withOwnNodeOptions,
-} from '../../../tools/challenge/commands/own-node-flags.js';
-import { OperationFailed, RefusedOption } from '../../base/console/cli-error.js';
-import { progressLine, SILENT } from '../../base/console/progress-line.js';
-import { holdVerdict, printError } from '../../base/console/terminal.js';
-import { BugWatch } from '../../base/text/bug-log.js';
-import { InvalidValue } from '../../base/text/invalid-value.js';
-import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
-import { shellCommand } from '../../base/text/shell.js';
-import { THREADS } from '../../cluster/common/threads/threads.js';
-import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../contract/faults/fault-kinds.js';
-import { wholeNumber } from '../../flags/arguments.js';
-import { faultKindsIn } from '../../flags/fault-list.js';
-import { traceFileOf } from '../../flags/trace-output.js';
+} from '../../../tools/challenge/commands/own-node-flags.ts';
+import { OperationFailed, RefusedOption } from '../../base/console/cli-error.ts';
+import { progressLine, SILENT } from '../../base/console/progress-line.ts';
+import { holdVerdict, printError } from '../../base/console/terminal.ts';
+import { BugWatch } from '../../base/text/bug-log.ts';
+import { InvalidValue } from '../../base/text/invalid-value.ts';
+import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import { THREADS } from '../../cluster/common/threads/threads.ts';
+import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../contract/faults/fault-kinds.ts';
+import { wholeNumber } from '../../flags/arguments.ts';
+import { faultKindsIn } from '../../flags/fault-list.ts';
+import { traceFileOf } from '../../flags/trace-output.ts';
 import {
   EXPERIMENTS,
   type ExperimentName,
   type ExperimentOptions,
   runExperiment,
   VALUE_SIZES,
-} from '../../harness/experiments.js';
-import { runMetadataOf } from '../../harness/report/collect-metadata.js';
-import { grouped } from '../../harness/report/html.js';
-import { PARAMETER_NAMES } from '../../harness/series/parameters.js';
-import { faultList, type TestDescription } from '../../harness/summary.js';
+} from '../../harness/experiments.ts';
+import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
+import { grouped } from '../../harness/report/html.ts';
+import { PARAMETER_NAMES } from '../../harness/series/parameters.ts';
+import { faultList, type TestDescription } from '../../harness/summary.ts';
 import {
   CONCURRENT,
   DEFAULT_FAULT_INTERVAL_MS,
@@ -52,18 +52,18 @@ import {
   SEQUENTIAL,
   SERIES,
   type TestKind,
-} from '../../harness/test-kinds.js';
+} from '../../harness/test-kinds.ts';
 import {
   type TestOptions,
   type TestProgress,
   type TestResult,
   TestRun,
   withBug,
-} from '../../harness/test-run.js';
-import { type AnyWorkloadName, CHOOSABLE } from '../../harness/workloads/workload-names.js';
-import { makeDirectory } from '../../store/storage/disk/make-directory.js';
-import { checkFaultFlags, checkFaultsFit, faultMixOf, programFaultsOf } from '../fault-flags.js';
-import { readSeriesScript, recipeNames, seriesScriptPath } from '../series/series-script.js';
+} from '../../harness/test-run.ts';
+import { type AnyWorkloadName, CHOOSABLE } from '../../harness/workloads/workload-names.ts';
+import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
+import { checkFaultFlags, checkFaultsFit, faultMixOf, programFaultsOf } from '../fault-flags.ts';
+import { readSeriesScript, recipeNames, seriesScriptPath } from '../series/series-script.ts';
 import {
   cellsOfFlags,
   commandWithSeed,
@@ -71,11 +71,11 @@ import {
   type TestFlags,
   timingText,
   workloadsIn,
-} from '../test-flags.js';
-import { TestInterrupts } from '../test-interrupts.js';
-import { showResult } from '../test-output.js';
-import { namesTarget, openTarget, startUnderFaults } from '../test-target.js';
-import { printNotes, unusedFileNotes } from '../unused-files.js';
+} from '../test-flags.ts';
+import { TestInterrupts } from '../test-interrupts.ts';
+import { showResult } from '../test-output.ts';
+import { namesTarget, openTarget, startUnderFaults } from '../test-target.ts';
+import { printNotes, unusedFileNotes } from '../unused-files.ts';
 
 type Flags = TestFlags & OwnNodeFlags;
 
@@ -274,7 +274,7 @@ const run = async (experiment: Experiment, flags: Flags, kind: TestKind): Promis
   try {
     const { node } = flags;
     if (typeof experiment !== 'string' || isSeries(experiment, flags)) {
-      const { runSeriesCommand } = await import('../series/series-command.js');
+      const { runSeriesCommand } = await import('../series/series-command.ts');
       const given = typeof experiment === 'string' ? experiment : readSeriesScript(experiment.scriptPath);
       await runSeriesCommand(given, flags, kind, interrupts.signal);
     } else if (node === undefined) await testStore(experiment, flags, kind, interrupts);
@@ -292,7 +292,7 @@ const testProgram = async (
 ): Promise<void> => {
   const workload = nodeWorkloadOf(flags.workload);
   endAtBug(flags.json === true);
-  const { runNodeTest } = await import('../../../tools/challenge/commands/run-node-test.js');
+  const { runNodeTest } = await import('../../../tools/challenge/commands/run-node-test.ts');
   const { nodes = DEFAULT_NODES, seconds = CONCURRENT.seconds, seed = newSeed(), latency = 0 } = flags;
   const { clients, rate, timeout, level, topology, startTimeout, availability, data, trace } = flags;
   const { history, report, shrink, json = false } = flags;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { objectOfReply } from '../../base/client/json-reply.js';
-import { eventText } from '../../cluster/common/events/event-text.js';
-import { healthOf } from '../../contract/status/node-health.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { problemOfAlarms } from '../../store/engine/etcd/alarms.js';
+import { objectOfReply } from '../../base/client/json-reply.ts';
+import { eventText } from '../../cluster/common/events/event-text.ts';
+import { healthOf } from '../../contract/status/node-health.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { problemOfAlarms } from '../../store/engine/etcd/alarms.ts';
 
 /** Description of the store behind a gateway that has no nodes of its own. */
 export interface EngineStatus {

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type ClusterClientOptions, mayFailAfterWriting } from '../../base/client/cluster-client.js';
-import type { FindOptions } from '../../base/client/find-node.js';
-import { ClientError, type ClientReply, ClusterClient } from '../../base/client/index.js';
-import { clientAccess } from '../../base/config/client-access.js';
-import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
-import { NO_KEYS } from '../../cluster/control/control-port.js';
-import { ANSWER_MARGIN_MS, findServing, type LocatedCluster, nodesOf } from './connection.js';
+import { type ClusterClientOptions, mayFailAfterWriting } from '../../base/client/cluster-client.ts';
+import type { FindOptions } from '../../base/client/find-node.ts';
+import { ClientError, type ClientReply, ClusterClient } from '../../base/client/index.ts';
+import { clientAccess } from '../../base/config/client-access.ts';
+import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.ts';
+import { NO_KEYS } from '../../cluster/control/control-port.ts';
+import { ANSWER_MARGIN_MS, findServing, type LocatedCluster, nodesOf } from './connection.ts';
 
 /** Changes nothing, but only a node that accepts writes executes it. */
 const ACCEPTS_WRITES = ['SCRIPT', 'EXISTS', ''];

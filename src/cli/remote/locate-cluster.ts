@@ -5,13 +5,13 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
-import { ClientError, controlPortsOf, findNode, type NodeAddress, plain } from '../../base/client/index.js';
-import { clientAccess } from '../../base/config/client-access.js';
-import { type ClusterConfig, controlEndpointsOf, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { InvalidOperation } from '../../base/console/cli-error.js';
-import { addressOf, configOf, configPathOf, wholeNumber } from '../../flags/arguments.js';
-import { explained, type LocatedCluster } from './connection.js';
-import { isClusterStatus, parseStatus } from './gateway-status.js';
+import { ClientError, controlPortsOf, findNode, type NodeAddress, plain } from '../../base/client/index.ts';
+import { clientAccess } from '../../base/config/client-access.ts';
+import { type ClusterConfig, controlEndpointsOf, DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
+import { InvalidOperation } from '../../base/console/cli-error.ts';
+import { addressOf, configOf, configPathOf, wholeNumber } from '../../flags/arguments.ts';
+import { explained, type LocatedCluster } from './connection.ts';
+import { isClusterStatus, parseStatus } from './gateway-status.ts';
 
 export interface LocationFlags {
   readonly config?: string;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClientReply } from '../../base/client/index.js';
-import { replyText } from '../../cluster/node-worker/reply-text.js';
-import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.js';
+import type { ClientReply } from '../../base/client/index.ts';
+import { replyText } from '../../cluster/node-worker/reply-text.ts';
+import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.ts';
 
 /** @param reply from a connection with `keepsTypes` */
 export function printedReply([name = '']: readonly string[], reply: ClientReply): string {

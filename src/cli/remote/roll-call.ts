@@ -5,13 +5,13 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { plain } from '../../base/client/index.js';
-import { printError } from '../../base/console/terminal.js';
-import { messageOf } from '../../base/text/errors.js';
-import { workingVoters } from '../../cluster/control/status/votes.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { askCluster, type LocatedCluster, runOnControl } from './connection.js';
-import { isClusterStatus, parseStatus } from './gateway-status.js';
+import { plain } from '../../base/client/index.ts';
+import { printError } from '../../base/console/terminal.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import { workingVoters } from '../../cluster/control/status/votes.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { askCluster, type LocatedCluster, runOnControl } from './connection.ts';
+import { isClusterStatus, parseStatus } from './gateway-status.ts';
 
 const POLL_MS = 100;
 /** The same time after which a node is behind. */

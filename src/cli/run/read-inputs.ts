@@ -4,15 +4,15 @@
  * @module
  */
 
-import { nodeCountOf } from '../../base/config/cluster-config.js';
-import { loadMatrix } from '../../base/config/load-config.js';
-import { withSettings } from '../../base/config/with-settings.js';
-import { InvalidOperation } from '../../base/console/cli-error.js';
-import { found } from '../../base/text/found.js';
-import type { ScriptSetting } from '../../cluster/chaos/script/script.js';
-import { type NodeCount, readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
-import { configOf } from '../../flags/arguments.js';
+import { nodeCountOf } from '../../base/config/cluster-config.ts';
+import { loadMatrix } from '../../base/config/load-config.ts';
+import { withSettings } from '../../base/config/with-settings.ts';
+import { InvalidOperation } from '../../base/console/cli-error.ts';
+import { found } from '../../base/text/found.ts';
+import type { ScriptSetting } from '../../cluster/chaos/script/script.ts';
+import { type NodeCount, readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { configOf } from '../../flags/arguments.ts';
 
 export interface InputFlags {
   readonly node?: string;

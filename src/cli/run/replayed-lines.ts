@@ -5,13 +5,13 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import { loadMatrix } from '../../base/config/load-config.js';
-import { fromHome } from '../../base/text/home-path.js';
-import { print } from '../../cluster/chaos/language/print.js';
-import type { DrawnFault } from '../../cluster/chaos/language/random-fault.js';
-import { drawnFaultsOf, endsFault, startsFault } from '../../cluster/chaos/script/fault-periods.js';
-import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import type { FaultTargets } from '../../cluster/control/handle.js';
+import { loadMatrix } from '../../base/config/load-config.ts';
+import { fromHome } from '../../base/text/home-path.ts';
+import { print } from '../../cluster/chaos/language/print.ts';
+import type { DrawnFault } from '../../cluster/chaos/language/random-fault.ts';
+import { drawnFaultsOf, endsFault, startsFault } from '../../cluster/chaos/script/fault-periods.ts';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
+import type { FaultTargets } from '../../cluster/control/handle.ts';
 
 /** A `repair` ends a `fault`. `other` lines are the writes, the checks and all else that shrinking keeps. */
 export type ReplayedLine =

@@ -4,19 +4,19 @@
  * @module
  */
 import { basename } from 'node:path';
-import { grouped, plainCount } from '../../base/text/count.js';
-import { faultPeriods } from '../../cluster/chaos/script/fault-periods.js';
+import { grouped, plainCount } from '../../base/text/count.ts';
+import { faultPeriods } from '../../cluster/chaos/script/fault-periods.ts';
 import {
   circumstanceLines,
   failureLines,
   indented,
   lastEventsOf,
-} from '../../cluster/chaos/script/outcome-text.js';
-import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import { runMetadataOf } from '../../harness/report/collect-metadata.js';
-import type { ReportedStep, ScriptResult } from '../../harness/report/script-page.js';
-import type { ScriptRun } from './script-run.js';
+} from '../../cluster/chaos/script/outcome-text.ts';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
+import type { ReportedStep, ScriptResult } from '../../harness/report/script-page.ts';
+import type { ScriptRun } from './script-run.ts';
 
 export interface FinishedRun extends ScriptRun {
   readonly file: ScriptFile;

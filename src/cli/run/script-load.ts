@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isOfHistory } from '../../cluster/chaos/language/condition.js';
-import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import type { Gap } from '../../harness/load/gaps.js';
-import { type Measurements, measureHistory } from '../../harness/load/measure.js';
+import { isOfHistory } from '../../cluster/chaos/language/condition.ts';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
+import type { Gap } from '../../harness/load/gaps.ts';
+import { type Measurements, measureHistory } from '../../harness/load/measure.ts';
 
 interface History {
   readonly path: string;

@@ -4,34 +4,34 @@
  * @module
  */
 
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { BugWatch } from '../../base/text/bug-log.js';
-import { bugText } from '../../base/text/bug-text.js';
-import { codeOf } from '../../base/text/errors.js';
-import { controlsOf } from '../../cluster/chaos/harness-controls.js';
-import { withoutTry } from '../../cluster/chaos/language/command-table.js';
-import { print } from '../../cluster/chaos/language/print.js';
-import { noteText } from '../../cluster/chaos/script/outcome-text.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { BugWatch } from '../../base/text/bug-log.ts';
+import { bugText } from '../../base/text/bug-text.ts';
+import { codeOf } from '../../base/text/errors.ts';
+import { controlsOf } from '../../cluster/chaos/harness-controls.ts';
+import { withoutTry } from '../../cluster/chaos/language/command-table.ts';
+import { print } from '../../cluster/chaos/language/print.ts';
+import { noteText } from '../../cluster/chaos/script/outcome-text.ts';
 import {
   type RunOptions,
   runOnCluster,
   type ScriptCluster,
   type ScriptOutcome,
-} from '../../cluster/chaos/script/run-on-cluster.js';
-import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import { commandsIn } from '../../cluster/chaos/script/script.js';
-import type { ScriptReply } from '../../cluster/chaos/script/script-clients.js';
-import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import type { Cluster } from '../../cluster/library/cluster.js';
-import type { ClusterOptions } from '../../cluster/library/cluster-options.js';
-import type { NodeStatus } from '../../contract/status/status.js';
-import type { Measurements } from '../../harness/load/measure.js';
-import { Observer, type Timeline } from '../../harness/observer.js';
-import { pause } from '../../harness/pause.js';
-import { ignoredConfigNotes, overrulingOf } from '../../sim/cluster/simulated-script.js';
-import { loadStart } from '../serve/served-nodes.js';
-import { scriptLoad } from './script-load.js';
-import { ScriptTrace } from './script-trace.js';
+} from '../../cluster/chaos/script/run-on-cluster.ts';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
+import { commandsIn } from '../../cluster/chaos/script/script.ts';
+import type { ScriptReply } from '../../cluster/chaos/script/script-clients.ts';
+import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import type { Cluster } from '../../cluster/library/cluster.ts';
+import type { ClusterOptions } from '../../cluster/library/cluster-options.ts';
+import type { NodeStatus } from '../../contract/status/status.ts';
+import type { Measurements } from '../../harness/load/measure.ts';
+import { Observer, type Timeline } from '../../harness/observer.ts';
+import { pause } from '../../harness/pause.ts';
+import { ignoredConfigNotes, overrulingOf } from '../../sim/cluster/simulated-script.ts';
+import { loadStart } from '../serve/served-nodes.ts';
+import { scriptLoad } from './script-load.ts';
+import { ScriptTrace } from './script-trace.ts';
 
 export interface RunSettings
   extends Pick<ClusterOptions, 'threads'>,
@@ -121,8 +121,8 @@ async function askNodes(cluster: Pick<Cluster, 'status' | 'debug'>, signal?: Abo
 }
 
 async function onSimulatedCluster(file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
-  const { withSimulatedCluster } = await import('../../sim/cluster/simulated-cluster.js');
-  const { scriptPlan } = await import('../../sim/cluster/script-plan.js');
+  const { withSimulatedCluster } = await import('../../sim/cluster/simulated-cluster.ts');
+  const { scriptPlan } = await import('../../sim/cluster/script-plan.ts');
   const spec = { plan: scriptPlan(file, settings.seed), traceFile: settings.trace };
   return withSimulatedCluster(spec, async ({ handle, machine }) => {
     const ran = await runOn(handle, file, settings);

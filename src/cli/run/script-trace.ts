@@ -4,11 +4,11 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import { commentsOf } from '../../cluster/chaos/script/comments.js';
-import type { ScriptContext, ScriptReport } from '../../cluster/chaos/script/run-script.js';
-import { isLesson, type Script } from '../../cluster/chaos/script/script.js';
-import { TraceFile } from '../../cluster/common/trace-file.js';
+import { plainCount } from '../../base/text/count.ts';
+import { commentsOf } from '../../cluster/chaos/script/comments.ts';
+import type { ScriptContext, ScriptReport } from '../../cluster/chaos/script/run-script.ts';
+import { isLesson, type Script } from '../../cluster/chaos/script/script.ts';
+import { TraceFile } from '../../cluster/common/trace-file.ts';
 
 /** Node number of lines that do not belong to a single node. */
 const CLUSTER = -1;

@@ -4,9 +4,9 @@
  * @module
  */
 import { availableParallelism } from 'node:os';
-import type { ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.js';
-import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import { runOnNewCluster } from './script-run.js';
+import type { ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import { runOnNewCluster } from './script-run.ts';
 
 export interface SeedTask {
   readonly file: ScriptFile;
@@ -36,10 +36,10 @@ export async function runSeed({ file, seed }: SeedTask): Promise<SeedResult> {
 }
 
 export async function searchSeeds(file: ScriptFile, first: number, count: number): Promise<SeedSearch> {
-  const { openThreadPool } = await import('../../harness/thread-pool.js');
+  const { openThreadPool } = await import('../../harness/thread-pool.ts');
   const threads = Math.min(availableParallelism(), count);
   const pool = openThreadPool<SeedTask, SeedResult>({
-    filename: new URL('../../../workers/script-seed.js', import.meta.url).href,
+    filename: new URL('../../../workers/script-seed.ts', import.meta.url).href,
     name: 'runSeed',
     minThreads: threads,
     maxThreads: threads,

@@ -11,23 +11,23 @@
  * @module
  */
 
-import { minimize } from '../../base/minimize.js';
-import { rowOf } from '../../cluster/chaos/language/command-table.js';
-import { type Condition, isOfHistory } from '../../cluster/chaos/language/condition.js';
-import { quoteText } from '../../cluster/chaos/language/quote.js';
-import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import { parseScript } from '../../cluster/chaos/script/script.js';
-import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import { type ActiveFault, activeFaultsOf } from '../../contract/faults/active-faults.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
+import { minimize } from '../../base/minimize.ts';
+import { rowOf } from '../../cluster/chaos/language/command-table.ts';
+import { type Condition, isOfHistory } from '../../cluster/chaos/language/condition.ts';
+import { quoteText } from '../../cluster/chaos/language/quote.ts';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
+import { parseScript } from '../../cluster/chaos/script/script.ts';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import { type ActiveFault, activeFaultsOf } from '../../contract/faults/active-faults.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
 import {
   linesBeforeLast,
   type ReplayedLine,
   textOf,
   withJoinedWaits,
   withRepeats,
-} from './replayed-lines.js';
-import { type RunSettings, runOnNewCluster, type ScriptRun } from './script-run.js';
+} from './replayed-lines.ts';
+import { type RunSettings, runOnNewCluster, type ScriptRun } from './script-run.ts';
 
 export interface ShrunkScript {
   readonly lines: readonly string[];

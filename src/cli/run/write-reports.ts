@@ -5,14 +5,14 @@
  */
 
 import { join } from 'node:path';
-import { reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
+import { reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
 import {
   type ScriptResult,
   scriptPage,
   scriptSummary,
   scriptsPage,
-} from '../../harness/report/script-page.js';
-import { makeDirectory } from '../../store/storage/disk/make-directory.js';
+} from '../../harness/report/script-page.ts';
+import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
 
 const PAGE = 'report.html';
 

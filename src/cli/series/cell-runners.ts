@@ -7,16 +7,16 @@
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeOutputFile } from '../../base/text/output-file.js';
-import type { Threads } from '../../cluster/common/threads/threads.js';
-import { ClusterThreads } from '../../cluster/library/cluster-threads.js';
-import { openLoadThreads } from '../../harness/load/load.js';
-import { type RunResult, type RunTask, runCell, type SeriesLoad } from '../../harness/series/cell-run.js';
-import type { SeriesRunner } from '../../harness/series/series.js';
-import { openThreadPool } from '../../harness/thread-pool.js';
-import { makeDirectory } from '../../store/storage/disk/make-directory.js';
-import { type OwnTarget, startCellCluster } from '../test-target.js';
-import { type SeriesThreads, type WarmUp, type WarmUpPlan, warmUp } from './warm-up.js';
+import { writeOutputFile } from '../../base/text/output-file.ts';
+import type { Threads } from '../../cluster/common/threads/threads.ts';
+import { ClusterThreads } from '../../cluster/library/cluster-threads.ts';
+import { openLoadThreads } from '../../harness/load/load.ts';
+import { type RunResult, type RunTask, runCell, type SeriesLoad } from '../../harness/series/cell-run.ts';
+import type { SeriesRunner } from '../../harness/series/series.ts';
+import { openThreadPool } from '../../harness/thread-pool.ts';
+import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
+import { type OwnTarget, startCellCluster } from '../test-target.ts';
+import { type SeriesThreads, type WarmUp, type WarmUpPlan, warmUp } from './warm-up.ts';
 
 export interface RunnerFolders {
   /** Folder in which the history of a failed run is kept. Null: no history is kept. */
@@ -93,7 +93,7 @@ const MAX_THREADS = 8;
 export function simulatedRunner(load: SeriesLoad, folders: RunnerFolders, runs: number): OpenRunner {
   const threads = Math.min(availableParallelism(), MAX_THREADS, runs);
   const pool = openThreadPool<RunTask, RunResult>({
-    filename: new URL('../../../workers/series.js', import.meta.url).href,
+    filename: new URL('../../../workers/series.ts', import.meta.url).href,
     name: 'runSimulatedCell',
     minThreads: 0,
     maxThreads: threads,

@@ -5,23 +5,23 @@
  */
 
 import { basename, join } from 'node:path';
-import { EXIT_FAILED, EXIT_INTERRUPTED } from '../../base/console/cli-error.js';
-import { type ProgressLine, progressLine, SILENT, timeLeftText } from '../../base/console/progress-line.js';
-import { holdVerdict, print, printJson } from '../../base/console/terminal.js';
-import { BugWatch } from '../../base/text/bug-log.js';
-import { count, grouped } from '../../base/text/count.js';
-import { writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
-import { OutputFolder } from '../../base/text/output-folder.js';
-import type { ExperimentName } from '../../harness/experiments.js';
-import { runMetadataOf } from '../../harness/report/collect-metadata.js';
-import { type CellSettings, cellName } from '../../harness/series/cells.js';
-import type { Parameter } from '../../harness/series/parameters.js';
+import { EXIT_FAILED, EXIT_INTERRUPTED } from '../../base/console/cli-error.ts';
+import { type ProgressLine, progressLine, SILENT, timeLeftText } from '../../base/console/progress-line.ts';
+import { holdVerdict, print, printJson } from '../../base/console/terminal.ts';
+import { BugWatch } from '../../base/text/bug-log.ts';
+import { count, grouped } from '../../base/text/count.ts';
+import { writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
+import { OutputFolder } from '../../base/text/output-folder.ts';
+import type { ExperimentName } from '../../harness/experiments.ts';
+import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
+import { type CellSettings, cellName } from '../../harness/series/cells.ts';
+import type { Parameter } from '../../harness/series/parameters.ts';
 import {
   explanationLines,
   variedLabels,
   variedParameters,
   verdictSentence,
-} from '../../harness/series/presentation.js';
+} from '../../harness/series/presentation.ts';
 import {
   runSeries,
   type SeriesDescription,
@@ -29,25 +29,25 @@ import {
   type SeriesResult,
   type SeriesRunner,
   seriesVerdict,
-} from '../../harness/series/series.js';
+} from '../../harness/series/series.ts';
 import {
   SERIES_FILES,
   seriesCsvFiles,
   seriesJson,
   seriesPage,
   seriesPlots,
-} from '../../harness/series/series-report.js';
-import { seriesText } from '../../harness/series/series-text.js';
-import { SERIES, type TestKind } from '../../harness/test-kinds.js';
-import { MODEL_SENTENCES } from '../../sim/cluster/series-model.js';
-import { makeDirectory } from '../../store/storage/disk/make-directory.js';
-import { commandWithSeed, newSeed, type TestFlags, timingText } from '../test-flags.js';
-import { printNotes, unusedFileNotes } from '../unused-files.js';
-import { type RealRunner, realRunner, simulatedRunner } from './cell-runners.js';
-import { seriesNotes } from './series-notes.js';
-import { checkEtcd, seriesPlanOf } from './series-plan.js';
-import type { SeriesScript } from './series-script.js';
-import { warmUpText } from './warm-up.js';
+} from '../../harness/series/series-report.ts';
+import { seriesText } from '../../harness/series/series-text.ts';
+import { SERIES, type TestKind } from '../../harness/test-kinds.ts';
+import { MODEL_SENTENCES } from '../../sim/cluster/series-model.ts';
+import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
+import { commandWithSeed, newSeed, type TestFlags, timingText } from '../test-flags.ts';
+import { printNotes, unusedFileNotes } from '../unused-files.ts';
+import { type RealRunner, realRunner, simulatedRunner } from './cell-runners.ts';
+import { seriesNotes } from './series-notes.ts';
+import { checkEtcd, seriesPlanOf } from './series-plan.ts';
+import type { SeriesScript } from './series-script.ts';
+import { warmUpText } from './warm-up.ts';
 
 const PROGRESS_INTERVAL_MS = 250;
 /** Estimated time of a real run besides its load and warm-up: start, final reads and check. */

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { loadConfig } from '../../base/config/load-config.js';
-import { fromHome } from '../../base/text/home-path.js';
-import { isStandardInput, readText } from '../../base/text/read-text.js';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
-import { FAULT_SHARE } from '../../harness/nemesis.js';
-import { shownValueOf, timeLabel, timeoutLabel } from '../../harness/series/labels.js';
-import type { SeriesPlan } from '../../harness/series/series.js';
-import type { TestFlags } from '../test-flags.js';
+import { DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
+import { loadConfig } from '../../base/config/load-config.ts';
+import { fromHome } from '../../base/text/home-path.ts';
+import { isStandardInput, readText } from '../../base/text/read-text.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { FAULT_SHARE } from '../../harness/nemesis.ts';
+import { shownValueOf, timeLabel, timeoutLabel } from '../../harness/series/labels.ts';
+import type { SeriesPlan } from '../../harness/series/series.ts';
+import type { TestFlags } from '../test-flags.ts';
 
 const SETS_TIMEOUT = /^[^#]*election.timeout/im;
 

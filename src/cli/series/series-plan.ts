@@ -4,26 +4,26 @@
  * @module
  */
 
-import { RefusedOption } from '../../base/console/cli-error.js';
-import { messageOf } from '../../base/text/errors.js';
-import { etcdVersion } from '../../cluster/external/etcd/etcd-program.js';
-import { checkTimings, MAX_MEMBERS } from '../../cluster/external/etcd/member-plan.js';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
-import type { ExperimentName } from '../../harness/experiments.js';
-import type { SeriesLoad } from '../../harness/series/cell-run.js';
-import { type Cell, cellName } from '../../harness/series/cells.js';
+import { RefusedOption } from '../../base/console/cli-error.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import { etcdVersion } from '../../cluster/external/etcd/etcd-program.ts';
+import { checkTimings, MAX_MEMBERS } from '../../cluster/external/etcd/member-plan.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import type { ExperimentName } from '../../harness/experiments.ts';
+import type { SeriesLoad } from '../../harness/series/cell-run.ts';
+import { type Cell, cellName } from '../../harness/series/cells.ts';
 import {
   type Change,
   type Parameter,
   parameterName,
   parseParameters,
-} from '../../harness/series/parameters.js';
-import type { SeriesPlan } from '../../harness/series/series.js';
-import { DEFAULT_TIMEOUT_MS, SERIES, type TestKind } from '../../harness/test-kinds.js';
-import { IGNORED_KEYS, SIMULATED_FIELDS } from '../../sim/cluster/series-model.js';
-import { faultMixOf } from '../fault-flags.js';
-import { cellsOfFlags, type TestFlags, workloadsIn } from '../test-flags.js';
-import { type SeriesScript, withScript } from './series-script.js';
+} from '../../harness/series/parameters.ts';
+import type { SeriesPlan } from '../../harness/series/series.ts';
+import { DEFAULT_TIMEOUT_MS, SERIES, type TestKind } from '../../harness/test-kinds.ts';
+import { IGNORED_KEYS, SIMULATED_FIELDS } from '../../sim/cluster/series-model.ts';
+import { faultMixOf } from '../fault-flags.ts';
+import { cellsOfFlags, type TestFlags, workloadsIn } from '../test-flags.ts';
+import { type SeriesScript, withScript } from './series-script.ts';
 
 /** Options that set a parameter for all cells. */
 const OPTION_OF_PARAMETER = new Map([

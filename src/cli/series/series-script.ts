@@ -7,23 +7,23 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type ClusterConfig, nodeCountOf } from '../../base/config/cluster-config.js';
-import { loadMatrix, shippedFile } from '../../base/config/load-config.js';
-import { scriptFileOf } from '../../base/config/shipped-scripts.js';
-import { withSettings } from '../../base/config/with-settings.js';
-import { RefusedOption, UnusableFile } from '../../base/console/cli-error.js';
-import { fromHome } from '../../base/text/home-path.js';
-import { nameOfFile, readText } from '../../base/text/read-text.js';
+import { type ClusterConfig, nodeCountOf } from '../../base/config/cluster-config.ts';
+import { loadMatrix, shippedFile } from '../../base/config/load-config.ts';
+import { scriptFileOf } from '../../base/config/shipped-scripts.ts';
+import { withSettings } from '../../base/config/with-settings.ts';
+import { RefusedOption, UnusableFile } from '../../base/console/cli-error.ts';
+import { fromHome } from '../../base/text/home-path.ts';
+import { nameOfFile, readText } from '../../base/text/read-text.ts';
 import {
   COMMANDS,
   effectiveAction,
   isCommandName,
   type PlainAction,
   withoutTry,
-} from '../../cluster/chaos/language/command-table.js';
-import { isOfHistory } from '../../cluster/chaos/language/condition.js';
-import { print } from '../../cluster/chaos/language/print.js';
-import { startsFault } from '../../cluster/chaos/script/fault-periods.js';
+} from '../../cluster/chaos/language/command-table.ts';
+import { isOfHistory } from '../../cluster/chaos/language/condition.ts';
+import { print } from '../../cluster/chaos/language/print.ts';
+import { startsFault } from '../../cluster/chaos/script/fault-periods.ts';
 import {
   type CommandStatement,
   commandsIn,
@@ -32,12 +32,12 @@ import {
   type Script,
   ScriptError,
   type Statement,
-} from '../../cluster/chaos/script/script.js';
-import type { CellStatement, CellStep } from '../../harness/series/cell-script.js';
-import { cellName } from '../../harness/series/cells.js';
-import type { Change } from '../../harness/series/parameters.js';
-import { DEFAULT_NODES } from '../../harness/test-kinds.js';
-import { workloadsIn } from '../test-flags.js';
+} from '../../cluster/chaos/script/script.ts';
+import type { CellStatement, CellStep } from '../../harness/series/cell-script.ts';
+import { cellName } from '../../harness/series/cells.ts';
+import type { Change } from '../../harness/series/parameters.ts';
+import { DEFAULT_NODES } from '../../harness/test-kinds.ts';
+import { workloadsIn } from '../test-flags.ts';
 
 export interface SeriesScript {
   readonly path: string;

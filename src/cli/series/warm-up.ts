@@ -10,14 +10,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../base/text/errors.js';
-import { writeOutputFile } from '../../base/text/output-file.js';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
-import { Load, type LoadThreads } from '../../harness/load/load.js';
-import { WARM_UP_PHASE } from '../../harness/load/measure.js';
-import type { SeriesLoad } from '../../harness/series/cell-run.js';
-import type { CellSettings } from '../../harness/series/cells.js';
-import type { OwnTarget } from '../test-target.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { writeOutputFile } from '../../base/text/output-file.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { Load, type LoadThreads } from '../../harness/load/load.ts';
+import { WARM_UP_PHASE } from '../../harness/load/measure.ts';
+import type { SeriesLoad } from '../../harness/series/cell-run.ts';
+import type { CellSettings } from '../../harness/series/cells.ts';
+import type { OwnTarget } from '../test-target.ts';
 
 export type WarmUp =
   /** `warm`: the speed has stopped rising. `rising`: the time limit came first. */

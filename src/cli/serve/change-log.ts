@@ -8,10 +8,10 @@
  * @module
  */
 
-import { missingMajorityText } from '../../cluster/control/status/majority-text.js';
-import { isRefused } from '../../cluster/control/status/votes.js';
-import type { EventCode } from '../../contract/status/event-detail.js';
-import type { ClusterStatus, NodeState, NodeStatus } from '../../contract/status/status.js';
+import { missingMajorityText } from '../../cluster/control/status/majority-text.ts';
+import { isRefused } from '../../cluster/control/status/votes.ts';
+import type { EventCode } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus, NodeState, NodeStatus } from '../../contract/status/status.ts';
 
 /** A planned change of leader takes less time, and gets only the line about the new leader. */
 const NO_LEADER_AFTER_MS = 1_000;

@@ -4,13 +4,13 @@
  * @module
  */
 import type { Command } from 'commander';
-import { systemAuthorities } from '../../base/config/system-authorities.js';
-import { readPassword } from '../../base/config/users.js';
-import { InvalidOperation } from '../../base/console/cli-error.js';
-import type { StoreCredentials } from '../../base/console/store-credentials.js';
-import { readText } from '../../base/text/read-text.js';
-import { wholeNumber } from '../../flags/arguments.js';
-import { DEFAULT_PREFIX, type EtcdOptions, type EtcdTls } from '../../store/engine/etcd/options.js';
+import { systemAuthorities } from '../../base/config/system-authorities.ts';
+import { readPassword } from '../../base/config/users.ts';
+import { InvalidOperation } from '../../base/console/cli-error.ts';
+import type { StoreCredentials } from '../../base/console/store-credentials.ts';
+import { readText } from '../../base/text/read-text.ts';
+import { wholeNumber } from '../../flags/arguments.ts';
+import { DEFAULT_PREFIX, type EtcdOptions, type EtcdTls } from '../../store/engine/etcd/options.ts';
 
 export interface EtcdAccessFlags {
   readonly etcdPrefix?: string;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { UserAccount } from '../../base/config/users.js';
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { CertificateHolder } from '../../cluster/common/certificates/certificate-holder.js';
-import { gatewayUse } from '../../cluster/common/certificates/certificate-uses.js';
-import { clientLimits } from '../../cluster/common/threads/client-limits.js';
-import { Gateway } from '../../cluster/gateway/gateway.js';
-import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.js';
-import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.js';
-import { ETCD_DEFAULTS, type EtcdOptions } from '../../store/engine/etcd/options.js';
-import { alarmsText } from '../remote/gateway-status.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { UserAccount } from '../../base/config/users.ts';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { CertificateHolder } from '../../cluster/common/certificates/certificate-holder.ts';
+import { gatewayUse } from '../../cluster/common/certificates/certificate-uses.ts';
+import { clientLimits } from '../../cluster/common/threads/client-limits.ts';
+import { Gateway } from '../../cluster/gateway/gateway.ts';
+import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.ts';
+import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.ts';
+import { ETCD_DEFAULTS, type EtcdOptions } from '../../store/engine/etcd/options.ts';
+import { alarmsText } from '../remote/gateway-status.ts';
 
 export interface EtcdGatewayOptions {
   readonly etcd: EtcdOptions;

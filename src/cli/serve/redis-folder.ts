@@ -6,11 +6,11 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { CLUSTER_FILE } from '../../cluster/data/cluster-file.js';
-import { START_EMPTY } from '../../cluster/data/empty-directory.js';
-import { ETCD_STAMP } from '../../cluster/external/etcd/etcd-cluster-spec.js';
-import { describeRedisFolder } from '../../ops/backup/wrong-file.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { CLUSTER_FILE } from '../../cluster/data/cluster-file.ts';
+import { START_EMPTY } from '../../cluster/data/empty-directory.ts';
+import { ETCD_STAMP } from '../../cluster/external/etcd/etcd-cluster-spec.ts';
+import { describeRedisFolder } from '../../ops/backup/wrong-file.ts';
 
 const OWN_FILES = [CLUSTER_FILE, 'node-0', START_EMPTY];
 

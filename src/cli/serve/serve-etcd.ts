@@ -4,19 +4,19 @@
  * @module
  */
 import type { Command } from 'commander';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { loadUsers } from '../../base/config/users.js';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { print } from '../../base/console/terminal.js';
-import { messageOf } from '../../base/text/errors.js';
-import { healthOf } from '../../contract/status/node-health.js';
-import { portOrAuto } from '../../flags/arguments.js';
-import type { GatewayFacts } from '../../ops/metrics/gateway-metrics.js';
-import type { MetricsServer } from '../../ops/metrics/metrics-server.js';
-import { problemOfAlarms } from '../../store/engine/etcd/alarms.js';
-import { type EtcdAccessFlags, etcdAccessOf, withEtcdAccess } from './etcd-flags.js';
-import type { EtcdGateway } from './etcd-gateway.js';
-import { atTime, log } from './server-log.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { loadUsers } from '../../base/config/users.ts';
+import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { print } from '../../base/console/terminal.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import { healthOf } from '../../contract/status/node-health.ts';
+import { portOrAuto } from '../../flags/arguments.ts';
+import type { GatewayFacts } from '../../ops/metrics/gateway-metrics.ts';
+import type { MetricsServer } from '../../ops/metrics/metrics-server.ts';
+import { problemOfAlarms } from '../../store/engine/etcd/alarms.ts';
+import { type EtcdAccessFlags, etcdAccessOf, withEtcdAccess } from './etcd-flags.ts';
+import type { EtcdGateway } from './etcd-gateway.ts';
+import { atTime, log } from './server-log.ts';
 
 export interface EtcdFlags extends EtcdAccessFlags {
   readonly endpoints?: string;
@@ -43,7 +43,7 @@ export const serveEtcd = async (
 ): Promise<void> => {
   if (flags.endpoints === undefined) throw new InvalidOperation('--engine etcd needs --endpoints or --spawn');
   const etcd = etcdAccessOf(flags.endpoints, flags, process.env);
-  const { openEtcdGateway } = await import('./etcd-gateway.js');
+  const { openEtcdGateway } = await import('./etcd-gateway.ts');
   const [host = 'localhost'] = config.servers;
   const port = flags.port === 'auto' ? 0 : (flags.port ?? config.portStart);
   const users = loadUsers(config, process.env, log);
@@ -72,8 +72,8 @@ const openMetrics = async (
 ): Promise<MetricsServer | null> => {
   const port = flags.metricsPort ?? config.metricsPort;
   if (port === 0) return null;
-  const { gatewayMetrics } = await import('../../ops/metrics/gateway-metrics.js');
-  const { STARTING, serveMetrics } = await import('../../ops/metrics/metrics-server.js');
+  const { gatewayMetrics } = await import('../../ops/metrics/gateway-metrics.ts');
+  const { STARTING, serveMetrics } = await import('../../ops/metrics/metrics-server.ts');
   try {
     const server = await serveMetrics(config.metricsHost, port, {
       metrics: async () => {

@@ -7,8 +7,8 @@
  */
 import { appendFile, appendFileSync, fstatSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { printError } from '../../base/console/terminal.js';
-import { textFor } from '../../base/text/printable.js';
+import { printError } from '../../base/console/terminal.ts';
+import { textFor } from '../../base/text/printable.ts';
 
 const STDOUT = 1;
 const STDERR = 2;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { log } from './server-log.js';
+import { log } from './server-log.ts';
 
 /**
  * Resolves at the first signal that stops the server. A second one ends the program at once.

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { missingMajorityText } from '../../cluster/control/status/majority-text.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
+import { missingMajorityText } from '../../cluster/control/status/majority-text.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
 
 const WAITING_MS = 5_000;
 

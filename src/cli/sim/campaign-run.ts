@@ -4,19 +4,19 @@
  * @module
  */
 
-import { EXIT_FAILED, EXIT_INTERRUPTED } from '../../base/console/cli-error.js';
-import { print, printError, printJson } from '../../base/console/terminal.js';
-import { onInterrupt } from '../../base/system/interrupts.js';
-import { withoutStackTrace } from '../../base/text/bug-text.js';
-import { savePlan } from '../../flags/plan-io.js';
-import { planOptionsOf } from '../../flags/simulated-run.js';
-import { type CampaignResult, runCampaign } from '../../sim/campaign/campaign.js';
-import { failureText, repeatArguments, speedOf, summaryText } from '../../sim/campaign/report-text.js';
-import type { SeedReport } from '../../sim/campaign/seed-report.js';
-import { drawPlan } from '../../sim/plan/draw-plan.js';
-import { type SimFlags, seedsOf } from './flags.js';
-import { announceSeeds, ProgressLine } from './progress.js';
-import { shrinkAndSave } from './shrink-run.js';
+import { EXIT_FAILED, EXIT_INTERRUPTED } from '../../base/console/cli-error.ts';
+import { print, printError, printJson } from '../../base/console/terminal.ts';
+import { onInterrupt } from '../../base/system/interrupts.ts';
+import { withoutStackTrace } from '../../base/text/bug-text.ts';
+import { savePlan } from '../../flags/plan-io.ts';
+import { planOptionsOf } from '../../flags/simulated-run.ts';
+import { type CampaignResult, runCampaign } from '../../sim/campaign/campaign.ts';
+import { failureText, repeatArguments, speedOf, summaryText } from '../../sim/campaign/report-text.ts';
+import type { SeedReport } from '../../sim/campaign/seed-report.ts';
+import { drawPlan } from '../../sim/plan/draw-plan.ts';
+import { type SimFlags, seedsOf } from './flags.ts';
+import { announceSeeds, ProgressLine } from './progress.ts';
+import { shrinkAndSave } from './shrink-run.ts';
 
 /** Number of failures shown in full. For the others only the seeds are printed. */
 const SHOWN = 3;

@@ -7,11 +7,11 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { type Command, InvalidArgumentError } from 'commander';
-import { InvalidOperation } from '../../base/console/cli-error.js';
-import { outputFileOf } from '../../base/text/output-file.js';
-import { wholeNumber } from '../../flags/arguments.js';
-import { addRunFlags, MAX_SEED, type RunFlags } from '../../flags/simulated-run.js';
-import { traceFileOf } from '../../flags/trace-output.js';
+import { InvalidOperation } from '../../base/console/cli-error.ts';
+import { outputFileOf } from '../../base/text/output-file.ts';
+import { wholeNumber } from '../../flags/arguments.ts';
+import { addRunFlags, MAX_SEED, type RunFlags } from '../../flags/simulated-run.ts';
+import { traceFileOf } from '../../flags/trace-output.ts';
 
 /** `number` counts from 1. */
 interface Part {

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
-import { plainCount } from '../../base/text/count.js';
-import { HOST_MUTANTS } from '../../sim/hosts/host-mutants.js';
-import { type HostRun, simulateHosts } from '../../sim/hosts/host-simulation.js';
-import { isExpected } from '../../sim/mutants/expected-kinds.js';
-import { type Mutant, withMutant } from '../../sim/mutants/mutant.js';
-import { partOf, type SimFlags, seedsOf } from './flags.js';
-import { announceSeeds } from './progress.js';
+import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.ts';
+import { print, printJson } from '../../base/console/terminal.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { HOST_MUTANTS } from '../../sim/hosts/host-mutants.ts';
+import { type HostRun, simulateHosts } from '../../sim/hosts/host-simulation.ts';
+import { isExpected } from '../../sim/mutants/expected-kinds.ts';
+import { type Mutant, withMutant } from '../../sim/mutants/mutant.ts';
+import { partOf, type SimFlags, seedsOf } from './flags.ts';
+import { announceSeeds } from './progress.ts';
 
 const OTHER_FLAGS = [
   'plan',

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { EXIT_FAILED } from '../../base/console/cli-error.js';
-import { print, printError, printJson } from '../../base/console/terminal.js';
-import { plainCount } from '../../base/text/count.js';
-import { planOptionsOf } from '../../flags/simulated-run.js';
-import { withThreads } from '../../sim/campaign/campaign.js';
-import { type Hunt, huntMutants } from '../../sim/campaign/hunt.js';
-import { repeatArguments } from '../../sim/campaign/report-text.js';
-import { MUTANTS } from '../../sim/mutants/mutants.js';
-import { partOf, type SimFlags, seedsOf } from './flags.js';
-import { ProgressLine } from './progress.js';
+import { EXIT_FAILED } from '../../base/console/cli-error.ts';
+import { print, printError, printJson } from '../../base/console/terminal.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { planOptionsOf } from '../../flags/simulated-run.ts';
+import { withThreads } from '../../sim/campaign/campaign.ts';
+import { type Hunt, huntMutants } from '../../sim/campaign/hunt.ts';
+import { repeatArguments } from '../../sim/campaign/report-text.ts';
+import { MUTANTS } from '../../sim/mutants/mutants.ts';
+import { partOf, type SimFlags, seedsOf } from './flags.ts';
+import { ProgressLine } from './progress.ts';
 
 export async function runMutants(flags: SimFlags): Promise<void> {
   const plan = planOptionsOf(flags);

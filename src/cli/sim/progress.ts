@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { print, printError } from '../../base/console/terminal.js';
-import { type SimFlags, seedsOf } from './flags.js';
+import { print, printError } from '../../base/console/terminal.ts';
+import { type SimFlags, seedsOf } from './flags.ts';
 
 const TERMINAL_EVERY_MS = 200;
 const PLAIN_EVERY_MS = 5000;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
-import { mutantNamed } from '../../sim/mutants/mutants.js';
-import { complaintsOf, type Scenario } from '../../sim/scenarios/scenario.js';
-import { SCENARIOS, scenarioNamed } from '../../sim/scenarios/scenarios.js';
-import { simulateWith } from '../../sim/simulate-with.js';
-import type { SimFlags } from './flags.js';
+import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.ts';
+import { print, printJson } from '../../base/console/terminal.ts';
+import { mutantNamed } from '../../sim/mutants/mutants.ts';
+import { complaintsOf, type Scenario } from '../../sim/scenarios/scenario.ts';
+import { SCENARIOS, scenarioNamed } from '../../sim/scenarios/scenarios.ts';
+import { simulateWith } from '../../sim/simulate-with.ts';
+import type { SimFlags } from './flags.ts';
 
 export async function runScenarios(flags: SimFlags, name: string): Promise<void> {
   let failed = 0;

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { print, printError, printJson } from '../../base/console/terminal.js';
-import { plainCount } from '../../base/text/count.js';
-import { shellCommand } from '../../base/text/shell.js';
-import { savePlan } from '../../flags/plan-io.js';
-import { mutantNamed } from '../../sim/mutants/mutants.js';
-import { formatPlan, type PlanFile } from '../../sim/plan/plan-file.js';
-import { type ShrinkResult, shrinkPlan } from '../../sim/shrink.js';
-import { simulateWith } from '../../sim/simulate-with.js';
-import type { SimFlags } from './flags.js';
-import { ProgressLine } from './progress.js';
+import { print, printError, printJson } from '../../base/console/terminal.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import { savePlan } from '../../flags/plan-io.ts';
+import { mutantNamed } from '../../sim/mutants/mutants.ts';
+import { formatPlan, type PlanFile } from '../../sim/plan/plan-file.ts';
+import { type ShrinkResult, shrinkPlan } from '../../sim/shrink.ts';
+import { simulateWith } from '../../sim/simulate-with.ts';
+import type { SimFlags } from './flags.ts';
+import { ProgressLine } from './progress.ts';
 
 const MAX_RUNS = 400;
 const MAX_MS = 120_000;

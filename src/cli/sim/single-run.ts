@@ -4,26 +4,26 @@
  * @module
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { EXIT_FAILED, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
-import { withoutStackTrace } from '../../base/text/bug-text.js';
-import { shellCommand } from '../../base/text/shell.js';
-import { readPlan, savePlan } from '../../flags/plan-io.js';
-import { planOptionsOf } from '../../flags/simulated-run.js';
+import { EXIT_FAILED, OperationFailed } from '../../base/console/cli-error.ts';
+import { print, printJson } from '../../base/console/terminal.ts';
+import { withoutStackTrace } from '../../base/text/bug-text.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import { readPlan, savePlan } from '../../flags/plan-io.ts';
+import { planOptionsOf } from '../../flags/simulated-run.ts';
 import {
   failureText,
   repeatArguments,
   runText,
   speedOf,
   summaryText,
-} from '../../sim/campaign/report-text.js';
-import { reportOf, type SeedReport } from '../../sim/campaign/seed-report.js';
-import { Tally } from '../../sim/campaign/tally.js';
-import { mutantNamed } from '../../sim/mutants/mutants.js';
-import { drawPlan } from '../../sim/plan/draw-plan.js';
-import type { PlanFile } from '../../sim/plan/plan-file.js';
-import type { SimFlags } from './flags.js';
-import { shrinkAndSave } from './shrink-run.js';
+} from '../../sim/campaign/report-text.ts';
+import { reportOf, type SeedReport } from '../../sim/campaign/seed-report.ts';
+import { Tally } from '../../sim/campaign/tally.ts';
+import { mutantNamed } from '../../sim/mutants/mutants.ts';
+import { drawPlan } from '../../sim/plan/draw-plan.ts';
+import type { PlanFile } from '../../sim/plan/plan-file.ts';
+import type { SimFlags } from './flags.ts';
+import { shrinkAndSave } from './shrink-run.ts';
 
 export async function runSingle(flags: SimFlags): Promise<void> {
   const file = planFileOf(flags);

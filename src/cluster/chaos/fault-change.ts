@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { FaultChange } from '../../contract/faults/controls.js';
-import { rowOf, withoutTry } from './language/command-table.js';
-import type { NodeSet } from './language/selector.js';
-import { parseQuietly } from './local-files.js';
+import type { FaultChange } from '../../contract/faults/controls.ts';
+import { rowOf, withoutTry } from './language/command-table.ts';
+import type { NodeSet } from './language/selector.ts';
+import { parseQuietly } from './local-files.ts';
 
 function numbersIn(set: NodeSet): readonly number[] | null {
   if (set.kind !== 'picks') return null;

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { hasFault, isPassable, LINK_FAULT_NAMES, PERFECT_LINK } from '../../contract/link-faults.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { effectiveAction, type PlainAction, rowOf } from './language/command-table.js';
-import { nextNode } from './language/commands/cluster.js';
-import type { CommandAnswer, ExecutionContext } from './language/execution/execution-context.js';
-import { isMember, resolvePick } from './language/execution/resolve-nodes.js';
-import type { Caller } from './language/execution/session-clients.js';
-import { startsFault } from './script/fault-periods.js';
+import { hasFault, isPassable, LINK_FAULT_NAMES, PERFECT_LINK } from '../../contract/link-faults.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { effectiveAction, type PlainAction, rowOf } from './language/command-table.ts';
+import { nextNode } from './language/commands/cluster.ts';
+import type { CommandAnswer, ExecutionContext } from './language/execution/execution-context.ts';
+import { isMember, resolvePick } from './language/execution/resolve-nodes.ts';
+import type { Caller } from './language/execution/session-clients.ts';
+import { startsFault } from './script/fault-periods.ts';
 
 export async function runWithFaultNotes(
   action: PlainAction,

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { ControlAnswer, TestControls } from '../../contract/faults/controls.js';
-import type { ClusterHandle, CommandResult, FaultTargets } from '../control/handle.js';
-import { faultChangeOf } from './fault-change.js';
+import type { ControlAnswer, TestControls } from '../../contract/faults/controls.ts';
+import type { ClusterHandle, CommandResult, FaultTargets } from '../control/handle.ts';
+import { faultChangeOf } from './fault-change.ts';
 
 export function controlAnswer(result: CommandResult): ControlAnswer {
   if (result.kind !== 'done') return { ok: false, text: result.text };

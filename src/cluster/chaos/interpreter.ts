@@ -7,15 +7,15 @@
  * @module
  */
 
-import { noteBug } from '../../base/text/bug-log.js';
-import { bugText } from '../../base/text/bug-text.js';
-import { codeOf } from '../../base/text/errors.js';
-import { TYPED_LINE_LENGTH, type WriteFate } from '../common/actions/write-fate.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { HANG_UP, splitTicket } from '../control/awaited-lines.js';
-import type { ClusterControl } from '../control/cluster-control.js';
-import type { CommandResult, CommandSource, EndedCall, Sender } from '../control/handle.js';
-import { runWithFaultNotes } from './fault-notes.js';
+import { noteBug } from '../../base/text/bug-log.ts';
+import { bugText } from '../../base/text/bug-text.ts';
+import { codeOf } from '../../base/text/errors.ts';
+import { TYPED_LINE_LENGTH, type WriteFate } from '../common/actions/write-fate.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { HANG_UP, splitTicket } from '../control/awaited-lines.ts';
+import type { ClusterControl } from '../control/cluster-control.ts';
+import type { CommandResult, CommandSource, EndedCall, Sender } from '../control/handle.ts';
+import { runWithFaultNotes } from './fault-notes.ts';
 import {
   type Action,
   needsRunningTime,
@@ -23,36 +23,36 @@ import {
   type PlainAction,
   rowOf,
   withoutTry,
-} from './language/command-table.js';
-import { callOutcomeOf } from './language/commands/calls.js';
-import { ExpectationFailure } from './language/commands/session.js';
-import { membersOf } from './language/commands/shape-links.js';
-import { isScript, type OwnerId } from './language/execution/client-owners.js';
+} from './language/command-table.ts';
+import { callOutcomeOf } from './language/commands/calls.ts';
+import { ExpectationFailure } from './language/commands/session.ts';
+import { membersOf } from './language/commands/shape-links.ts';
+import { isScript, type OwnerId } from './language/execution/client-owners.ts';
 import {
   type CommandAnswer,
   ExecutionContext,
   type InterpreterOptions,
   type Recording,
-} from './language/execution/execution-context.js';
-import { NotLogged, VacantRole } from './language/execution/resolve-nodes.js';
-import { SenderEnd, SenderGone } from './language/execution/sender-end.js';
-import type { Caller, SessionClients } from './language/execution/session-clients.js';
-import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.js';
-import { helpOf, helpText } from './language/help.js';
-import { damagesLinks, parse, wordsOf } from './language/parse.js';
-import { remarkOn, remarkOnNames } from './language/remark.js';
-import { CommandSyntaxError } from './language/syntax-error.js';
-import { LineReport, logKindOf } from './line-report.js';
+} from './language/execution/execution-context.ts';
+import { NotLogged, VacantRole } from './language/execution/resolve-nodes.ts';
+import { SenderEnd, SenderGone } from './language/execution/sender-end.ts';
+import type { Caller, SessionClients } from './language/execution/session-clients.ts';
+import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.ts';
+import { helpOf, helpText } from './language/help.ts';
+import { damagesLinks, parse, wordsOf } from './language/parse.ts';
+import { remarkOn, remarkOnNames } from './language/remark.ts';
+import { CommandSyntaxError } from './language/syntax-error.ts';
+import { LineReport, logKindOf } from './line-report.ts';
 import {
   callOfReplyRequest,
   END_REQUEST,
   LIFT_REQUEST,
   RECORD_REQUEST,
   splitOwner,
-} from './owner-requests.js';
-import { Recorder, recordingText } from './script/recorder.js';
+} from './owner-requests.ts';
+import { Recorder, recordingText } from './script/recorder.ts';
 
-export type { InterpreterOptions } from './language/execution/execution-context.js';
+export type { InterpreterOptions } from './language/execution/execution-context.ts';
 
 export interface Interpreter {
   /** Runs one line. Never rejects: syntax errors and errors of the cluster are returned as results. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type LinkSetting, linkSettings } from '../../contract/link-faults.js';
-import type { LinkStatus } from '../../contract/status/status.js';
+import { type LinkSetting, linkSettings } from '../../contract/link-faults.ts';
+import type { LinkStatus } from '../../contract/status/status.ts';
 
 /** A matrix can give each link its own loss rate. The last line counts the faults that are left out. */
 const MAX_LINES = 8;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { sizeProblem } from '../../base/config/matrix-file.js';
-import { count } from '../../base/text/count.js';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import type { CommandResult } from '../control/handle.js';
-import type { ParseContext } from './language/argument-reader.js';
-import type { Action } from './language/command-table.js';
-import type { Recording } from './language/execution/execution-context.js';
-import { parse } from './language/parse.js';
-import { print } from './language/print.js';
-import { CommandSyntaxError } from './language/syntax-error.js';
+import { sizeProblem } from '../../base/config/matrix-file.ts';
+import { count } from '../../base/text/count.ts';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import type { CommandResult } from '../control/handle.ts';
+import type { ParseContext } from './language/argument-reader.ts';
+import type { Action } from './language/command-table.ts';
+import type { Recording } from './language/execution/execution-context.ts';
+import { parse } from './language/parse.ts';
+import { print } from './language/print.ts';
+import { CommandSyntaxError } from './language/syntax-error.ts';
 
 export interface LocalFiles {
   /** Reads and checks a matrix file. @throws an error that names the problem and its position */

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { CommandResult } from '../control/handle.js';
-import type { CallOutcome, StartedCall } from './language/commands/calls.js';
-import type { Execute } from './local-files.js';
-import { replyRequest } from './owner-requests.js';
+import type { CommandResult } from '../control/handle.ts';
+import type { CallOutcome, StartedCall } from './language/commands/calls.ts';
+import type { Execute } from './local-files.ts';
+import { replyRequest } from './owner-requests.ts';
 
 /** The connection to an attached cluster may break while the call stays open. */
 const MAX_QUICK_FAILURES = 3;

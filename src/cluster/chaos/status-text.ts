@@ -4,24 +4,24 @@
  * @module
  */
 
-import { bytes } from '../../base/display/format.js';
-import { tableLines } from '../../base/display/table.js';
-import { bugText } from '../../base/text/bug-text.js';
-import { plainCount } from '../../base/text/count.js';
-import { limitRemedy, limitText } from '../../contract/status/data-limit.js';
-import { hasProblem, healthText } from '../../contract/status/node-health.js';
-import type { ClusterStatus, HostBugs, NodeStatus } from '../../contract/status/status.js';
-import { canServe } from '../control/status/can-serve.js';
+import { bytes } from '../../base/display/format.ts';
+import { tableLines } from '../../base/display/table.ts';
+import { bugText } from '../../base/text/bug-text.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { limitRemedy, limitText } from '../../contract/status/data-limit.ts';
+import { hasProblem, healthText } from '../../contract/status/node-health.ts';
+import type { ClusterStatus, HostBugs, NodeStatus } from '../../contract/status/status.ts';
+import { canServe } from '../control/status/can-serve.ts';
 import {
   type HostRow,
   hasLeftWithHost,
   roleOfHost,
   unreachableNameText,
-} from '../control/status/host-states.js';
-import { mayStopText, missingMajorityText } from '../control/status/majority-text.js';
-import { otherClusterText } from '../control/status/other-clusters.js';
-import { isLearner, membersOf } from '../control/status/votes.js';
-import { linkLines } from './link-lines.js';
+} from '../control/status/host-states.ts';
+import { mayStopText, missingMajorityText } from '../control/status/majority-text.ts';
+import { otherClusterText } from '../control/status/other-clusters.ts';
+import { isLearner, membersOf } from '../control/status/votes.ts';
+import { linkLines } from './link-lines.ts';
 
 export function roleOf(node: NodeStatus, status: ClusterStatus): string {
   if (isLearner(status, node)) return 'learner';

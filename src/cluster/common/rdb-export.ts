@@ -9,20 +9,20 @@
  *
  * @module
  */
-import { DataMissing } from '../../base/console/missing-data.js';
-import { int64 } from '../../store/kv/bytes/listpack.js';
-import { Crc64 } from '../../store/kv/rdb/crc64.js';
-import { rdbExpiringFields } from '../../store/kv/rdb/field-deadlines.js';
-import { portableStream } from '../../store/kv/rdb/portable.js';
-import { rdbLength } from '../../store/kv/rdb/rdb-text.js';
-import { rdbStream } from '../../store/kv/rdb/stream-dump.js';
-import { EXPIRING_RDB_VERSION, KIND, LIBRARY, OPCODE, RDB_VERSION } from '../../store/kv/rdb/value-kinds.js';
-import { KeyDigest } from '../../store/kv/snapshot/key-digest.js';
-import { type EntryHead, type KeyListener, Restorer } from '../../store/kv/snapshot/snapshot-restorer.js';
-import { NO_DEADLINE } from '../../store/kv/store/entry.js';
-import { wholeDeadline } from '../../store/kv/store/unix-deadline.js';
-import { EXPIRING_HASH_TYPE, ExpiringHash } from '../../store/kv/values/expiring-hash.js';
-import { STREAM_TYPE, StreamValue } from '../../store/kv/values/stream/stream-value.js';
+import { DataMissing } from '../../base/console/missing-data.ts';
+import { int64 } from '../../store/kv/bytes/listpack.ts';
+import { Crc64 } from '../../store/kv/rdb/crc64.ts';
+import { rdbExpiringFields } from '../../store/kv/rdb/field-deadlines.ts';
+import { portableStream } from '../../store/kv/rdb/portable.ts';
+import { rdbLength } from '../../store/kv/rdb/rdb-text.ts';
+import { rdbStream } from '../../store/kv/rdb/stream-dump.ts';
+import { EXPIRING_RDB_VERSION, KIND, LIBRARY, OPCODE, RDB_VERSION } from '../../store/kv/rdb/value-kinds.ts';
+import { KeyDigest } from '../../store/kv/snapshot/key-digest.ts';
+import { type EntryHead, type KeyListener, Restorer } from '../../store/kv/snapshot/snapshot-restorer.ts';
+import { NO_DEADLINE } from '../../store/kv/store/entry.ts';
+import { wholeDeadline } from '../../store/kv/store/unix-deadline.ts';
+import { EXPIRING_HASH_TYPE, ExpiringHash } from '../../store/kv/values/expiring-hash.ts';
+import { STREAM_TYPE, StreamValue } from '../../store/kv/values/stream/stream-value.ts';
 
 /** Returns the chunks of one snapshot, each time from its beginning. */
 export type SnapshotChunks = () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;

@@ -7,8 +7,8 @@
  */
 
 import { closeSync, openSync } from 'node:fs';
-import { appendWhole } from '../../base/system/append-whole.js';
-import { hideAllPasswords, jsonWithoutSecrets } from '../../base/text/secrets.js';
+import { appendWhole } from '../../base/system/append-whole.ts';
+import { hideAllPasswords, jsonWithoutSecrets } from '../../base/text/secrets.ts';
 
 export interface TraceFields {
   readonly ev: string;

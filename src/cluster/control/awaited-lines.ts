@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CommandResult } from './handle.js';
+import type { CommandResult } from './handle.ts';
 
 type Execute = (line: string) => Promise<CommandResult>;
 

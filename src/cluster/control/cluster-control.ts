@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { ActionKind, ClusterAction, Performed } from '../common/actions/action.js';
-import type { Matrix } from '../router/matrix.js';
-import type { ClientsControl } from './clients/clients-control.js';
-import type { Transcript } from './status/transcript.js';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { ActionKind, ClusterAction, Performed } from '../common/actions/action.ts';
+import type { Matrix } from '../router/matrix.ts';
+import type { ClientsControl } from './clients/clients-control.ts';
+import type { Transcript } from './status/transcript.ts';
 
 export interface ClusterControl {
   readonly clients: ClientsControl;

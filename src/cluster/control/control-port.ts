@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import type { ClusterHandle } from './handle.js';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import type { ClusterHandle } from './handle.ts';
 
 /** The error for a command on keys. `raftkv client` recognizes the port by this text. */
 export const NO_KEYS = 'this port takes commands for the whole cluster; keys are at the ports of the nodes';

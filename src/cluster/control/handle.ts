@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { RecordedReply } from '../../contract/calls/recorded-reply.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { WriteFate } from '../common/actions/write-fate.js';
+import type { RecordedReply } from '../../contract/calls/recorded-reply.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { WriteFate } from '../common/actions/write-fate.ts';
 
 /**
  * Result of one line of the command language. `invalid`: the line had a wrong syntax or invalid values, and nothing was

@@ -4,25 +4,25 @@
  * @module
  */
 
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { UserAccount } from '../../base/config/users.js';
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { HostList } from '../../store/kv/host-list.js';
-import type { BatchIdentity } from '../../store/node/apply/executed-batches.js';
-import type { ControlRequest, ControlResult } from '../../store/node/control.js';
-import type { Observation, ObservationQuery } from '../../store/node/status/observation.js';
-import type { RaftReport } from '../../store/node/trace/reporter.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/shared-memory-disk.js';
-import type { ClusterAction, DiskFault } from '../common/actions/action.js';
-import type { CertificateState } from '../common/certificates/shared-certificates.js';
-import type { MemoryPlan } from '../common/threads/memory-plan.js';
-import type { NodeStart } from '../data/node-start.js';
-import type { RemoteRun, SocketSettings, SocketTls } from '../router/node-sockets.js';
-import type { CallReport, NodeClients, SharedClientFault } from './clients/node-clients.js';
-import type { CommandResult } from './handle.js';
-import type { DataRoom, NodeReport } from './status/node-report.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { UserAccount } from '../../base/config/users.ts';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { HostList } from '../../store/kv/host-list.ts';
+import type { BatchIdentity } from '../../store/node/apply/executed-batches.ts';
+import type { ControlRequest, ControlResult } from '../../store/node/control.ts';
+import type { Observation, ObservationQuery } from '../../store/node/status/observation.ts';
+import type { RaftReport } from '../../store/node/trace/reporter.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/shared-memory-disk.ts';
+import type { ClusterAction, DiskFault } from '../common/actions/action.ts';
+import type { CertificateState } from '../common/certificates/shared-certificates.ts';
+import type { MemoryPlan } from '../common/threads/memory-plan.ts';
+import type { NodeStart } from '../data/node-start.ts';
+import type { RemoteRun, SocketSettings, SocketTls } from '../router/node-sockets.ts';
+import type { CallReport, NodeClients, SharedClientFault } from './clients/node-clients.ts';
+import type { CommandResult } from './handle.ts';
+import type { DataRoom, NodeReport } from './status/node-report.ts';
 
 export interface NodeAddress {
   readonly node: number;

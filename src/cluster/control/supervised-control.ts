@@ -5,16 +5,16 @@
  * @module
  */
 
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { ActionKind, ClusterAction, Performed } from '../common/actions/action.js';
-import { asControlError } from '../common/rpc/control-failure.js';
-import { type Performers, performWith } from '../common/rpc/perform.js';
-import { LinkControl } from '../router/link-control.js';
-import type { Matrix } from '../router/matrix.js';
-import type { ClientsControl } from './clients/clients-control.js';
-import type { ClusterControl } from './cluster-control.js';
-import type { Transcript } from './status/transcript.js';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { ActionKind, ClusterAction, Performed } from '../common/actions/action.ts';
+import { asControlError } from '../common/rpc/control-failure.ts';
+import { type Performers, performWith } from '../common/rpc/perform.ts';
+import { LinkControl } from '../router/link-control.ts';
+import type { Matrix } from '../router/matrix.ts';
+import type { ClientsControl } from './clients/clients-control.ts';
+import type { ClusterControl } from './cluster-control.ts';
+import type { Transcript } from './status/transcript.ts';
 
 interface SupervisedCluster {
   readonly clients: ClientsControl;

@@ -5,12 +5,12 @@
  * @module
  */
 import { connect } from 'node:net';
-import { type ClusterConfig, linkPortOf } from '../../base/config/cluster-config.js';
-import { shellCommand } from '../../base/text/shell.js';
-import { DataDirectory } from './data-directory.js';
-import { DataDirectoryError } from './data-directory-error.js';
-import { wasCopiedInUse } from './directory-lock.js';
-import { newNamesIn } from './host-names.js';
+import { type ClusterConfig, linkPortOf } from '../../base/config/cluster-config.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import { DataDirectory } from './data-directory.ts';
+import { DataDirectoryError } from './data-directory-error.ts';
+import { wasCopiedInUse } from './directory-lock.ts';
+import { newNamesIn } from './host-names.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
 

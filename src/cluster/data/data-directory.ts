@@ -11,11 +11,11 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { plainCount } from '../../base/text/count.js';
-import { codeOf } from '../../base/text/errors.js';
-import { shellCommand } from '../../base/text/shell.js';
-import type { HostList } from '../../store/kv/host-list.js';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.js';
+import { plainCount } from '../../base/text/count.ts';
+import { codeOf } from '../../base/text/errors.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import type { HostList } from '../../store/kv/host-list.ts';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.ts';
 import {
   CLUSTER_FILE,
   type ClusterFile,
@@ -23,18 +23,18 @@ import {
   currentListOf,
   type NodeRecord,
   wayOut,
-} from './cluster-file.js';
-import { DataDirectoryError } from './data-directory-error.js';
+} from './cluster-file.ts';
+import { DataDirectoryError } from './data-directory-error.ts';
 import {
   type AsideReason,
   type DirectoryFiles,
   NODE_NAME,
   nodeDirectoryIn,
   RealFiles,
-} from './directory-files.js';
-import type { DiskSpace } from './disk-space.js';
-import { type HostMove, type HostNames, movesBetween, withMoves, withNames } from './host-moves.js';
-import type { Residence } from './residence.js';
+} from './directory-files.ts';
+import type { DiskSpace } from './disk-space.ts';
+import { type HostMove, type HostNames, movesBetween, withMoves, withNames } from './host-moves.ts';
+import type { Residence } from './residence.ts';
 
 /** A path, or the files behind it. */
 type Place = string | DirectoryFiles;

@@ -5,21 +5,21 @@
  */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { messageOf } from '../../base/text/errors.js';
-import { KvError } from '../../store/kv/kv-error.js';
-import { loadMachine } from '../../store/node/load-machine.js';
-import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
-import { DiskError } from '../../store/storage/disk/disk.js';
-import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.js';
-import { type Explanation, explain } from '../../store/storage/explain.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import type { NodeRecord } from './cluster-file.js';
-import type { DataDirectory } from './data-directory.js';
-import { DiskWitness, type Refusal } from './disk-witness.js';
-import { type NodeStart, nodeStartOf } from './node-start.js';
-import { hashEvidence } from './stored-hashes.js';
-import { type StoredMembership, storedMembership } from './stored-membership.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { KvError } from '../../store/kv/kv-error.ts';
+import { loadMachine } from '../../store/node/load-machine.ts';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
+import { DiskError } from '../../store/storage/disk/disk.ts';
+import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.ts';
+import { type Explanation, explain } from '../../store/storage/explain.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import type { NodeRecord } from './cluster-file.ts';
+import type { DataDirectory } from './data-directory.ts';
+import { DiskWitness, type Refusal } from './disk-witness.ts';
+import { type NodeStart, nodeStartOf } from './node-start.ts';
+import { hashEvidence } from './stored-hashes.ts';
+import { type StoredMembership, storedMembership } from './stored-membership.ts';
 
 /**
  * `whole`: the node starts. `missing`: its files are gone. `unused`: the node has never started. `refused`: the node

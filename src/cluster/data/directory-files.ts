@@ -14,14 +14,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Disk } from '../../store/storage/disk/disk.js';
-import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.js';
-import { makeDataDirectory, syncDirectory } from '../../store/storage/disk/make-directory.js';
-import { renameFile } from '../../store/storage/disk/rename-file.js';
-import { type Meta, MetaFile } from '../../store/storage/meta-file.js';
-import { CLUSTER_FILE, type ClusterFile, encodeClusterFile, parseClusterFile } from './cluster-file.js';
-import { DataDirectoryError } from './data-directory-error.js';
-import { type DiskSpace, diskSpaceOf } from './disk-space.js';
+import type { Disk } from '../../store/storage/disk/disk.ts';
+import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.ts';
+import { makeDataDirectory, syncDirectory } from '../../store/storage/disk/make-directory.ts';
+import { renameFile } from '../../store/storage/disk/rename-file.ts';
+import { type Meta, MetaFile } from '../../store/storage/meta-file.ts';
+import { CLUSTER_FILE, type ClusterFile, encodeClusterFile, parseClusterFile } from './cluster-file.ts';
+import { DataDirectoryError } from './data-directory-error.ts';
+import { type DiskSpace, diskSpaceOf } from './disk-space.ts';
 
 /** A restore unpacks the backup into this directory before it moves the files up. */
 export const UNFINISHED_RESTORE = 'restore.unfinished';

@@ -24,12 +24,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isWindows } from '../../base/system/windows.js';
-import { codeOf } from '../../base/text/errors.js';
-import { makeDataDirectory } from '../../store/storage/disk/make-directory.js';
-import { renameFile } from '../../store/storage/disk/rename-file.js';
-import { type Owner, otherOwnerOf, returnFiles } from './directory-owner.js';
-import { reasonOf } from './file-reasons.js';
+import { isWindows } from '../../base/system/windows.ts';
+import { codeOf } from '../../base/text/errors.ts';
+import { makeDataDirectory } from '../../store/storage/disk/make-directory.ts';
+import { renameFile } from '../../store/storage/disk/rename-file.ts';
+import { type Owner, otherOwnerOf, returnFiles } from './directory-owner.ts';
+import { reasonOf } from './file-reasons.ts';
 import {
   type Card,
   isAlive,
@@ -39,8 +39,8 @@ import {
   leaveCard,
   nameOf,
   selfWith,
-} from './lock-owner.js';
-import { keepTouching } from './lock-touch.js';
+} from './lock-owner.ts';
+import { keepTouching } from './lock-touch.ts';
 
 const LOCK_FILE = 'lock';
 /** Names of the lock, of the successors' links, and of the owners' cards. */

@@ -6,8 +6,8 @@
 
 import { lchownSync, lstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLUSTER_FILE } from './cluster-file.js';
-import { ownFilesIn } from './own-files.js';
+import { CLUSTER_FILE } from './cluster-file.ts';
+import { ownFilesIn } from './own-files.ts';
 
 export interface Owner {
   readonly uid: number;

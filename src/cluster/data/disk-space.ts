@@ -5,7 +5,7 @@
  */
 import { readdirSync, type StatsFs, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isHistoryName } from '../../store/storage/disk/history-names.js';
+import { isHistoryName } from '../../store/storage/disk/history-names.ts';
 
 export interface DiskSpace {
   /** Without the space that the file system reserves for root. The history gives way, so it counts as free. */

@@ -13,12 +13,12 @@
  *
  * @module
  */
-import { nodeOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { Disk } from '../../store/storage/disk/disk.js';
-import { isUnknownEpoch } from '../../store/storage/epochs.js';
-import { type NodeStart, needsRebuild } from './node-start.js';
-import { WitnessFile } from './witness-file.js';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { Disk } from '../../store/storage/disk/disk.ts';
+import { isUnknownEpoch } from '../../store/storage/epochs.ts';
+import { type NodeStart, needsRebuild } from './node-start.ts';
+import { WitnessFile } from './witness-file.ts';
 
 interface Sighting {
   readonly id: RaftId;

@@ -5,8 +5,8 @@
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HostList } from '../../store/kv/host-list.js';
-import { currentListOf, parseClusterFile } from './cluster-file.js';
+import type { HostList } from '../../store/kv/host-list.ts';
+import { currentListOf, parseClusterFile } from './cluster-file.ts';
 
 /** An operator creates this file to let a server with `--must-exist` start once without data. It may be a copy of a former `cluster.json`. */
 export const START_EMPTY = 'start-empty';

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { codeOf, messageOf } from '../../base/text/errors.js';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
 
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not write to it',

@@ -8,26 +8,26 @@
  */
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DiskError, type DiskFile, type FileUse, ForwardingFile } from '../../store/storage/disk/disk.js';
+import { DiskError, type DiskFile, type FileUse, ForwardingFile } from '../../store/storage/disk/disk.ts';
 import {
   formerName,
   historyName,
   isHistoryName,
   receivedName,
-} from '../../store/storage/disk/history-names.js';
-import { isOfSystem, RealDisk } from '../../store/storage/disk/real-disk.js';
-import { removeFile } from '../../store/storage/disk/remove-file.js';
-import { firstIndexIn, SEGMENT_HEADER_BYTES, segmentSequence } from '../../store/storage/segment-header.js';
-import { snapshotIndex } from '../../store/storage/snapshot-format.js';
-import { RECEIVED_TEMPORARY } from '../../store/storage/snapshot-store.js';
-import { freeBytesAt } from './disk-space.js';
+} from '../../store/storage/disk/history-names.ts';
+import { isOfSystem, RealDisk } from '../../store/storage/disk/real-disk.ts';
+import { removeFile } from '../../store/storage/disk/remove-file.ts';
+import { firstIndexIn, SEGMENT_HEADER_BYTES, segmentSequence } from '../../store/storage/segment-header.ts';
+import { snapshotIndex } from '../../store/storage/snapshot-format.ts';
+import { RECEIVED_TEMPORARY } from '../../store/storage/snapshot-store.ts';
+import { freeBytesAt } from './disk-space.ts';
 import {
   expendableFiles,
   historyBytes,
   type NodeFile,
   type NodeFiles,
   type SnapshotFile,
-} from './history-plan.js';
+} from './history-plan.ts';
 
 /** The history takes at most this share of the space that would be free without it. */
 const SHARE_OF_FREE_SPACE = 1 / 4;

@@ -6,17 +6,17 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { DiskError } from '../../store/storage/disk/disk.js';
-import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.js';
-import { META_FILE } from '../../store/storage/meta-file.js';
-import type { Entry } from '../../store/storage/model.js';
-import { readLog } from '../../store/storage/read-log.js';
-import { snapshotIndex, snapshotName } from '../../store/storage/snapshot-format.js';
-import { SnapshotReader } from '../../store/storage/snapshot-reader.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import { type LogEnd, readSyncedEnd } from '../../store/storage/synced-file.js';
-import { DataDirectory } from './data-directory.js';
-import { readableMeta } from './directory-files.js';
+import { DiskError } from '../../store/storage/disk/disk.ts';
+import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.ts';
+import { META_FILE } from '../../store/storage/meta-file.ts';
+import type { Entry } from '../../store/storage/model.ts';
+import { readLog } from '../../store/storage/read-log.ts';
+import { snapshotIndex, snapshotName } from '../../store/storage/snapshot-format.ts';
+import { SnapshotReader } from '../../store/storage/snapshot-reader.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import { type LogEnd, readSyncedEnd } from '../../store/storage/synced-file.ts';
+import { DataDirectory } from './data-directory.ts';
+import { readableMeta } from './directory-files.ts';
 
 export interface HostEntry {
   readonly entry: Entry;

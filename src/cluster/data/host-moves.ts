@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostList } from '../../store/kv/host-list.js';
+import type { HostList } from '../../store/kv/host-list.ts';
 
 /** Maps the old name of each host to its new name. */
 export type HostNames = ReadonlyMap<string, string>;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type ClusterConfig, hostOfFounder, nodeCountOf } from '../../base/config/cluster-config.js';
-import { type HostList, namesOf } from '../../store/kv/host-list.js';
-import { DataDirectory } from './data-directory.js';
-import { formerClusterOf } from './empty-directory.js';
-import type { HostNames } from './host-moves.js';
+import { type ClusterConfig, hostOfFounder, nodeCountOf } from '../../base/config/cluster-config.ts';
+import { type HostList, namesOf } from '../../store/kv/host-list.ts';
+import { DataDirectory } from './data-directory.ts';
+import { formerClusterOf } from './empty-directory.ts';
+import type { HostNames } from './host-moves.ts';
 
 /** Thrown if the new names cannot be applied. The directory is unchanged. */
 class HostNamesError extends Error {

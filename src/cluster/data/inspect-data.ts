@@ -5,15 +5,15 @@
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
-import { DiskError } from '../../store/storage/disk/disk.js';
-import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.js';
-import { type DirectoryReport, inspectDirectory } from '../../store/storage/inspect.js';
-import type { ConfState, StorageIdentity } from '../../store/storage/model.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import { CLUSTER_FILE, type ClusterRecord, type NodeRecord } from './cluster-file.js';
-import { DataDirectory } from './data-directory.js';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
+import { DiskError } from '../../store/storage/disk/disk.ts';
+import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.ts';
+import { type DirectoryReport, inspectDirectory } from '../../store/storage/inspect.ts';
+import type { ConfState, StorageIdentity } from '../../store/storage/model.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import { CLUSTER_FILE, type ClusterRecord, type NodeRecord } from './cluster-file.ts';
+import { DataDirectory } from './data-directory.ts';
 
 export interface InspectedNode {
   /** Name of the node's directory. */

@@ -19,10 +19,10 @@ import { connect, createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { processStart } from '../../base/system/process-table.js';
-import { bootId, descriptorPath, pidNamespace } from '../../base/system/this-process.js';
-import { isWindows } from '../../base/system/windows.js';
-import { codeOf } from '../../base/text/errors.js';
+import { processStart } from '../../base/system/process-table.ts';
+import { bootId, descriptorPath, pidNamespace } from '../../base/system/this-process.ts';
+import { isWindows } from '../../base/system/windows.ts';
+import { codeOf } from '../../base/text/errors.ts';
 
 /** Content of a lock. It must stay below 60 bytes, so that the symbolic link needs no disk space. */
 export interface LockOwner {

@@ -5,9 +5,9 @@
  */
 import { lutimes } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { codeRange } from '../../base/system/address-space.js';
-import { THREAD_FLAGS } from '../../base/system/thread-flags.js';
-import { TOUCH_INTERVAL_MS } from './lock-owner.js';
+import { codeRange } from '../../base/system/address-space.ts';
+import { THREAD_FLAGS } from '../../base/system/thread-flags.ts';
+import { TOUCH_INTERVAL_MS } from './lock-owner.ts';
 
 /** Like the touch in the pool, this ignores errors: a lost lock has no timestamp to keep. */
 const THREAD_PROGRAM = `

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { localTime } from '../../base/text/local-time.js';
-import { BATCH_HEADER_BYTES, readHeader, viewOf } from '../../store/kv/batch/batch.js';
-import { isWellFormed } from '../../store/kv/batch/batch-check.js';
-import { OPCODE_CLOCK } from '../../store/kv/commands/log-commands.js';
-import { visitCommands } from '../../store/kv/describe-batch.js';
-import { aheadMsIn, CLOCK_WITHIN_BYTES } from '../../store/kv/snapshot/snapshot-format.js';
-import type { HostEntry, HostLog } from './host-log.js';
+import { localTime } from '../../base/text/local-time.ts';
+import { BATCH_HEADER_BYTES, readHeader, viewOf } from '../../store/kv/batch/batch.ts';
+import { isWellFormed } from '../../store/kv/batch/batch-check.ts';
+import { OPCODE_CLOCK } from '../../store/kv/commands/log-commands.ts';
+import { visitCommands } from '../../store/kv/describe-batch.ts';
+import { aheadMsIn, CLOCK_WITHIN_BYTES } from '../../store/kv/snapshot/snapshot-format.ts';
+import type { HostEntry, HostLog } from './host-log.ts';
 
 export interface TimedEntry extends HostEntry {
   /** Null if the entry has no batch, such as the first entry of a leader. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { Epochs } from '../../store/storage/epochs.js';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { Epochs } from '../../store/storage/epochs.ts';
 
 export interface NodeStart extends Epochs {
   readonly id: RaftId;

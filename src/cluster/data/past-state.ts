@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { localTime } from '../../base/text/local-time.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import { loadMachine } from '../../store/node/load-machine.js';
-import type { DataDirectory } from './data-directory.js';
-import { HostLog } from './host-log.js';
-import { historyRanges, rangesText, timeline } from './log-timeline.js';
-import { Replay, type ReplayOptions, StateDiffers, type StoredState } from './replay.js';
-import type { HashEvidence } from './stored-hashes.js';
+import { localTime } from '../../base/text/local-time.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import { loadMachine } from '../../store/node/load-machine.ts';
+import type { DataDirectory } from './data-directory.ts';
+import { HostLog } from './host-log.ts';
+import { historyRanges, rangesText, timeline } from './log-timeline.ts';
+import { Replay, type ReplayOptions, StateDiffers, type StoredState } from './replay.ts';
+import type { HashEvidence } from './stored-hashes.ts';
 
 /** Thrown if the host lacks what the replay needs. */
 class NoSuchEntry extends Error {

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { codeOf } from '../../base/text/errors.js';
-import { hostNamed, listedNode } from '../../store/kv/host-list.js';
-import type { StorageIdentity } from '../../store/storage/model.js';
-import { type ClusterFile, currentListOf } from './cluster-file.js';
-import type { DirectoryFiles } from './directory-files.js';
-import { residenceOf } from './residence.js';
+import { codeOf } from '../../base/text/errors.ts';
+import { hostNamed, listedNode } from '../../store/kv/host-list.ts';
+import type { StorageIdentity } from '../../store/storage/model.ts';
+import { type ClusterFile, currentListOf } from './cluster-file.ts';
+import type { DirectoryFiles } from './directory-files.ts';
+import { residenceOf } from './residence.ts';
 
 export type ClusterFileFault = 'missing' | 'damaged' | 'older than the nodes';
 

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { shellCommand } from '../../base/text/shell.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import { DataDirectory } from './data-directory.js';
-import { type ExaminedNode, examineWithHashes, type NodeDiagnosis } from './diagnose-node.js';
-import { EntryCrashes, replayedState } from './replayed-state.js';
+import { shellCommand } from '../../base/text/shell.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import { DataDirectory } from './data-directory.ts';
+import { type ExaminedNode, examineWithHashes, type NodeDiagnosis } from './diagnose-node.ts';
+import { EntryCrashes, replayedState } from './replayed-state.ts';
 import {
   idOf,
   isNewer,
@@ -17,7 +17,7 @@ import {
   nodesOf,
   type StoredMembership,
   voterGroups,
-} from './stored-membership.js';
+} from './stored-membership.ts';
 
 type RepairErrorCode =
   | 'no-such-node'

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { BATCH_HEADER_BYTES, emptiedBatch } from '../../store/kv/batch/batch.js';
-import { isWellFormed } from '../../store/kv/batch/batch-check.js';
-import { PART, partOf } from '../../store/kv/batch/batch-parts.js';
-import { parityOf, stampParity } from '../../store/kv/fresh-stamps.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import { EMPTY_DATA } from '../../store/raft/types/entry.js';
-import type { Entry } from '../../store/storage/model.js';
-import type { HashEvidence } from './stored-hashes.js';
+import { BATCH_HEADER_BYTES, emptiedBatch } from '../../store/kv/batch/batch.ts';
+import { isWellFormed } from '../../store/kv/batch/batch-check.ts';
+import { PART, partOf } from '../../store/kv/batch/batch-parts.ts';
+import { parityOf, stampParity } from '../../store/kv/fresh-stamps.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import { EMPTY_DATA } from '../../store/raft/types/entry.ts';
+import type { Entry } from '../../store/storage/model.ts';
+import type { HashEvidence } from './stored-hashes.ts';
 
 export interface StoredState {
   readonly clusterId: string;

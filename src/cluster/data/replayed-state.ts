@@ -6,18 +6,18 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { THREAD_FLAGS } from '../../base/system/thread-flags.js';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import { encodeTimeTick } from '../../store/kv/batch/batch.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import { THREAD_STACK_MB } from '../../store/lua/machine.js';
-import { planMemory } from '../common/threads/memory-plan.js';
-import { DataDirectory } from './data-directory.js';
-import { APPLYING, isUndo, type StoredState } from './replay.js';
-import { entryLines, type StoredEntry, storedEntry } from './stored-entry.js';
-import { storedState } from './stored-state.js';
+import { THREAD_FLAGS } from '../../base/system/thread-flags.ts';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import { encodeTimeTick } from '../../store/kv/batch/batch.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import { THREAD_STACK_MB } from '../../store/lua/machine.ts';
+import { planMemory } from '../common/threads/memory-plan.ts';
+import { DataDirectory } from './data-directory.ts';
+import { APPLYING, isUndo, type StoredState } from './replay.ts';
+import { entryLines, type StoredEntry, storedEntry } from './stored-entry.ts';
+import { storedState } from './stored-state.ts';
 
-const ENTRY = new URL('../../../workers/replay.js', import.meta.url);
+const ENTRY = new URL('../../../workers/replay.ts', import.meta.url);
 /** Share of the process's memory at which the replay stops. The system would otherwise kill the process before it names the entry. */
 const MAX_MEMORY = 0.9;
 const MEMORY_CHECK_MS = 20;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostList, ListedNode } from '../../store/kv/host-list.js';
+import type { HostList, ListedNode } from '../../store/kv/host-list.ts';
 
 export interface Residence {
   readonly node: number;

@@ -5,9 +5,9 @@
  */
 
 import { chmodSync, existsSync, lstatSync, statSync } from 'node:fs';
-import { isWindows } from '../../base/system/windows.js';
-import { plainCount } from '../../base/text/count.js';
-import { ownFilesIn } from './own-files.js';
+import { isWindows } from '../../base/system/windows.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { ownFilesIn } from './own-files.ts';
 
 const OTHERS = 0o077;
 

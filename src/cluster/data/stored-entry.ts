@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { bytesOfText, printBytes, textOfBytes } from '../../base/stored-text.js';
-import { excerpt } from '../../base/text/found.js';
-import { readHeader } from '../../store/kv/batch/batch.js';
-import { isWellFormed } from '../../store/kv/batch/batch-check.js';
-import { BatchParts, PART, partOf } from '../../store/kv/batch/batch-parts.js';
-import { commandOfOpcode } from '../../store/kv/commands/all-commands.js';
-import { WAIT_OPCODES } from '../../store/kv/commands/log-commands.js';
-import { visitCommands } from '../../store/kv/describe-batch.js';
-import { keysOf } from '../../store/kv/execution/command.js';
-import { globMatcher } from '../../store/kv/glob.js';
-import type { Entry } from '../../store/storage/model.js';
-import { DataDirectory } from './data-directory.js';
-import { HostLog } from './host-log.js';
-import { timeline } from './log-timeline.js';
+import { bytesOfText, printBytes, textOfBytes } from '../../base/stored-text.ts';
+import { excerpt } from '../../base/text/found.ts';
+import { readHeader } from '../../store/kv/batch/batch.ts';
+import { isWellFormed } from '../../store/kv/batch/batch-check.ts';
+import { BatchParts, PART, partOf } from '../../store/kv/batch/batch-parts.ts';
+import { commandOfOpcode } from '../../store/kv/commands/all-commands.ts';
+import { WAIT_OPCODES } from '../../store/kv/commands/log-commands.ts';
+import { visitCommands } from '../../store/kv/describe-batch.ts';
+import { keysOf } from '../../store/kv/execution/command.ts';
+import { globMatcher } from '../../store/kv/glob.ts';
+import type { Entry } from '../../store/storage/model.ts';
+import { DataDirectory } from './data-directory.ts';
+import { HostLog } from './host-log.ts';
+import { timeline } from './log-timeline.ts';
 
 export interface StoredEntry {
   readonly index: number;

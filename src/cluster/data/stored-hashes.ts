@@ -8,11 +8,11 @@ import { existsSync, readFileSync, writeFile } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { withDescriptor } from '../../base/system/with-descriptor.js';
-import { hashText } from '../../store/kv/values/content-hash.js';
-import { type HashCheckpoint, usualHash } from '../../store/node/apply/checkpoints.js';
-import { COPY_MARK_FILE } from '../../store/storage/copy-mark.js';
-import type { DataDirectory } from './data-directory.js';
+import { withDescriptor } from '../../base/system/with-descriptor.ts';
+import { hashText } from '../../store/kv/values/content-hash.ts';
+import { type HashCheckpoint, usualHash } from '../../store/node/apply/checkpoints.ts';
+import { COPY_MARK_FILE } from '../../store/storage/copy-mark.ts';
+import type { DataDirectory } from './data-directory.ts';
 
 const FILE = 'state-hashes';
 const OWNER_ONLY = 0o600;

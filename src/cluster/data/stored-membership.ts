@@ -5,14 +5,14 @@
  *
  * @module
  */
-import { nodeIndex, nodeOf, raftIdOf } from '../../store/node/peer-id.js';
-import { Raft } from '../../store/raft/raft.js';
-import { decodeConfChange } from '../../store/raft/types/conf-change.js';
-import { RaftError } from '../../store/raft/types/errors.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { ConfState } from '../../store/raft/types/snapshot.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import type { NodeRecord } from './cluster-file.js';
+import { nodeIndex, nodeOf, raftIdOf } from '../../store/node/peer-id.ts';
+import { Raft } from '../../store/raft/raft.ts';
+import { decodeConfChange } from '../../store/raft/types/conf-change.ts';
+import { RaftError } from '../../store/raft/types/errors.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { ConfState } from '../../store/raft/types/snapshot.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import type { NodeRecord } from './cluster-file.ts';
 
 export interface StoredMembership {
   /** Term and index of the last log entry. They show how recent this membership is. */

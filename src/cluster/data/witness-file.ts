@@ -8,15 +8,15 @@
  *
  * @module
  */
-import { type Disk, DiskError, readWholeFile } from '../../store/storage/disk/disk.js';
-import { sealedLine } from '../../store/storage/sealed-line.js';
+import { type Disk, DiskError, readWholeFile } from '../../store/storage/disk/disk.ts';
+import { sealedLine } from '../../store/storage/sealed-line.ts';
 import {
   createSlots,
   decodeSlots,
   encodeSlot,
   overwriteSlots,
   PAGE_BYTES,
-} from '../../store/storage/slots.js';
+} from '../../store/storage/slots.ts';
 
 export const WITNESS_FILE = 'witness';
 

@@ -11,10 +11,10 @@
  * @module
  */
 
-import { isWildcard, ownAddress } from '../../base/addresses/listen-addresses.js';
-import type { Engine, LeaderHint } from '../../store/engine/engine.js';
-import type { NodeEndpoint } from './config/options.js';
-import type { Settings } from './config/settings.js';
+import { isWildcard, ownAddress } from '../../base/addresses/listen-addresses.ts';
+import type { Engine, LeaderHint } from '../../store/engine/engine.ts';
+import type { NodeEndpoint } from './config/options.ts';
+import type { Settings } from './config/settings.ts';
 
 /** The client that asks. Null if the reply is for clients that connect to different addresses. */
 export type Asker = { readonly localAddress: string } | null;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { escapeByte } from '../../base/stored-text.js';
+import { escapeByte } from '../../base/stored-text.ts';
 
 /** `CHAOS --json LINE` replies with the result of the line as JSON, also if the command failed. */
 export const AS_JSON = '--json';

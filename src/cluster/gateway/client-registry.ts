@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { ClientPattern } from '../../contract/calls/client-fault.js';
-import type { ConnectedClient } from '../control/clients/client-api.js';
-import type { NodeClients, SharedClientFault } from '../control/clients/node-clients.js';
-import type { ClientState } from './client-state.js';
-import { selectorOf } from './faults/client-faults.js';
-import type { GatewayServices } from './gateway-command.js';
+import type { ClientPattern } from '../../contract/calls/client-fault.ts';
+import type { ConnectedClient } from '../control/clients/client-api.ts';
+import type { NodeClients, SharedClientFault } from '../control/clients/node-clients.ts';
+import type { ClientState } from './client-state.ts';
+import { selectorOf } from './faults/client-faults.ts';
+import type { GatewayServices } from './gateway-command.ts';
 
 /** A client connection of any gateway. */
 export interface RegisteredConnection {

@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { Outcome } from '../../store/engine/engine.js';
-import type { Place } from '../../store/engine/waiting/blocked-request.js';
-import { OWN_LOAD_CLIENT } from '../control/clients/own-load.js';
-import type { Segment } from './batching/segment.js';
-import type { UserAccount } from './config/users.js';
-import type { TrackedClient } from './tracking/tracked-client.js';
-import type { Transaction } from './transaction.js';
-import type { WatchedKeys } from './watched-keys.js';
+import type { Outcome } from '../../store/engine/engine.ts';
+import type { Place } from '../../store/engine/waiting/blocked-request.ts';
+import { OWN_LOAD_CLIENT } from '../control/clients/own-load.ts';
+import type { Segment } from './batching/segment.ts';
+import type { UserAccount } from './config/users.ts';
+import type { TrackedClient } from './tracking/tracked-client.ts';
+import type { Transaction } from './transaction.ts';
+import type { WatchedKeys } from './watched-keys.ts';
 
 /** `off`: the client receives no replies until `on`. `skip`: the client receives no reply to the next command. */
 export type ReplyMode = 'on' | 'off' | 'skip';

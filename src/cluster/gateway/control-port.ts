@@ -6,15 +6,15 @@
  * @module
  */
 
-import { controlEndpointsOf } from '../../base/config/cluster-config.js';
-import { messageOf } from '../../base/text/errors.js';
-import type { Engine, Outcome } from '../../store/engine/engine.js';
-import { NEWEST_LEVEL } from '../../store/kv/level.js';
-import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import { type ControlPort, NO_KEYS } from '../control/control-port.js';
-import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
-import { Gateway } from './gateway.js';
-import type { GatewayAdmin } from './gateway-command.js';
+import { controlEndpointsOf } from '../../base/config/cluster-config.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import type { Engine, Outcome } from '../../store/engine/engine.ts';
+import { NEWEST_LEVEL } from '../../store/kv/level.ts';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import { type ControlPort, NO_KEYS } from '../control/control-port.ts';
+import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
+import { Gateway } from './gateway.ts';
+import type { GatewayAdmin } from './gateway-command.ts';
 
 const RETRY_MS = 2_000;
 

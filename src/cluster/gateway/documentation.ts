@@ -4,9 +4,9 @@
  * @module
  */
 
-import { COMMAND_TABLE } from './commands/lookup.js';
-import { hasSubcommands } from './commands/subcommands.js';
-import type { CommandEntry } from './gateway-command.js';
+import { COMMAND_TABLE } from './commands/lookup.ts';
+import { hasSubcommands } from './commands/subcommands.ts';
+import type { CommandEntry } from './gateway-command.ts';
 
 const HEAD = `# Redis commands
 

@@ -3,34 +3,34 @@
  *
  * @module
  */
-import type { CommandArguments, Engine, ReadConsistency } from '../../store/engine/engine.js';
-import type { Command } from '../../store/kv/execution/command.js';
-import type { Reply } from '../../store/kv/replies/reply.js';
-import type { ClusterHandle } from '../control/handle.js';
-import type { BackupSource } from '../node-worker/backups.js';
-import type { RecordEncoder } from './batching/segment.js';
-import type { RecordOutcome } from './batching/submit-record.js';
-import type { PeerGateways } from './channels/peer-gateways.js';
-import type { PubSub } from './channels/pubsub.js';
-import type { Subscriber } from './channels/subscriptions.js';
-import type { ClientPause } from './client-pause.js';
-import type { ClientState } from './client-state.js';
-import type { Settings } from './config/settings.js';
-import type { UserAccount, UserRole } from './config/users.js';
-import type { WrongPasswords } from './config/wrong-passwords.js';
-import type { ClientFaults } from './faults/client-faults.js';
-import type { IdleClients } from './idle-clients.js';
-import type { LongInput } from './long-input.js';
-import type { LatencyEvents } from './metrics/latency-events.js';
-import type { GatewayMetrics } from './metrics/metrics.js';
-import type { CallJournal } from './record/call-journal.js';
-import type { Protocol } from './resp/writer.js';
-import type { SlowLog } from './slow-log.js';
-import type { Tap, TapWatcher } from './tap.js';
-import type { CachingClient } from './tracking/tracked-client.js';
-import type { Tracking } from './tracking/tracking.js';
-import type { WaitingClients } from './waiting-clients.js';
-import type { MissingKeyObserver } from './watched-keys.js';
+import type { CommandArguments, Engine, ReadConsistency } from '../../store/engine/engine.ts';
+import type { Command } from '../../store/kv/execution/command.ts';
+import type { Reply } from '../../store/kv/replies/reply.ts';
+import type { ClusterHandle } from '../control/handle.ts';
+import type { BackupSource } from '../node-worker/backups.ts';
+import type { RecordEncoder } from './batching/segment.ts';
+import type { RecordOutcome } from './batching/submit-record.ts';
+import type { PeerGateways } from './channels/peer-gateways.ts';
+import type { PubSub } from './channels/pubsub.ts';
+import type { Subscriber } from './channels/subscriptions.ts';
+import type { ClientPause } from './client-pause.ts';
+import type { ClientState } from './client-state.ts';
+import type { Settings } from './config/settings.ts';
+import type { UserAccount, UserRole } from './config/users.ts';
+import type { WrongPasswords } from './config/wrong-passwords.ts';
+import type { ClientFaults } from './faults/client-faults.ts';
+import type { IdleClients } from './idle-clients.ts';
+import type { LongInput } from './long-input.ts';
+import type { LatencyEvents } from './metrics/latency-events.ts';
+import type { GatewayMetrics } from './metrics/metrics.ts';
+import type { CallJournal } from './record/call-journal.ts';
+import type { Protocol } from './resp/writer.ts';
+import type { SlowLog } from './slow-log.ts';
+import type { Tap, TapWatcher } from './tap.ts';
+import type { CachingClient } from './tracking/tracked-client.ts';
+import type { Tracking } from './tracking/tracking.ts';
+import type { WaitingClients } from './waiting-clients.ts';
+import type { MissingKeyObserver } from './watched-keys.ts';
 
 /** Control of the running cluster, if this gateway belongs to one. */
 export type GatewayAdmin = Pick<ClusterHandle, 'execute' | 'status'>;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ClientState } from './client-state.js';
+import type { ClientState } from './client-state.ts';
 
 const LOOK_INTERVAL_MS = 1000;
 

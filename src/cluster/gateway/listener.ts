@@ -6,11 +6,11 @@
 
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
-import { listenAddresses, listenAdvice } from '../../base/addresses/listen-addresses.js';
-import type { SharedCertificates, TlsMaterial } from '../common/certificates/shared-certificates.js';
-import { descriptorOf } from './client-descriptors.js';
-import { GatewayError } from './gateway-error.js';
-import type { GatewayMetrics } from './metrics/metrics.js';
+import { listenAddresses, listenAdvice } from '../../base/addresses/listen-addresses.ts';
+import type { SharedCertificates, TlsMaterial } from '../common/certificates/shared-certificates.ts';
+import { descriptorOf } from './client-descriptors.ts';
+import { GatewayError } from './gateway-error.ts';
+import type { GatewayMetrics } from './metrics/metrics.ts';
 
 const BACKLOG = 511;
 const SOCKET_OPTIONS: ServerOpts = { allowHalfOpen: true, noDelay: true };

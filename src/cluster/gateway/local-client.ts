@@ -4,19 +4,19 @@
  * @module
  */
 
-import { ClientError } from '../../base/client/client-error.js';
-import { type ClientReply, plain } from '../../base/client/reply.js';
-import { ReplyParser } from '../../base/client/reply-parser.js';
-import { encodeRequest } from '../../base/client/request.js';
-import { wholeReply } from '../../contract/calls/recorded-reply.js';
-import type { Outcome } from '../../store/engine/engine.js';
-import { isArrayReply, isErrorReply, type Reply } from '../../store/kv/replies/reply.js';
-import type { KvResult } from '../common/actions/action.js';
-import { unanswered } from '../common/actions/unanswered.js';
-import type { Socket } from '../common/memory-socket.js';
-import { replyText } from '../node-worker/reply-text.js';
-import type { Segment } from './batching/segment.js';
-import type { CallObserver } from './client-state.js';
+import { ClientError } from '../../base/client/client-error.ts';
+import { type ClientReply, plain } from '../../base/client/reply.ts';
+import { ReplyParser } from '../../base/client/reply-parser.ts';
+import { encodeRequest } from '../../base/client/request.ts';
+import { wholeReply } from '../../contract/calls/recorded-reply.ts';
+import type { Outcome } from '../../store/engine/engine.ts';
+import { isArrayReply, isErrorReply, type Reply } from '../../store/kv/replies/reply.ts';
+import type { KvResult } from '../common/actions/action.ts';
+import { unanswered } from '../common/actions/unanswered.ts';
+import type { Socket } from '../common/memory-socket.ts';
+import { replyText } from '../node-worker/reply-text.ts';
+import type { Segment } from './batching/segment.ts';
+import type { CallObserver } from './client-state.ts';
 
 /** Called when the command of a call enters the node. */
 export type OnSent = (isWrite: boolean) => void;

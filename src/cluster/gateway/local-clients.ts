@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
-import { MemorySocket } from '../common/memory-socket.js';
-import type { Gateway } from './gateway.js';
-import { LocalClient, type OnSent } from './local-client.js';
+import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.ts';
+import { MemorySocket } from '../common/memory-socket.ts';
+import type { Gateway } from './gateway.ts';
+import { LocalClient, type OnSent } from './local-client.ts';
 
 const LOOPBACK = '127.0.0.1';
 

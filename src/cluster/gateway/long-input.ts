@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { shrinkable } from '../../store/thresholds.js';
+import { shrinkable } from '../../store/thresholds.ts';
 
 let BYTES_A_TURN = 512 * 1024;
 

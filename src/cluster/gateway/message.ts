@@ -1,6 +1,6 @@
 /** @module A message of PUBLISH or SPUBLISH. */
 
-import type { ChannelMessage } from '../../store/engine/engine.js';
+import type { ChannelMessage } from '../../store/engine/engine.ts';
 
 export type Message = ChannelMessage;
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import { clientLimits } from '../common/threads/client-limits.js';
-import type { OpenNodeGateway } from '../node-worker/node-gateway.js';
-import { Gateway } from './gateway.js';
-import { LocalClients } from './local-clients.js';
+import { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import { clientLimits } from '../common/threads/client-limits.ts';
+import type { OpenNodeGateway } from '../node-worker/node-gateway.ts';
+import { Gateway } from './gateway.ts';
+import { LocalClients } from './local-clients.ts';
 
 export const openGateway: OpenNodeGateway = async context => {
   const { engine, spec, addresses, admin, others, reportCalls, backups, report } = context;

@@ -7,13 +7,13 @@
  *
  * @module
  */
-import { hasSecretArguments } from '../../base/text/secret-commands.js';
-import { simple, type TaggedReply } from '../../store/kv/replies/reply.js';
-import type { ChangeObserver } from '../../store/kv/store/change-observer.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import { raftId } from '../../store/raft/types/ids.js';
-import type { ClientState } from './client-state.js';
-import { type KeyWatch, SKIP_REASONS } from './key-watch.js';
+import { hasSecretArguments } from '../../base/text/secret-commands.ts';
+import { simple, type TaggedReply } from '../../store/kv/replies/reply.ts';
+import type { ChangeObserver } from '../../store/kv/store/change-observer.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import { raftId } from '../../store/raft/types/ids.ts';
+import type { ClientState } from './client-state.ts';
+import { type KeyWatch, SKIP_REASONS } from './key-watch.ts';
 
 /** The client that uses MONITOR. */
 export interface TapWatcher {

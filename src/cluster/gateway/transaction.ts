@@ -7,13 +7,13 @@
  * @module
  */
 
-import type { CommandArguments } from '../../store/engine/engine.js';
-import type { BatchBuilder, WatchedKey } from '../../store/kv/batch/batch-builder.js';
-import { OPCODE_PUBLISH } from '../../store/kv/commands/log-commands.js';
-import type { Command } from '../../store/kv/execution/command.js';
-import type { Reply } from '../../store/kv/replies/reply.js';
-import { encodeCommand, type StoreCommand } from './batching/segment.js';
-import { loggedWords, type Message, messageOf } from './message.js';
+import type { CommandArguments } from '../../store/engine/engine.ts';
+import type { BatchBuilder, WatchedKey } from '../../store/kv/batch/batch-builder.ts';
+import { OPCODE_PUBLISH } from '../../store/kv/commands/log-commands.ts';
+import type { Command } from '../../store/kv/execution/command.ts';
+import type { Reply } from '../../store/kv/replies/reply.ts';
+import { encodeCommand, type StoreCommand } from './batching/segment.ts';
+import { loggedWords, type Message, messageOf } from './message.ts';
 
 interface OtherCommand {
   readonly args: CommandArguments;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Engine, WriteCopies } from '../../store/engine/engine.js';
-import type { Settings } from './config/settings.js';
+import type { Engine, WriteCopies } from '../../store/engine/engine.ts';
+import type { Settings } from './config/settings.ts';
 
 /** Each acknowledged write is on a majority of the voters. A node does not learn which further nodes have it. */
 export const writeCopies = (engine: Engine, { nodes }: Settings): WriteCopies =>

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { messageOf } from '../../base/text/errors.js';
-import { CLUSTER_FILE } from '../data/cluster-file.js';
-import type { DataDirectory } from '../data/data-directory.js';
-import type { HostSurroundings } from './host-surroundings.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { CLUSTER_FILE } from '../data/cluster-file.ts';
+import type { DataDirectory } from '../data/data-directory.ts';
+import type { HostSurroundings } from './host-surroundings.ts';
 
 const RETRY_MS = 1_000;
 

@@ -7,24 +7,24 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import { listenHost } from '../../base/addresses/listen-addresses.js';
-import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
-import { ForwardingTable } from '../router/forwarding-table.js';
-import { messageCount } from '../router/frame-pack.js';
+import { listenHost } from '../../base/addresses/listen-addresses.ts';
+import { bodyBytes, type Frame } from '../../store/node/wire/frame.ts';
+import { ForwardingTable } from '../router/forwarding-table.ts';
+import { messageCount } from '../router/frame-pack.ts';
 import type {
   NodeSockets,
   RemoteRun,
   SocketParts,
   SocketSettings,
   SocketTls,
-} from '../router/node-sockets.js';
-import { AddressBook } from './address-book.js';
-import { DEFAULT_LINK_TIMES, DEFAULT_QUEUED_BYTES, LinkConnection } from './link-connection.js';
-import { LinkError } from './link-error.js';
-import { certificateRefusal } from './link-security.js';
-import { connectLink, LinkListener, MAX_STRANGERS } from './link-sockets.js';
-import { decodeMessages, encodeMessagesHead, hasBulk, splitByLane } from './messages-codec.js';
-import { type FrameType, type Lane, objectIn } from './wire.js';
+} from '../router/node-sockets.ts';
+import { AddressBook } from './address-book.ts';
+import { DEFAULT_LINK_TIMES, DEFAULT_QUEUED_BYTES, LinkConnection } from './link-connection.ts';
+import { LinkError } from './link-error.ts';
+import { certificateRefusal } from './link-security.ts';
+import { connectLink, LinkListener, MAX_STRANGERS } from './link-sockets.ts';
+import { decodeMessages, encodeMessagesHead, hasBulk, splitByLane } from './messages-codec.ts';
+import { type FrameType, type Lane, objectIn } from './wire.ts';
 
 /** Snapshots stay on the link between the hosts, which compresses them. */
 const DIRECT_LANES: readonly Lane[] = ['urgent', 'log'];

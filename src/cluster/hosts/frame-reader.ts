@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { LinkError } from './link-error.js';
-import { FRAME_TYPES, type FrameType, HEADER_BYTES } from './wire.js';
+import { LinkError } from './link-error.ts';
+import { FRAME_TYPES, type FrameType, HEADER_BYTES } from './wire.ts';
 
 export interface LinkFrame {
   readonly type: FrameType;

@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { HostList } from '../../store/kv/host-list.js';
-import type { ActionKind, ClusterAction, HostChange, Performed } from '../common/actions/action.js';
-import type { ClientsControl } from '../control/clients/clients-control.js';
-import type { ClusterControl } from '../control/cluster-control.js';
-import { otherClusterText } from '../control/status/other-clusters.js';
-import type { Transcript } from '../control/status/transcript.js';
-import type { Matrix } from '../router/matrix.js';
-import type { RuntimeControl } from '../runtime/runtime-control.js';
-import type { grow, SingleHost } from './grow.js';
-import type { HostGroup } from './host-group.js';
-import type { HostsControl } from './hosts-control.js';
-import type { HostIdentity } from './identity.js';
-import { isSecured, linksAtStart } from './single-host.js';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { HostList } from '../../store/kv/host-list.ts';
+import type { ActionKind, ClusterAction, HostChange, Performed } from '../common/actions/action.ts';
+import type { ClientsControl } from '../control/clients/clients-control.ts';
+import type { ClusterControl } from '../control/cluster-control.ts';
+import { otherClusterText } from '../control/status/other-clusters.ts';
+import type { Transcript } from '../control/status/transcript.ts';
+import type { Matrix } from '../router/matrix.ts';
+import type { RuntimeControl } from '../runtime/runtime-control.ts';
+import type { grow, SingleHost } from './grow.ts';
+import type { HostGroup } from './host-group.ts';
+import type { HostsControl } from './hosts-control.ts';
+import type { HostIdentity } from './identity.ts';
+import { isSecured, linksAtStart } from './single-host.ts';
 
 type LoadGrowth = () => Promise<{ readonly grow: typeof grow }>;
 
@@ -32,7 +32,7 @@ export class GrowingControl implements ClusterControl {
   #isOutdated = false;
 
   /** @param load by default loads the code only when it is needed, so that a cluster on one host starts faster */
-  constructor(parts: SingleHost, load: LoadGrowth = () => import('./grow.js')) {
+  constructor(parts: SingleHost, load: LoadGrowth = () => import('./grow.ts')) {
     this.#load = load;
     this.#parts = parts;
     this.#current = parts.local;
@@ -77,7 +77,7 @@ export class GrowingControl implements ClusterControl {
     const { runtime, placement } = this.#parts;
     const links = linksAtStart(runtime.spec);
     if (links === null || !isSecured(links)) return;
-    const { listenForGreetings } = await import('./hear-greetings.js');
+    const { listenForGreetings } = await import('./hear-greetings.ts');
     const hearing = { config: runtime.spec.config, links, asked: [], clusterId: placement.clusterId };
     this.#listener = await listenForGreetings(hearing, identity => this.#onGreeting(identity));
   }

@@ -5,14 +5,14 @@
  * @module
  */
 
-import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../contract/calls/recorded-call.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import type { ClientsStatus } from '../control/clients/client-api.js';
-import type { ClientBoard } from '../control/clients/client-board.js';
-import type { ClientsControl } from '../control/clients/clients-control.js';
-import type { HostGroup } from './host-group.js';
-import type { ClientOperation } from './serve-operation.js';
+import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../contract/calls/recorded-call.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import type { ClientsStatus } from '../control/clients/client-api.ts';
+import type { ClientBoard } from '../control/clients/client-board.ts';
+import type { ClientsControl } from '../control/clients/clients-control.ts';
+import type { HostGroup } from './host-group.ts';
+import type { ClientOperation } from './serve-operation.ts';
 
 const TIME_LIMIT_MS = 10_000;
 /** Range of connection numbers per host, so that the numbers of different hosts do not overlap. */

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { Frame } from '../../store/node/wire/frame.js';
-import type { HostIdentity } from './identity.js';
-import type { LinkConnection } from './link-connection.js';
-import { encodeMessagesHead, splitByLane } from './messages-codec.js';
-import type { Callback } from './name-check.js';
-import { type CallAnswer, PeerCalls } from './peer-calls.js';
-import { LANES, type Lane } from './wire.js';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import type { HostIdentity } from './identity.ts';
+import type { LinkConnection } from './link-connection.ts';
+import { encodeMessagesHead, splitByLane } from './messages-codec.ts';
+import type { Callback } from './name-check.ts';
+import { type CallAnswer, PeerCalls } from './peer-calls.ts';
+import { LANES, type Lane } from './wire.ts';
 
 export interface HostPeerEvents {
   readonly onUp: (identity: HostIdentity) => void;

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { Bugs } from '../../base/text/bug.js';
-import type { LoggedEvent } from '../../contract/status/event-detail.js';
-import type { LinkStatus } from '../../contract/status/status.js';
-import type { NodeReport } from '../control/status/node-report.js';
-import type { NodeFacts } from '../control/status/status-board.js';
+import type { Bugs } from '../../base/text/bug.ts';
+import type { LoggedEvent } from '../../contract/status/event-detail.ts';
+import type { LinkStatus } from '../../contract/status/status.ts';
+import type { NodeReport } from '../control/status/node-report.ts';
+import type { NodeFacts } from '../control/status/status-board.ts';
 
 export interface HostReport {
   /** Number of regular reports since the host's start, including this one. */

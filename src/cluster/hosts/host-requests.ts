@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { type HostList, listedNode } from '../../store/kv/host-list.js';
-import { validMoves, withMoves } from '../data/host-moves.js';
-import { type HostIdentity, hostIdOf } from './identity.js';
-import { withNewIncarnation } from './next-host-list.js';
+import { type HostList, listedNode } from '../../store/kv/host-list.ts';
+import { validMoves, withMoves } from '../data/host-moves.ts';
+import { type HostIdentity, hostIdOf } from './identity.ts';
+import { withNewIncarnation } from './next-host-list.ts';
 
 /** Returns the list with all open requests of these hosts, in the same version. Returns `list` itself if there is none. */
 export function withRequests(list: HostList, identities: readonly HostIdentity[]): HostList {

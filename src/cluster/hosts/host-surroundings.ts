@@ -5,15 +5,15 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import type { Disk } from '../../store/storage/disk/disk.js';
-import { RealDisk } from '../../store/storage/disk/real-disk.js';
-import { type DirectoryFiles, RealFiles } from '../data/directory-files.js';
+import type { Disk } from '../../store/storage/disk/disk.ts';
+import { RealDisk } from '../../store/storage/disk/real-disk.ts';
+import { type DirectoryFiles, RealFiles } from '../data/directory-files.ts';
 import {
   type FormerCluster,
   formerClusterOf,
   heardOfCluster,
   rememberCluster,
-} from '../data/empty-directory.js';
+} from '../data/empty-directory.ts';
 
 export interface HostSurroundings {
   /** Null: the host keeps all data in memory. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { removedText } from '../data/data-directory.js';
-import type { Dismissal, HostCluster } from './host-cluster.js';
+import { removedText } from '../data/data-directory.ts';
+import type { Dismissal, HostCluster } from './host-cluster.ts';
 
 const FIRST_WAITING_MS = 1_000;
 const STILL_WAITING_MS = 10_000;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { DataLimitStatus } from '../../contract/status/data-limit.js';
-import type { MemoryPlan } from '../common/threads/memory-plan.js';
-import type { HeldBytes } from '../control/status/node-report.js';
-import { autoLimitBytes } from '../node-worker/node-limit.js';
-import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
-import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
+import type { DataLimitStatus } from '../../contract/status/data-limit.ts';
+import type { MemoryPlan } from '../common/threads/memory-plan.ts';
+import type { HeldBytes } from '../control/status/node-report.ts';
+import { autoLimitBytes } from '../node-worker/node-limit.ts';
+import type { ClusterRuntime } from '../runtime/cluster-runtime.ts';
+import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
 
 /** What a member tells a joining host. */
 export interface HeldData {

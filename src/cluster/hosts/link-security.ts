@@ -8,13 +8,13 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { checkServerIdentity, TLSSocket, connect as tlsConnect } from 'node:tls';
-import { isLoopback, listenHost } from '../../base/addresses/listen-addresses.js';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { messageOf } from '../../base/text/errors.js';
-import { readMutualTls } from '../common/certificates/certificate-files.js';
-import type { LinkTlsFiles } from '../runtime/hosts-spec.js';
-import type { Addresses } from './address-book.js';
-import { LinkError } from './link-error.js';
+import { isLoopback, listenHost } from '../../base/addresses/listen-addresses.ts';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import { readMutualTls } from '../common/certificates/certificate-files.ts';
+import type { LinkTlsFiles } from '../runtime/hosts-spec.ts';
+import type { Addresses } from './address-book.ts';
+import { LinkError } from './link-error.ts';
 
 export interface LinkTls {
   readonly cert: string;

@@ -5,12 +5,12 @@
  */
 import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
-import { listenAddresses, listenAdvice } from '../../base/addresses/listen-addresses.js';
-import { type Endpoint, MAX_CONFIG_NODES } from '../../base/config/cluster-config.js';
-import type { AddressBook, Addresses } from './address-book.js';
-import { LinkError } from './link-error.js';
-import { dial, dialError, type LinkSecurity, type LinkTls } from './link-security.js';
-import { LANES } from './wire.js';
+import { listenAddresses, listenAdvice } from '../../base/addresses/listen-addresses.ts';
+import { type Endpoint, MAX_CONFIG_NODES } from '../../base/config/cluster-config.ts';
+import type { AddressBook, Addresses } from './address-book.ts';
+import { LinkError } from './link-error.ts';
+import { dial, dialError, type LinkSecurity, type LinkTls } from './link-security.ts';
+import { LANES } from './wire.ts';
 
 /** Maximum number of connections that have not sent a greeting yet. Further connections are closed immediately. */
 export const MAX_STRANGERS = 64;

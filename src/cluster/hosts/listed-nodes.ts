@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { HostList, ListedNode } from '../../store/kv/host-list.js';
-import { residenceOf } from '../data/residence.js';
-import type { Roster } from '../runtime/roster.js';
+import type { HostList, ListedNode } from '../../store/kv/host-list.ts';
+import { residenceOf } from '../data/residence.ts';
+import type { Roster } from '../runtime/roster.ts';
 
 /** Records the nodes of other hosts and the removals. A node of this host that has left stops, and its files are moved aside. */
 export function followNodes(roster: Roster, list: HostList, self: string): void {

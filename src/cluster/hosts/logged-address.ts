@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { hostNamed } from '../../store/kv/host-list.js';
-import type { DataDirectory } from '../data/data-directory.js';
-import { validMoves } from '../data/host-moves.js';
-import type { HostIdentity } from './identity.js';
+import { hostNamed } from '../../store/kv/host-list.ts';
+import type { DataDirectory } from '../data/data-directory.ts';
+import { validMoves } from '../data/host-moves.ts';
+import type { HostIdentity } from './identity.ts';
 
 /** Stores the list of a greeting, if that list is newer and has the host of the directory at `self`. */
 export function takeLoggedAddress(

@@ -5,11 +5,11 @@
  * @module
  */
 
-import { nodeIndex } from '../../store/node/peer-id.js';
-import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../store/node/wire/frame.js';
-import { messageAt, messageCount, type PackedMessage, packFrame } from '../router/frame-pack.js';
-import { LinkError } from './link-error.js';
-import { LANES, type Lane } from './wire.js';
+import { nodeIndex } from '../../store/node/peer-id.ts';
+import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../store/node/wire/frame.ts';
+import { messageAt, messageCount, type PackedMessage, packFrame } from '../router/frame-pack.ts';
+import { LinkError } from './link-error.ts';
+import { LANES, type Lane } from './wire.ts';
 
 const HEAD_BYTES = 6;
 const ENTRY_BYTES = 5;

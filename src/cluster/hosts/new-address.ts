@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { hostNamed, namesOf } from '../../store/kv/host-list.js';
-import { DataDirectory } from '../data/data-directory.js';
-import type { DirectoryFiles } from '../data/directory-files.js';
-import { newNamesIn } from '../data/host-names.js';
-import type { HostsSpec } from '../runtime/hosts-spec.js';
-import { hearGreetings } from './hear-greetings.js';
-import { takeLoggedAddress } from './logged-address.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { hostNamed, namesOf } from '../../store/kv/host-list.ts';
+import { DataDirectory } from '../data/data-directory.ts';
+import type { DirectoryFiles } from '../data/directory-files.ts';
+import { newNamesIn } from '../data/host-names.ts';
+import type { HostsSpec } from '../runtime/hosts-spec.ts';
+import { hearGreetings } from './hear-greetings.ts';
+import { takeLoggedAddress } from './logged-address.ts';
 
 /** Running hosts answer at once, and connect at least once per second. */
 const ANSWER_WITHIN_MS = 3_000;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { ControlError } from '../common/rpc/control-error.js';
-import { type ErrorData, remoteError } from '../common/rpc/rpc.js';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { type ErrorData, remoteError } from '../common/rpc/rpc.ts';
 
 /** Maximum number of calls without a reply. Above this limit, the host counts as unreachable and further calls are rejected. */
 const MAX_PENDING = 1_024;

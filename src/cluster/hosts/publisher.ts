@@ -5,16 +5,16 @@
  * @module
  */
 
-import type { LinkStatus } from '../../contract/status/status.js';
-import type { NodeReport } from '../control/status/node-report.js';
-import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
+import type { LinkStatus } from '../../contract/status/status.ts';
+import type { NodeReport } from '../control/status/node-report.ts';
+import type { ClusterRuntime } from '../runtime/cluster-runtime.ts';
 import {
   encodeNodeReport,
   type HostReport,
   joinReports,
   type ReportedEvent,
   type ReportedNode,
-} from './host-report.js';
+} from './host-report.ts';
 
 const INTERVAL_MS = 100;
 /** Delay after an event, so that several events are sent together. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LinkError } from './link-error.js';
+import type { LinkError } from './link-error.ts';
 
 /**
  * Maximum number of remembered peers. The oldest are forgotten, so that attempts from ever new addresses cannot fill

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Bugs } from '../../base/text/bug.js';
-import { PERFECT_LINK } from '../../contract/link-faults.js';
-import type { LinkStatus } from '../../contract/status/status.js';
-import { addressMarkOf } from '../control/status/node-report.js';
-import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
-import type { Roster } from '../runtime/roster.js';
-import { decodeNodeReport, type HostReport } from './host-report.js';
+import type { Bugs } from '../../base/text/bug.ts';
+import { PERFECT_LINK } from '../../contract/link-faults.ts';
+import type { LinkStatus } from '../../contract/status/status.ts';
+import { addressMarkOf } from '../control/status/node-report.ts';
+import type { NodeFacts, StatusBoard } from '../control/status/status-board.ts';
+import type { Roster } from '../runtime/roster.ts';
+import { decodeNodeReport, type HostReport } from './host-report.ts';
 
 const NO_COUNTERS = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
 

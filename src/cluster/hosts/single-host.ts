@@ -5,12 +5,12 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommentAsSecret, loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
-import { loadConfig } from '../../base/config/load-config.js';
-import { noteBug } from '../../base/text/bug-log.js';
-import { formerClusterOf, heardOfCluster, START_EMPTY } from '../data/empty-directory.js';
-import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.js';
-import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
+import { CommentAsSecret, loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.ts';
+import { loadConfig } from '../../base/config/load-config.ts';
+import { noteBug } from '../../base/text/bug-log.ts';
+import { formerClusterOf, heardOfCluster, START_EMPTY } from '../data/empty-directory.ts';
+import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.ts';
+import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
 
 /** Members probe a host without a link once per second. */
 const MEMBERS_WITHIN_MS = 2_000;
@@ -65,7 +65,7 @@ export async function linksToMembers(spec: RuntimeSpec, isStated = false): Promi
   const isPrepared = isSecured(links) || growth.isExpected;
   if (!isPrepared && !existsSync(join(dataDirectory, START_EMPTY))) return null;
   // Loaded only when needed, so that a cluster on one host starts faster.
-  const { hearGreetings } = await import('./hear-greetings.js');
+  const { hearGreetings } = await import('./hear-greetings.ts');
   let member: string | null = null;
   await hearGreetings({ config, links, asked: [], withinMs: MEMBERS_WITHIN_MS }, ({ host, clusterId }) => {
     if (clusterId !== '') member = host;

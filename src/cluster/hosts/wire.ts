@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { LinkError } from './link-error.js';
+import { LinkError } from './link-error.ts';
 
 /**
  * Versions of the host link. They are the same as the levels of the cluster (`kv/level.ts`), because most of the

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { isWell } from '../../contract/status/node-health.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
-import { canServe } from '../control/status/can-serve.js';
-import { futureVoters } from '../control/status/votes.js';
-import { leadingRaft, progressOf, STALL_LIMIT_MS } from '../runtime/catch-up.js';
-import type { Cluster } from './cluster.js';
+import { isWell } from '../../contract/status/node-health.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { LONGEST_TIMER_MS } from '../common/time/real-time.ts';
+import { canServe } from '../control/status/can-serve.ts';
+import { futureVoters } from '../control/status/votes.ts';
+import { leadingRaft, progressOf, STALL_LIMIT_MS } from '../runtime/catch-up.ts';
+import type { Cluster } from './cluster.ts';
 
 /** Time without progress after which a host no longer waits for loading nodes that are sick or that no leader hears. */
 const UNHEARD_LIMIT_MS = 2_000;

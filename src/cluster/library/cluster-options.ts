@@ -10,27 +10,27 @@ import {
   MAX_LOCAL_NODES,
   nodeCountOf,
   withNodeCount,
-} from '../../base/config/cluster-config.js';
-import { Expected } from '../../base/config/config-values.js';
-import { choiceProblem } from '../../base/config/given-options.js';
-import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.js';
-import { readSetting } from '../../base/config/parse-config.js';
-import { loadUsers, type UserAccount } from '../../base/config/users.js';
-import { InvalidValue } from '../../base/text/invalid-value.js';
-import type { Notice } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { noticeOf } from '../common/events/event-text.js';
-import { demandType } from '../common/rpc/control-error.js';
-import { planMemory } from '../common/threads/memory-plan.js';
-import { threadEntry } from '../common/threads/thread-entry.js';
-import { THREADS, type Threads } from '../common/threads/threads.js';
-import { grownHostOf, storedHostsOf } from '../data/host-names.js';
-import { checkAwakeCores } from '../node-worker/awake-cores.js';
-import { type Matrix, validateMatrix } from '../router/matrix.js';
-import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.js';
-import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
-import { DEFAULT_RESTART_POLICY, type RestartPolicy } from '../supervisor/restart-policy.js';
-import { encodingNamed, type TextEncoding } from './text-encoding.js';
+} from '../../base/config/cluster-config.ts';
+import { Expected } from '../../base/config/config-values.ts';
+import { choiceProblem } from '../../base/config/given-options.ts';
+import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.ts';
+import { readSetting } from '../../base/config/parse-config.ts';
+import { loadUsers, type UserAccount } from '../../base/config/users.ts';
+import { InvalidValue } from '../../base/text/invalid-value.ts';
+import type { Notice } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { noticeOf } from '../common/events/event-text.ts';
+import { demandType } from '../common/rpc/control-error.ts';
+import { planMemory } from '../common/threads/memory-plan.ts';
+import { threadEntry } from '../common/threads/thread-entry.ts';
+import { THREADS, type Threads } from '../common/threads/threads.ts';
+import { grownHostOf, storedHostsOf } from '../data/host-names.ts';
+import { checkAwakeCores } from '../node-worker/awake-cores.ts';
+import { type Matrix, validateMatrix } from '../router/matrix.ts';
+import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.ts';
+import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
+import { DEFAULT_RESTART_POLICY, type RestartPolicy } from '../supervisor/restart-policy.ts';
+import { encodingNamed, type TextEncoding } from './text-encoding.ts';
 
 export interface ClusterOptions {
   /** Default: the number in the config, or 3 without a config. */

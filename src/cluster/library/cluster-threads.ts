@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { KeptThread } from '../common/threads/kept-thread.js';
-import type { Cluster } from './cluster.js';
-import type { ClusterOptions } from './cluster-options.js';
-import { startClusterIn } from './start-cluster.js';
+import { KeptThread } from '../common/threads/kept-thread.ts';
+import type { Cluster } from './cluster.ts';
+import type { ClusterOptions } from './cluster-options.ts';
+import { startClusterIn } from './start-cluster.ts';
 
 export class ClusterThreads {
   /** The runtime keeps the threads of the nodes. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Finding } from '../../contract/calls/finding.js';
-import type { RecordedEvent } from '../../contract/calls/recorded-call.js';
+import type { Finding } from '../../contract/calls/finding.ts';
+import type { RecordedEvent } from '../../contract/calls/recorded-call.ts';
 
 type Finder = (
   events: readonly RecordedEvent[],

@@ -3,19 +3,19 @@
  *
  * @module
  */
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import type { CommandResult } from '../control/handle.js';
-import { HostGroup, type NotifyHost } from '../hosts/host-group.js';
-import { type HostSurroundings, realSurroundings } from '../hosts/host-surroundings.js';
-import { HostsControl } from '../hosts/hosts-control.js';
-import { confirmNewAddress } from '../hosts/new-address.js';
-import { repairCache } from '../hosts/repair-cache.js';
-import { ClusterRuntime } from '../runtime/cluster-runtime.js';
-import type { HostsSpec } from '../runtime/hosts-spec.js';
-import { RuntimeControl } from '../runtime/runtime-control.js';
-import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
-import type { LaunchNode } from '../supervisor/running-node.js';
-import type { OpenRuntime } from './open-runtime.js';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import type { CommandResult } from '../control/handle.ts';
+import { HostGroup, type NotifyHost } from '../hosts/host-group.ts';
+import { type HostSurroundings, realSurroundings } from '../hosts/host-surroundings.ts';
+import { HostsControl } from '../hosts/hosts-control.ts';
+import { confirmNewAddress } from '../hosts/new-address.ts';
+import { repairCache } from '../hosts/repair-cache.ts';
+import { ClusterRuntime } from '../runtime/cluster-runtime.ts';
+import type { HostsSpec } from '../runtime/hosts-spec.ts';
+import { RuntimeControl } from '../runtime/runtime-control.ts';
+import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
+import type { LaunchNode } from '../supervisor/running-node.ts';
+import type { OpenRuntime } from './open-runtime.ts';
 
 interface HostParts {
   readonly notify: NotifyHost;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { ClusterControl } from '../control/cluster-control.js';
-import { GrowingControl } from '../hosts/growing-control.js';
-import type { HostGroup } from '../hosts/host-group.js';
-import { resizedMatrix } from '../router/matrix.js';
-import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
-import { leaveLeadership } from '../runtime/leadership.js';
-import { repairMembership } from '../runtime/membership.js';
-import type { RuntimeControl } from '../runtime/runtime-control.js';
-import { firstCandidateOf, type UnresolvedPop } from '../runtime/runtime-protocol.js';
+import type { ClusterControl } from '../control/cluster-control.ts';
+import { GrowingControl } from '../hosts/growing-control.ts';
+import type { HostGroup } from '../hosts/host-group.ts';
+import { resizedMatrix } from '../router/matrix.ts';
+import type { ClusterRuntime } from '../runtime/cluster-runtime.ts';
+import { leaveLeadership } from '../runtime/leadership.ts';
+import { repairMembership } from '../runtime/membership.ts';
+import type { RuntimeControl } from '../runtime/runtime-control.ts';
+import { firstCandidateOf, type UnresolvedPop } from '../runtime/runtime-protocol.ts';
 
 export interface OpenRuntime {
   readonly runtime: ClusterRuntime;

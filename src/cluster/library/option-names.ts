@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type ClusterConfig, CONFIG_CHOICES, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { choiceProblem, type OptionNames, rejectUnknown } from '../../base/config/given-options.js';
-import { InvalidValue } from '../../base/text/invalid-value.js';
-import { DEFAULT_RESTART_POLICY } from '../supervisor/restart-policy.js';
-import type { ClusterOptions } from './cluster-options.js';
+import { type ClusterConfig, CONFIG_CHOICES, DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
+import { choiceProblem, type OptionNames, rejectUnknown } from '../../base/config/given-options.ts';
+import { InvalidValue } from '../../base/text/invalid-value.ts';
+import { DEFAULT_RESTART_POLICY } from '../supervisor/restart-policy.ts';
+import type { ClusterOptions } from './cluster-options.ts';
 
 const CLUSTER_OPTIONS: OptionNames<ClusterOptions> = {
   nodes: true,

@@ -5,32 +5,32 @@
  */
 
 import { isMainThread } from 'node:worker_threads';
-import { controlEndpointsOf } from '../../base/config/cluster-config.js';
-import { onceEach, passBugsTo } from '../../base/text/bug-log.js';
-import { bugText } from '../../base/text/bug-text.js';
-import { addSecret } from '../../base/text/secrets.js';
-import type { ActionKind } from '../common/actions/action.js';
-import type { CertificateHolder } from '../common/certificates/certificate-holder.js';
-import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import { noticeOf } from '../common/events/event-text.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { exposeRpc } from '../common/rpc/rpc.js';
-import type { ClusterControl } from '../control/cluster-control.js';
-import type { ControlPort, OpenControlPort } from '../control/control-port.js';
-import type { CommandResult, Sender } from '../control/handle.js';
-import { StatusFeed } from '../control/status/status-feed.js';
-import { GrowingControl } from '../hosts/growing-control.js';
-import { ClusterRuntime } from '../runtime/cluster-runtime.js';
-import { openPlacement } from '../runtime/placement.js';
-import { RuntimeControl } from '../runtime/runtime-control.js';
+import { controlEndpointsOf } from '../../base/config/cluster-config.ts';
+import { onceEach, passBugsTo } from '../../base/text/bug-log.ts';
+import { bugText } from '../../base/text/bug-text.ts';
+import { addSecret } from '../../base/text/secrets.ts';
+import type { ActionKind } from '../common/actions/action.ts';
+import type { CertificateHolder } from '../common/certificates/certificate-holder.ts';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import { noticeOf } from '../common/events/event-text.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { exposeRpc } from '../common/rpc/rpc.ts';
+import type { ClusterControl } from '../control/cluster-control.ts';
+import type { ControlPort, OpenControlPort } from '../control/control-port.ts';
+import type { CommandResult, Sender } from '../control/handle.ts';
+import { StatusFeed } from '../control/status/status-feed.ts';
+import { GrowingControl } from '../hosts/growing-control.ts';
+import { ClusterRuntime } from '../runtime/cluster-runtime.ts';
+import { openPlacement } from '../runtime/placement.ts';
+import { RuntimeControl } from '../runtime/runtime-control.ts';
 import type {
   RuntimeApi,
   RuntimeBug,
   RuntimeWorkerData,
   UnresolvedPop,
-} from '../runtime/runtime-protocol.js';
-import type { LaunchNode } from '../supervisor/running-node.js';
-import { drainRuntime, type OpenRuntime, startRuntime, stopRuntime } from './open-runtime.js';
+} from '../runtime/runtime-protocol.ts';
+import type { LaunchNode } from '../supervisor/running-node.ts';
+import { drainRuntime, type OpenRuntime, startRuntime, stopRuntime } from './open-runtime.ts';
 
 /** Runs lines of the command language. */
 interface Interpreter {
@@ -145,8 +145,8 @@ async function holdCertificates({
 }: RuntimeWorkerData['spec']): Promise<CertificateHolder | null> {
   if (config.tlsCertFile === '') return null;
   // Loaded only when needed, so that a cluster without TLS starts faster.
-  const { CertificateHolder } = await import('../common/certificates/certificate-holder.js');
-  const { gatewayUse } = await import('../common/certificates/certificate-uses.js');
+  const { CertificateHolder } = await import('../common/certificates/certificate-holder.ts');
+  const { gatewayUse } = await import('../common/certificates/certificate-uses.ts');
   return new CertificateHolder(gatewayUse(config, hosts?.self ?? config.servers[0] ?? 'localhost'));
 }
 
@@ -192,6 +192,6 @@ async function openRuntime(
     return { runtime, local, control, group: () => control.group };
   }
   // Loaded only when needed, so that a cluster on one host starts faster.
-  const { openHost } = await import('./open-host.js');
+  const { openHost } = await import('./open-host.ts');
   return openHost(spec, spec.hosts, { notify, execute, launchNode });
 }

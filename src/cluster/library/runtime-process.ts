@@ -5,23 +5,23 @@
  */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import { codeRange } from '../../base/system/address-space.js';
-import { whenAskedToStop } from '../../base/system/interrupts.js';
-import { addBug, orElse } from '../../base/text/bug-log.js';
-import { knownSecrets } from '../../base/text/secrets.js';
-import type { Notice } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { NodeGone, RpcClient } from '../common/rpc/rpc.js';
-import { threadEntry } from '../common/threads/thread-entry.js';
-import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.js';
+import { codeRange } from '../../base/system/address-space.ts';
+import { whenAskedToStop } from '../../base/system/interrupts.ts';
+import { addBug, orElse } from '../../base/text/bug-log.ts';
+import { knownSecrets } from '../../base/text/secrets.ts';
+import type { Notice } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { NodeGone, RpcClient } from '../common/rpc/rpc.ts';
+import { threadEntry } from '../common/threads/thread-entry.ts';
+import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.ts';
 import {
   DRAIN_LIMIT_MS,
   DRAIN_ROUNDS,
   SLOW_READERS_LIMIT_MS,
   STORE_POPS_LIMIT_MS,
-} from '../runtime/request-time-limit.js';
+} from '../runtime/request-time-limit.ts';
 import type {
   RuntimeApi,
   RuntimeBug,
@@ -30,8 +30,8 @@ import type {
   RuntimeSpec,
   RuntimeWorkerData,
   UnresolvedPop,
-} from '../runtime/runtime-protocol.js';
-import { limitsOfNodes } from '../supervisor/node-limits.js';
+} from '../runtime/runtime-protocol.ts';
+import { limitsOfNodes } from '../supervisor/node-limits.ts';
 
 const ENTRIES = { many: threadEntry('runtime'), one: threadEntry('one-thread') };
 /** Default timeout of calls, long enough for a snapshot. */
@@ -146,7 +146,7 @@ export class RuntimeProcess {
 
   /** Loads the table of commands only now, because it would slow down every start. An upgrade may have removed its file. */
   async #explain(error: Error): Promise<Error> {
-    const table = await import('../../store/kv/commands/all-commands.js').catch(orElse(null));
+    const table = await import('../../store/kv/commands/all-commands.ts').catch(orElse(null));
     return new ExecutionProgress(this.#progress).explain(error, opcode => table?.commandOfOpcode(opcode));
   }
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { bytesOfText, textOfBytes } from '../../base/stored-text.js';
-import { InvalidValue } from '../../base/text/invalid-value.js';
-import type { RecordedReply } from '../../contract/calls/recorded-reply.js';
-import type { KvResult } from '../common/actions/action.js';
-import { ControlError } from '../common/rpc/control-error.js';
+import { bytesOfText, textOfBytes } from '../../base/stored-text.ts';
+import { InvalidValue } from '../../base/text/invalid-value.ts';
+import type { RecordedReply } from '../../contract/calls/recorded-reply.ts';
+import type { KvResult } from '../common/actions/action.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
 
 /** `latin1`: one character per byte, so only characters up to U+00FF are supported. `utf8`: any text. */
 export type TextEncoding = 'latin1' | 'utf8' | 'utf-8';

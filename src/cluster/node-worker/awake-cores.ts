@@ -11,8 +11,8 @@
  */
 
 import { accessSync, closeSync, constants, openSync, writeSync } from 'node:fs';
-import { messageOf } from '../../base/text/errors.js';
-import { ControlError } from '../common/rpc/control-error.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
 
 export const LATENCY_FILE = '/dev/cpu_dma_latency';
 

@@ -7,15 +7,15 @@
  */
 import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { levelOfSnapshot, PREAMBLE_BYTES } from '../../store/kv/snapshot/snapshot-format.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { ControlRequest, ControlResult } from '../../store/node/control.js';
-import { DIFFERS } from '../../store/node/phase.js';
-import { checksum } from '../../store/storage/checksum.js';
-import { DiskError } from '../../store/storage/disk/disk.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import type { SnapshotReader } from '../../store/storage/snapshot-reader.js';
-import { StorageError } from '../../store/storage/storage-error.js';
+import { levelOfSnapshot, PREAMBLE_BYTES } from '../../store/kv/snapshot/snapshot-format.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { ControlRequest, ControlResult } from '../../store/node/control.ts';
+import { DIFFERS } from '../../store/node/phase.ts';
+import { checksum } from '../../store/storage/checksum.ts';
+import { DiskError } from '../../store/storage/disk/disk.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import type { SnapshotReader } from '../../store/storage/snapshot-reader.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
 
 export interface BackupOffer {
   readonly id: string;

@@ -3,24 +3,24 @@
  *
  * @module
  */
-import { type HealthProblem, isDiskProblem } from '../../contract/status/node-health.js';
-import type { EmbeddedEngines } from '../../store/engine/embedded.js';
-import type { ControlRequest, ControlResult } from '../../store/node/control.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import type { GatewayMessage } from '../../store/node/environment.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import { NONE, type RaftId } from '../../store/raft/types/ids.js';
-import { clientLimits } from '../common/threads/client-limits.js';
-import { Backups } from './backups.js';
-import type { ClusterLimit } from './cluster-limit.js';
-import { FormerLeader } from './former-leader.js';
-import { ForwardedReads } from './forwarded-reads.js';
-import { IdleCores } from './idle-cores.js';
-import { KvCalls } from './kv-calls.js';
-import { type ClientRequests, nodeEngines } from './node-engines.js';
-import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway.js';
-import type { NodeLoop } from './node-loop.js';
-import type { NodeResources } from './node-resources.js';
+import { type HealthProblem, isDiskProblem } from '../../contract/status/node-health.ts';
+import type { EmbeddedEngines } from '../../store/engine/embedded.ts';
+import type { ControlRequest, ControlResult } from '../../store/node/control.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import type { GatewayMessage } from '../../store/node/environment.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import { NONE, type RaftId } from '../../store/raft/types/ids.ts';
+import { clientLimits } from '../common/threads/client-limits.ts';
+import { Backups } from './backups.ts';
+import type { ClusterLimit } from './cluster-limit.ts';
+import { FormerLeader } from './former-leader.ts';
+import { ForwardedReads } from './forwarded-reads.ts';
+import { IdleCores } from './idle-cores.ts';
+import { KvCalls } from './kv-calls.ts';
+import { type ClientRequests, nodeEngines } from './node-engines.ts';
+import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway.ts';
+import type { NodeLoop } from './node-loop.ts';
+import type { NodeResources } from './node-resources.ts';
 
 interface ServiceParts extends NodeResources {
   readonly driver: NodeDriver;

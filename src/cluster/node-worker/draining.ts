@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { NodeApi } from '../control/node-protocol.js';
-import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
-import type { NodeParts } from './node-assembly.js';
-import type { NodeGateway } from './node-gateway.js';
+import type { NodeApi } from '../control/node-protocol.ts';
+import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.ts';
+import type { NodeParts } from './node-assembly.ts';
+import type { NodeGateway } from './node-gateway.ts';
 
 export class Draining {
   readonly #node: NodeParts;

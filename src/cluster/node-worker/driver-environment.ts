@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { healthOf } from '../../contract/status/node-health.js';
-import type { Environment } from '../../store/node/environment.js';
-import type { TraceEvent } from '../../store/node/trace/trace.js';
-import { TRAVEL_SHARE } from '../common/time/pace.js';
-import { PassedTime } from '../common/time/passed-time.js';
-import { freeBytesAt } from '../data/disk-space.js';
-import type { NodeResources } from './node-resources.js';
+import { healthOf } from '../../contract/status/node-health.ts';
+import type { Environment } from '../../store/node/environment.ts';
+import type { TraceEvent } from '../../store/node/trace/trace.ts';
+import { TRAVEL_SHARE } from '../common/time/pace.ts';
+import { PassedTime } from '../common/time/passed-time.ts';
+import { freeBytesAt } from '../data/disk-space.ts';
+import type { NodeResources } from './node-resources.ts';
 
 /** The driver's calls to the parts of the node that are built on it. */
 type Callbacks = Required<Pick<Environment, 'outcome' | 'gatewayMessage' | 'memberLimits' | 'wake'>>;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { DriverLimits, DriverOptions } from '../../store/node/driver-options.js';
-import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
-import type { NodeSpec } from '../control/node-protocol.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { DriverLimits, DriverOptions } from '../../store/node/driver-options.ts';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
+import type { NodeSpec } from '../control/node-protocol.ts';
 
 /**
  * Converts the times of a config into ticks, the time unit of the driver.

@@ -12,21 +12,21 @@
  * @module
  */
 
-import type { Engine } from '../../store/engine/engine.js';
-import { ByteReader } from '../../store/kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../store/kv/bytes/byte-writer.js';
-import { DEFERRED } from '../../store/kv/execution/entry-budget.js';
-import { isErrorReply } from '../../store/kv/replies/reply.js';
-import { readReply, writeReply } from '../../store/kv/replies/reply-codec.js';
-import type { GatewayMessage } from '../../store/node/environment.js';
+import type { Engine } from '../../store/engine/engine.ts';
+import { ByteReader } from '../../store/kv/bytes/byte-reader.ts';
+import { ByteWriter } from '../../store/kv/bytes/byte-writer.ts';
+import { DEFERRED } from '../../store/kv/execution/entry-budget.ts';
+import { isErrorReply } from '../../store/kv/replies/reply.ts';
+import { readReply, writeReply } from '../../store/kv/replies/reply-codec.ts';
+import type { GatewayMessage } from '../../store/node/environment.ts';
 import {
   type BatchId,
   type CommandArguments,
   type Outcome,
   refused,
-} from '../../store/node/requests/outcome.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import type { OtherGateways } from './node-gateway.js';
+} from '../../store/node/requests/outcome.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import type { OtherGateways } from './node-gateway.ts';
 
 const READ = 255;
 const REFUSED = 0;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Comparison, HashCheckpoint } from '../../store/node/apply/checkpoints.js';
-import { NO_HASHES, readStoredHashes, type StoredHashes, writeStoredHashes } from '../data/stored-hashes.js';
+import type { Comparison, HashCheckpoint } from '../../store/node/apply/checkpoints.ts';
+import { NO_HASHES, readStoredHashes, type StoredHashes, writeStoredHashes } from '../data/stored-hashes.ts';
 
 const KEPT_HASHES = 16;
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { randomBytes } from 'node:crypto';
-import { setHashKey } from '../../store/kv/store/key-hash.js';
+import { setHashKey } from '../../store/kv/store/key-hash.ts';
 
 /**
  * Sets a random hash key. Clients choose their keys, and without a secret hash key they could cause collisions on

@@ -4,8 +4,8 @@
  * @module
  */
 import { cpus } from 'node:os';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { AwakeCores, canKeepAwake } from './awake-cores.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { AwakeCores, canKeepAwake } from './awake-cores.ts';
 
 /**
  * Maximum number of cores for `auto`. On larger machines, keeping every idle core awake would cost too much power, even

@@ -4,20 +4,20 @@
  * @module
  */
 
-import { recordedReply, wholeReply } from '../../contract/calls/recorded-reply.js';
-import type { BatchId, Engine, Outcome } from '../../store/engine/engine.js';
-import { withNamedLimit } from '../../store/engine/named-limit.js';
-import { appendCommand, checkCommand } from '../../store/kv/admission.js';
-import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import type { Command } from '../../store/kv/execution/command.js';
-import { mayGrow } from '../../store/kv/growth.js';
-import { levelRefusal } from '../../store/kv/level.js';
-import { type Limits, NO_STORE_LIMIT, type StoreLimit } from '../../store/kv/limits.js';
-import { unknownCommand } from '../../store/kv/replies/error-replies.js';
-import { type ErrorReply, isErrorReply, type Reply } from '../../store/kv/replies/reply.js';
-import type { KvResult } from '../common/actions/action.js';
-import { replyText } from './reply-text.js';
+import { recordedReply, wholeReply } from '../../contract/calls/recorded-reply.ts';
+import type { BatchId, Engine, Outcome } from '../../store/engine/engine.ts';
+import { withNamedLimit } from '../../store/engine/named-limit.ts';
+import { appendCommand, checkCommand } from '../../store/kv/admission.ts';
+import { BatchBuilder } from '../../store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../store/kv/commands/all-commands.ts';
+import type { Command } from '../../store/kv/execution/command.ts';
+import { mayGrow } from '../../store/kv/growth.ts';
+import { levelRefusal } from '../../store/kv/level.ts';
+import { type Limits, NO_STORE_LIMIT, type StoreLimit } from '../../store/kv/limits.ts';
+import { unknownCommand } from '../../store/kv/replies/error-replies.ts';
+import { type ErrorReply, isErrorReply, type Reply } from '../../store/kv/replies/reply.ts';
+import type { KvResult } from '../common/actions/action.ts';
+import { replyText } from './reply-text.ts';
 
 type Settle = (outcome: Outcome) => void;
 

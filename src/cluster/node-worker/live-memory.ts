@@ -10,7 +10,7 @@
 
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
-import { collectGarbage } from '../../base/system/collect-garbage.js';
+import { collectGarbage } from '../../base/system/collect-garbage.ts';
 
 /** Memory use of a node without data. */
 export const BASE_BYTES = 25 * 1024 * 1024;

@@ -7,11 +7,11 @@
  *
  * @module
  */
-import type { Frame } from '../../store/node/wire/frame.js';
-import type { Pace } from '../common/time/pace.js';
-import type { TraceFile } from '../common/trace-file.js';
-import { messageAt, messageCount } from '../router/frame-pack.js';
-import { RAFT_LANGUAGE } from '../router/message-language.js';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import type { Pace } from '../common/time/pace.ts';
+import type { TraceFile } from '../common/trace-file.ts';
+import { messageAt, messageCount } from '../router/frame-pack.ts';
+import { RAFT_LANGUAGE } from '../router/message-language.ts';
 
 /** Upper limit for node numbers, which are below 255. */
 const NODES = 256;

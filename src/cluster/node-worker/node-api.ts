@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { NodeDriver } from '../../store/node/driver.js';
-import { DEBUG_VARIABLES } from '../../store/node/status/debug.js';
-import type { NewestRequests } from '../../store/node/status/observation.js';
-import type { ActionKind } from '../common/actions/action.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { type Performers, performWith } from '../common/rpc/perform.js';
-import type { NodeApi, OperatorRequest } from '../control/node-protocol.js';
-import type { Draining } from './draining.js';
-import type { NodeParts } from './node-assembly.js';
-import type { NodeGateway } from './node-gateway.js';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import { DEBUG_VARIABLES } from '../../store/node/status/debug.ts';
+import type { NewestRequests } from '../../store/node/status/observation.ts';
+import type { ActionKind } from '../common/actions/action.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { type Performers, performWith } from '../common/rpc/perform.ts';
+import type { NodeApi, OperatorRequest } from '../control/node-protocol.ts';
+import type { Draining } from './draining.ts';
+import type { NodeParts } from './node-assembly.ts';
+import type { NodeGateway } from './node-gateway.ts';
 
 /** The steps of a clean stop. */
 interface Shutdown {

@@ -3,21 +3,21 @@
  *
  * @module
  */
-import { type HealthProblem, ownProblem } from '../../contract/status/node-health.js';
-import type { ControlRequest, ControlResult } from '../../store/node/control.js';
-import { NodeDriver } from '../../store/node/driver.js';
-import type { DriverOptions } from '../../store/node/driver-options.js';
-import { TimerLag } from '../common/time/timer-lag.js';
-import { ClientService } from './client-service.js';
-import { ClusterLimit } from './cluster-limit.js';
-import { driverEnvironment } from './driver-environment.js';
-import { driverSettings, nodeTiming } from './driver-settings.js';
-import { HashKeeper } from './hash-keeper.js';
-import { type NodeLimit, nodeLimitOf } from './node-limit.js';
-import { type LoopHooks, NodeLoop } from './node-loop.js';
-import type { NodePlace } from './node-place.js';
-import { NodeReporter } from './node-reporter.js';
-import { type NodeResources, openResources } from './node-resources.js';
+import { type HealthProblem, ownProblem } from '../../contract/status/node-health.ts';
+import type { ControlRequest, ControlResult } from '../../store/node/control.ts';
+import { NodeDriver } from '../../store/node/driver.ts';
+import type { DriverOptions } from '../../store/node/driver-options.ts';
+import { TimerLag } from '../common/time/timer-lag.ts';
+import { ClientService } from './client-service.ts';
+import { ClusterLimit } from './cluster-limit.ts';
+import { driverEnvironment } from './driver-environment.ts';
+import { driverSettings, nodeTiming } from './driver-settings.ts';
+import { HashKeeper } from './hash-keeper.ts';
+import { type NodeLimit, nodeLimitOf } from './node-limit.ts';
+import { type LoopHooks, NodeLoop } from './node-loop.ts';
+import type { NodePlace } from './node-place.ts';
+import { NodeReporter } from './node-reporter.ts';
+import { type NodeResources, openResources } from './node-resources.ts';
 
 export interface NodeParts extends NodeResources {
   readonly driver: NodeDriver;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { type Clocks, MACHINE_TIME } from '../common/time/cluster-time.js';
-import { Pace } from '../common/time/pace.js';
-import type { ClockFault } from '../control/node-protocol.js';
+import { type Clocks, MACHINE_TIME } from '../common/time/cluster-time.ts';
+import { Pace } from '../common/time/pace.ts';
+import type { ClockFault } from '../control/node-protocol.ts';
 
 /** The clock that determines ticks. */
 export interface TickClock {

@@ -5,10 +5,10 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import type { Random } from '../../base/random.js';
-import { addressSpaceLimit } from '../../base/system/address-space.js';
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
+import type { Random } from '../../base/random.ts';
+import { addressSpaceLimit } from '../../base/system/address-space.ts';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
 import {
   type Disk,
   DiskError,
@@ -16,19 +16,19 @@ import {
   type FileUse,
   ForwardingFile,
   type SyncDone,
-} from '../../store/storage/disk/disk.js';
-import { FaultyDisk } from '../../store/storage/disk/faulty-disk.js';
-import type { SyncMode } from '../../store/storage/disk/real-disk.js';
-import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { describePlace, StorageError } from '../../store/storage/storage-error.js';
-import type { DiskFault } from '../common/actions/action.js';
-import { noteSharedFile } from '../common/threads/shared-garbage.js';
-import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
-import type { DiskSpec, NodeSpec } from '../control/node-protocol.js';
-import { NodeActivity } from '../router/node-activity.js';
-import { SyncTimes } from './sync-times.js';
-import { WatchedDisk } from './watched-disk.js';
+} from '../../store/storage/disk/disk.ts';
+import { FaultyDisk } from '../../store/storage/disk/faulty-disk.ts';
+import type { SyncMode } from '../../store/storage/disk/real-disk.ts';
+import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import { describePlace, StorageError } from '../../store/storage/storage-error.ts';
+import type { DiskFault } from '../common/actions/action.ts';
+import { noteSharedFile } from '../common/threads/shared-garbage.ts';
+import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.ts';
+import type { DiskSpec, NodeSpec } from '../control/node-protocol.ts';
+import { NodeActivity } from '../router/node-activity.ts';
+import { SyncTimes } from './sync-times.ts';
+import { WatchedDisk } from './watched-disk.ts';
 
 /** Minimum time between two checks that the files still exist. */
 const LOOK_INTERVAL_MS = 250;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { type HealthProblem, healthOf } from '../../contract/status/node-health.js';
-import { EmbeddedEngines, type EmbeddedNode } from '../../store/engine/embedded.js';
-import type { LeaderHint } from '../../store/engine/engine.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import { NONE } from '../../store/raft/types/ids.js';
-import type { NodeAddress } from '../control/node-protocol.js';
+import { type HealthProblem, healthOf } from '../../contract/status/node-health.ts';
+import { EmbeddedEngines, type EmbeddedNode } from '../../store/engine/embedded.ts';
+import type { LeaderHint } from '../../store/engine/engine.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import { NONE } from '../../store/raft/types/ids.ts';
+import type { NodeAddress } from '../control/node-protocol.ts';
 
 export type ClientRequests = Pick<EmbeddedNode, 'submit' | 'read'>;
 

@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { CallDurations } from '../../contract/status/durations.js';
-import type { GatewayCounters } from '../../contract/status/status.js';
-import type { Engine } from '../../store/engine/engine.js';
-import type { StoreLimit } from '../../store/kv/limits.js';
-import type { GatewayMessage } from '../../store/node/environment.js';
-import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
-import type { CertificateState } from '../common/certificates/shared-certificates.js';
-import type { CallReport, NodeClients } from '../control/clients/node-clients.js';
-import type { ClusterHandle } from '../control/handle.js';
-import type { NodeAddress, NodeSpec } from '../control/node-protocol.js';
-import type { BackupSource } from './backups.js';
+import type { CallDurations } from '../../contract/status/durations.ts';
+import type { GatewayCounters } from '../../contract/status/status.ts';
+import type { Engine } from '../../store/engine/engine.ts';
+import type { StoreLimit } from '../../store/kv/limits.ts';
+import type { GatewayMessage } from '../../store/node/environment.ts';
+import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.ts';
+import type { CertificateState } from '../common/certificates/shared-certificates.ts';
+import type { CallReport, NodeClients } from '../control/clients/node-clients.ts';
+import type { ClusterHandle } from '../control/handle.ts';
+import type { NodeAddress, NodeSpec } from '../control/node-protocol.ts';
+import type { BackupSource } from './backups.ts';
 
 export interface NodeGateway {
   /** Port on which clients can connect. */

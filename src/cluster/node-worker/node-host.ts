@@ -7,16 +7,16 @@
  * @module
  */
 
-import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
-import type { Frame } from '../../store/node/wire/frame.js';
-import { NONE, type RaftId } from '../../store/raft/types/ids.js';
-import { nodeStartOf } from '../data/node-start.js';
-import { LONGEST_SLEEP_MS } from '../router/node-activity.js';
-import { Draining } from './draining.js';
-import { nodeApi } from './node-api.js';
-import { assembleNode, type NodeParts } from './node-assembly.js';
-import type { OpenNodeGateway } from './node-gateway.js';
-import type { NodePlace } from './node-place.js';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import { NONE, type RaftId } from '../../store/raft/types/ids.ts';
+import { nodeStartOf } from '../data/node-start.ts';
+import { LONGEST_SLEEP_MS } from '../router/node-activity.ts';
+import { Draining } from './draining.ts';
+import { nodeApi } from './node-api.ts';
+import { assembleNode, type NodeParts } from './node-assembly.ts';
+import type { OpenNodeGateway } from './node-gateway.ts';
+import type { NodePlace } from './node-place.ts';
 
 export class NodeHost {
   readonly #node: NodeParts;

@@ -4,13 +4,13 @@
  * @module
  */
 import { getHeapStatistics } from 'node:v8';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import type { MemoryPlan } from '../common/threads/memory-plan.js';
-import type { DataRoom, HeldBytes } from '../control/status/node-report.js';
-import { BASE_BYTES, LiveMemory } from './live-memory.js';
-import { processMemory } from './process-memory.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import type { MemoryPlan } from '../common/threads/memory-plan.ts';
+import type { DataRoom, HeldBytes } from '../control/status/node-report.ts';
+import { BASE_BYTES, LiveMemory } from './live-memory.ts';
+import { processMemory } from './process-memory.ts';
 
 const MIB = 1024 * 1024;
 /**

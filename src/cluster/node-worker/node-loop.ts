@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { ticksToTake } from '../../store/raft/ticks-to-take.js';
-import { MACHINE_TIME, type Timers } from '../common/time/cluster-time.js';
-import type { NodeFlags } from '../router/node-flags.js';
-import type { TickClock } from './node-clock.js';
+import { ticksToTake } from '../../store/raft/ticks-to-take.ts';
+import { MACHINE_TIME, type Timers } from '../common/time/cluster-time.ts';
+import type { NodeFlags } from '../router/node-flags.ts';
+import type { TickClock } from './node-clock.ts';
 
 export interface LoopHooks {
   /** Called before each turn, for messages that have arrived without a call of `heard`. */

@@ -5,22 +5,22 @@
  * @module
  */
 
-import type { ProcessorLoad } from '../../base/system/processor-load.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import type { DriverOptions } from '../../store/node/driver-options.js';
-import type { TraceEvent } from '../../store/node/trace/trace.js';
-import type { Disk } from '../../store/storage/disk/disk.js';
-import type { SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import type { ClusterHandle } from '../control/handle.js';
-import type { NodeApi, NodeSignal, NodeSpec } from '../control/node-protocol.js';
-import type { NodeFlags } from '../router/node-flags.js';
-import type { OpenNodeSockets } from '../router/node-sockets.js';
-import type { LifecycleSignal } from '../supervisor/node-worker.js';
-import type { NodeLinks } from './node-links.js';
-import type { NodeLoop } from './node-loop.js';
+import type { ProcessorLoad } from '../../base/system/processor-load.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import type { DriverOptions } from '../../store/node/driver-options.ts';
+import type { TraceEvent } from '../../store/node/trace/trace.ts';
+import type { Disk } from '../../store/storage/disk/disk.ts';
+import type { SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import type { ClusterHandle } from '../control/handle.ts';
+import type { NodeApi, NodeSignal, NodeSpec } from '../control/node-protocol.ts';
+import type { NodeFlags } from '../router/node-flags.ts';
+import type { OpenNodeSockets } from '../router/node-sockets.ts';
+import type { LifecycleSignal } from '../supervisor/node-worker.ts';
+import type { NodeLinks } from './node-links.ts';
+import type { NodeLoop } from './node-loop.ts';
 
 /** What the simulator gives a node beside time and links, and how its checks look inside the node. */
 export interface NodeRig {

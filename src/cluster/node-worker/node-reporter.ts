@@ -6,22 +6,22 @@
  */
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
-import type { HealthProblem } from '../../contract/status/node-health.js';
-import type { EmbeddedEngines } from '../../store/engine/embedded.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import type { NodePhase } from '../../store/node/phase.js';
-import { NONE, type RaftId } from '../../store/raft/types/ids.js';
-import type { Role } from '../../store/raft/types/ready.js';
-import type { Pace } from '../common/time/pace.js';
-import type { TimerLag } from '../common/time/timer-lag.js';
-import type { NodeReport } from '../control/status/node-report.js';
-import type { NodeFlags } from '../router/node-flags.js';
-import type { ClusterLimit } from './cluster-limit.js';
-import type { NodeDisk } from './node-disk.js';
-import type { NodeGateway, Sharing } from './node-gateway.js';
-import { heldBytesOf, type NodeLimit } from './node-limit.js';
-import type { NodePlace } from './node-place.js';
+import type { HealthProblem } from '../../contract/status/node-health.ts';
+import type { EmbeddedEngines } from '../../store/engine/embedded.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import type { NodePhase } from '../../store/node/phase.ts';
+import { NONE, type RaftId } from '../../store/raft/types/ids.ts';
+import type { Role } from '../../store/raft/types/ready.ts';
+import type { Pace } from '../common/time/pace.ts';
+import type { TimerLag } from '../common/time/timer-lag.ts';
+import type { NodeReport } from '../control/status/node-report.ts';
+import type { NodeFlags } from '../router/node-flags.ts';
+import type { ClusterLimit } from './cluster-limit.ts';
+import type { NodeDisk } from './node-disk.ts';
+import type { NodeGateway, Sharing } from './node-gateway.ts';
+import { heldBytesOf, type NodeLimit } from './node-limit.ts';
+import type { NodePlace } from './node-place.ts';
 
 /** After this time without activity, the node sends another report, because the last one still shows it as busy. */
 const IDLE_REPORT_MS = 2_000;

@@ -3,21 +3,21 @@
  *
  * @module
  */
-import { deriveSeed, Random } from '../../base/random.js';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import { ExecutionProgress } from '../../store/kv/progress.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import { loadMachine } from '../../store/node/load-machine.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import { clientLimits } from '../common/threads/client-limits.js';
-import { Pace } from '../common/time/pace.js';
-import { TraceFile } from '../common/trace-file.js';
-import type { NodeAddress } from '../control/node-protocol.js';
-import { MessageTrace } from './message-trace.js';
-import { NodeClock } from './node-clock.js';
-import { type NodeDisk, openNodeDisk, openNodeStorage } from './node-disk.js';
-import type { NodePlace } from './node-place.js';
-import { RoundSharing } from './round-sharing.js';
+import { deriveSeed, Random } from '../../base/random.ts';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import { ExecutionProgress } from '../../store/kv/progress.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import { loadMachine } from '../../store/node/load-machine.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import { clientLimits } from '../common/threads/client-limits.ts';
+import { Pace } from '../common/time/pace.ts';
+import { TraceFile } from '../common/trace-file.ts';
+import type { NodeAddress } from '../control/node-protocol.ts';
+import { MessageTrace } from './message-trace.ts';
+import { NodeClock } from './node-clock.ts';
+import { type NodeDisk, openNodeDisk, openNodeStorage } from './node-disk.ts';
+import type { NodePlace } from './node-place.ts';
+import { RoundSharing } from './round-sharing.ts';
 
 interface Recovered {
   readonly disk: NodeDisk;

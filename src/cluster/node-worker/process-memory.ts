@@ -7,8 +7,8 @@
  * @module
  */
 
-import { collectGarbage } from '../../base/system/collect-garbage.js';
-import { anonymousBytes } from '../../base/system/this-process.js';
+import { collectGarbage } from '../../base/system/collect-garbage.ts';
+import { anonymousBytes } from '../../base/system/this-process.ts';
 
 /** Interval between two measurements near the limit. With more free memory, the interval is proportionally longer. */
 const LOOK_INTERVAL_MS = 20;

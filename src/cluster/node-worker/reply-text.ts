@@ -4,8 +4,8 @@
  * @module
  */
 
-import { printBytes } from '../../base/stored-text.js';
-import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.js';
+import { printBytes } from '../../base/stored-text.ts';
+import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.ts';
 
 export function replyText(reply: Reply, indent = ''): string {
   if (reply === null) return '(nil)';

@@ -9,8 +9,8 @@
  *
  * @module
  */
-import type { NodeAddress } from '../control/node-protocol.js';
-import type { NodePlace } from './node-place.js';
+import type { NodeAddress } from '../control/node-protocol.ts';
+import type { NodePlace } from './node-place.ts';
 
 /** A decision holds for this long. The node looks more often while it does not share, so that it notices a burst of writes early. */
 const WINDOW_MS = { begin: 25, keep: 100 } as const;

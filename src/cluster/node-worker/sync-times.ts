@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { DurationCounter, type Durations } from '../../contract/status/durations.js';
-import { LatencyHistogram, LatencySum } from '../../store/engine/latency-histogram.js';
+import { DurationCounter, type Durations } from '../../contract/status/durations.ts';
+import { LatencyHistogram, LatencySum } from '../../store/engine/latency-histogram.ts';
 
 /** The percentiles cover this many reports with syncs. */
 const MAX_SAMPLES = 20;

@@ -6,10 +6,10 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { codeOf } from '../../base/text/errors.js';
-import { DiskError, type DiskFile, type FileUse, ForwardingFile } from '../../store/storage/disk/disk.js';
-import { CLUSTER_FILE } from '../data/cluster-file.js';
-import { HistoryDisk } from '../data/history-disk.js';
+import { codeOf } from '../../base/text/errors.ts';
+import { DiskError, type DiskFile, type FileUse, ForwardingFile } from '../../store/storage/disk/disk.ts';
+import { CLUSTER_FILE } from '../data/cluster-file.ts';
+import { HistoryDisk } from '../data/history-disk.ts';
 
 /** A file as the node has left it. */
 interface Expected {

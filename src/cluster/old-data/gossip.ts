@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { type HostList, hostNamed } from '../../store/kv/host-list.js';
-import { firstResidences, type Residence } from '../data/residence.js';
-import type { Roster } from '../runtime/roster.js';
+import { type HostList, hostNamed } from '../../store/kv/host-list.ts';
+import { firstResidences, type Residence } from '../data/residence.ts';
+import type { Roster } from '../runtime/roster.ts';
 
 /** Merges the received record of a node into the known one. Returns `known` itself if the received record adds nothing. */
 export function mergeResidence(known: Residence, heard: Residence): Residence {

@@ -7,7 +7,7 @@
  * @module
  */
 
-import type { CommandDetail, EventDetail, LoggedEvent } from '../../contract/status/event-detail.js';
+import type { CommandDetail, EventDetail, LoggedEvent } from '../../contract/status/event-detail.ts';
 
 /** Returns the detail of an event. Null for an event of an older version whose text says nothing that a reader needs. */
 export const detailOf = (event: Omit<LoggedEvent, 'node'>): EventDetail | null =>

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Forwarded, ForwardingTable, Generation } from './forwarding-table.js';
+import type { Forwarded, ForwardingTable, Generation } from './forwarding-table.ts';
 
 interface RouterView {
   readonly size: () => number;

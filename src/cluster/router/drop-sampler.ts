@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { LossDetail } from '../../contract/status/event-detail.js';
-import type { Drop } from './router-options.js';
+import type { LossDetail } from '../../contract/status/event-detail.ts';
+import type { Drop } from './router-options.ts';
 
 /** Minimum time between two reports. */
 const INTERVAL_MS = 5_000;

@@ -15,9 +15,9 @@ import {
   type LinkFaults,
   PERFECT_LINK,
   strongerOf,
-} from '../../contract/link-faults.js';
-import type { LinkStatus } from '../../contract/status/status.js';
-import { inheritedFaults } from './inherited-faults.js';
+} from '../../contract/link-faults.ts';
+import type { LinkStatus } from '../../contract/status/status.ts';
+import { inheritedFaults } from './inherited-faults.ts';
 
 type Link = Pick<LinkStatus, 'from' | 'to' | 'faults'>;
 type NamedLinks = readonly (readonly [name: string, links: readonly Link[]])[];

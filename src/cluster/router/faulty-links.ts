@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { LinkFaults } from '../../contract/link-faults.js';
-import { isPerfect } from '../../contract/link-faults.js';
-import type { Router } from './router.js';
+import type { LinkFaults } from '../../contract/link-faults.ts';
+import { isPerfect } from '../../contract/link-faults.ts';
+import type { Router } from './router.ts';
 
 export interface FaultyLink {
   readonly from: number;

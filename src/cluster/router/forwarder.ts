@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
-import { ForwardingTable, type Generation } from './forwarding-table.js';
-import { messageCount } from './frame-pack.js';
-import type { Mailbox } from './mailbox.js';
+import { bodyBytes, type Frame } from '../../store/node/wire/frame.ts';
+import { ForwardingTable, type Generation } from './forwarding-table.ts';
+import { messageCount } from './frame-pack.ts';
+import type { Mailbox } from './mailbox.ts';
 
 /** Connection to another node. It is valid for one run of that node. */
 export interface Peer {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { NodeIndex } from '../../store/node/peer-id.js';
-import type { Frame } from '../../store/node/wire/frame.js';
+import type { NodeIndex } from '../../store/node/peer-id.ts';
+import type { Frame } from '../../store/node/wire/frame.ts';
 
 /** One encoded message of a frame. */
 export interface PackedMessage {

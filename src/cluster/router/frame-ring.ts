@@ -8,8 +8,8 @@
  *
  * @module
  */
-import type { NodeIndex } from '../../store/node/peer-id.js';
-import type { Frame } from '../../store/node/wire/frame.js';
+import type { NodeIndex } from '../../store/node/peer-id.ts';
+import type { Frame } from '../../store/node/wire/frame.ts';
 
 /** Number of words written and read so far, and of frames that the receiver has taken from the port. All are modulo 2^32. */
 const WRITTEN = 0;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { holdsAll, type LinkFaults, longestDelayMs } from '../../contract/link-faults.js';
-import type { PackedMessage } from './frame-pack.js';
-import type { QueuedMessage } from './link-queue.js';
-import type { SetTimer } from './message-tap.js';
-import type { RouterLink } from './router-link.js';
-import type { SlowMotion } from './slow-motion.js';
-import type { Stepping } from './stepping.js';
+import { holdsAll, type LinkFaults, longestDelayMs } from '../../contract/link-faults.ts';
+import type { PackedMessage } from './frame-pack.ts';
+import type { QueuedMessage } from './link-queue.ts';
+import type { SetTimer } from './message-tap.ts';
+import type { RouterLink } from './router-link.ts';
+import type { SlowMotion } from './slow-motion.ts';
+import type { Stepping } from './stepping.ts';
 
 /** A message that waits on a link for its due time. */
 export interface HeldMessage {

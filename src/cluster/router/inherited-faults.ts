@@ -5,8 +5,8 @@
  * @module
  */
 
-import { type LinkFaults, PERFECT_LINK, sharedByBoth } from '../../contract/link-faults.js';
-import type { LinkStatus } from '../../contract/status/status.js';
+import { type LinkFaults, PERFECT_LINK, sharedByBoth } from '../../contract/link-faults.ts';
+import type { LinkStatus } from '../../contract/status/status.ts';
 
 type Link = Pick<LinkStatus, 'from' | 'to' | 'faults'>;
 

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { LinkFaults } from '../../contract/link-faults.js';
-import { outOfRange, PERFECT_LINK } from '../../contract/link-faults.js';
-import type { MessageKind } from '../../store/node/wire/frame.js';
-import type { ClusterAction, NodeSelector } from '../common/actions/action.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { type Matrix, validateMatrix } from './matrix.js';
-import type { Router } from './router.js';
+import type { LinkFaults } from '../../contract/link-faults.ts';
+import { outOfRange, PERFECT_LINK } from '../../contract/link-faults.ts';
+import type { MessageKind } from '../../store/node/wire/frame.ts';
+import type { ClusterAction, NodeSelector } from '../common/actions/action.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { type Matrix, validateMatrix } from './matrix.ts';
+import type { Router } from './router.ts';
 
 /** Owner of the links: a router, or the network of a simulation. */
 export interface Links extends Pick<Router, 'size' | 'faults' | 'setFaults' | 'layers' | 'held'> {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PackedMessage } from './frame-pack.js';
+import type { PackedMessage } from './frame-pack.ts';
 
 /**
  * Limits of a queue. A full queue drops new messages, like the buffers of a real network. If it dropped the oldest, no message of a

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
-import { RUNTIME_LINK } from './mailbox-counts.js';
-import type { NodeFlags } from './node-flags.js';
+import { bodyBytes, type Frame } from '../../store/node/wire/frame.ts';
+import { RUNTIME_LINK } from './mailbox-counts.ts';
+import type { NodeFlags } from './node-flags.ts';
 
 /**
  * Limits for a node's mailbox. Above these limits, because the node is paused or slower than its peers, frames are

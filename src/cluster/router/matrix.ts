@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ControlError } from '../common/rpc/control-error.js';
+import { ControlError } from '../common/rpc/control-error.ts';
 
 export type Matrix = readonly (readonly number[])[];
 

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { decodeMessage } from '../../store/node/wire/codec.js';
-import { MESSAGE_KINDS } from '../../store/node/wire/frame.js';
-import type { NodeMessage } from '../../store/node/wire/messages.js';
-import type { PackedMessage } from './frame-pack.js';
+import { decodeMessage } from '../../store/node/wire/codec.ts';
+import { MESSAGE_KINDS } from '../../store/node/wire/frame.ts';
+import type { NodeMessage } from '../../store/node/wire/messages.ts';
+import type { PackedMessage } from './frame-pack.ts';
 
 /** Fields of a message by name, with plain values for display. */
 export type MessageFields = Readonly<Record<string, number | boolean | string>>;

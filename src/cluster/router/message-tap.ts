@@ -5,10 +5,10 @@
  * @module
  */
 
-import type { Frame } from '../../store/node/wire/frame.js';
-import { messageAt, messageCount, type PackedMessage } from './frame-pack.js';
-import type { MessageFields, MessageLanguage } from './message-language.js';
-import type { DropReason } from './router-link.js';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import { messageAt, messageCount, type PackedMessage } from './frame-pack.ts';
+import type { MessageFields, MessageLanguage } from './message-language.ts';
+import type { DropReason } from './router-link.ts';
 
 /** `held`: the message waits for the end of its delay or of a clog. */
 export type MessageFate = 'delivered' | 'held' | DropReason;

@@ -7,11 +7,11 @@
  *
  * @module
  */
-import type { QuietHeartbeat } from '../../store/node/wire/frame.js';
-import { raftId } from '../../store/raft/types/ids.js';
-import { MACHINE_TIME } from '../common/time/cluster-time.js';
-import { MAILBOX_COUNT_WORDS, MailboxCounts } from './mailbox-counts.js';
-import { ACTIVITY_WORDS, NodeActivity } from './node-activity.js';
+import type { QuietHeartbeat } from '../../store/node/wire/frame.ts';
+import { raftId } from '../../store/raft/types/ids.ts';
+import { MACHINE_TIME } from '../common/time/cluster-time.ts';
+import { MAILBOX_COUNT_WORDS, MailboxCounts } from './mailbox-counts.ts';
+import { ACTIVITY_WORDS, NodeActivity } from './node-activity.ts';
 
 /** Counts pauses and resumes. An odd value means paused. */
 const PAUSED = 0;

@@ -4,8 +4,8 @@
  * @module
  */
 import type { LookupAddress } from 'node:dns';
-import type { Frame } from '../../store/node/wire/frame.js';
-import type { Generation } from './forwarding-table.js';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import type { Generation } from './forwarding-table.ts';
 
 export type SocketTls = Readonly<Record<'cert' | 'key' | 'ca', string>>;
 

@@ -6,14 +6,14 @@
  */
 
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { Frame } from '../../store/node/wire/frame.js';
-import type { Peer } from './forwarder.js';
-import type { Generation } from './forwarding-table.js';
-import { directFrame } from './frame-pack.js';
-import { createFrameRing, RingWriter } from './frame-ring.js';
-import { Mailbox } from './mailbox.js';
-import { type FrameCount, linkFrom } from './mailbox-counts.js';
-import { NodeFlags } from './node-flags.js';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import type { Peer } from './forwarder.ts';
+import type { Generation } from './forwarding-table.ts';
+import { directFrame } from './frame-pack.ts';
+import { createFrameRing, RingWriter } from './frame-ring.ts';
+import { Mailbox } from './mailbox.ts';
+import { type FrameCount, linkFrom } from './mailbox-counts.ts';
+import { NodeFlags } from './node-flags.ts';
 
 /** One run of a node, as its peers know it. */
 export interface LinkEnd {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Random } from '../../base/random.js';
-import type { LinkFaults } from '../../contract/link-faults.js';
-import { holdsAll, isPerfect, longestDelayMs, PERFECT_LINK } from '../../contract/link-faults.js';
-import type { LinkCounters } from '../../contract/status/status.js';
-import type { PackedMessage } from './frame-pack.js';
-import { LinkQueue, type QueueLimits } from './link-queue.js';
-import type { MessageLanguage } from './message-language.js';
+import type { Random } from '../../base/random.ts';
+import type { LinkFaults } from '../../contract/link-faults.ts';
+import { holdsAll, isPerfect, longestDelayMs, PERFECT_LINK } from '../../contract/link-faults.ts';
+import type { LinkCounters } from '../../contract/status/status.ts';
+import type { PackedMessage } from './frame-pack.ts';
+import { LinkQueue, type QueueLimits } from './link-queue.ts';
+import type { MessageLanguage } from './message-language.ts';
 
 /** Maximum additional delay of a message that the reorder fault has selected. */
 export const REORDER_LAG_MS = 20;

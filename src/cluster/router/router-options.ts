@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Pace } from '../common/time/pace.js';
-import type { ForwardingTable } from './forwarding-table.js';
-import type { QueueLimits } from './link-queue.js';
-import type { MessageLanguage } from './message-language.js';
-import type { DropReason } from './router-link.js';
+import type { Pace } from '../common/time/pace.ts';
+import type { ForwardingTable } from './forwarding-table.ts';
+import type { QueueLimits } from './link-queue.ts';
+import type { MessageLanguage } from './message-language.ts';
+import type { DropReason } from './router-link.ts';
 
 export interface Drop {
   readonly from: number;

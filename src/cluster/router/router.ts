@@ -10,23 +10,23 @@
  * @module
  */
 
-import { Random } from '../../base/random.js';
-import { isPerfect, type LinkFaults } from '../../contract/link-faults.js';
-import type { LinkCounters } from '../../contract/status/status.js';
-import { nodeIndex } from '../../store/node/peer-id.js';
-import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
-import { DirectLinks } from './direct-links.js';
-import { FaultLayers } from './fault-layers.js';
-import type { Generation } from './forwarding-table.js';
-import { messageAt, messageCount, type PackedMessage, packFrame } from './frame-pack.js';
-import { HeldMessages } from './held-messages.js';
-import { DEFAULT_QUEUE_LIMITS } from './link-queue.js';
-import { type MessageLanguage, RAFT_LANGUAGE } from './message-language.js';
-import { copiesOf, MessageTap } from './message-tap.js';
-import { type DropReason, RouterLink } from './router-link.js';
-import type { RouterOptions } from './router-options.js';
-import { SlowMotion } from './slow-motion.js';
-import { Stepping } from './stepping.js';
+import { Random } from '../../base/random.ts';
+import { isPerfect, type LinkFaults } from '../../contract/link-faults.ts';
+import type { LinkCounters } from '../../contract/status/status.ts';
+import { nodeIndex } from '../../store/node/peer-id.ts';
+import { bodyBytes, type Frame } from '../../store/node/wire/frame.ts';
+import { DirectLinks } from './direct-links.ts';
+import { FaultLayers } from './fault-layers.ts';
+import type { Generation } from './forwarding-table.ts';
+import { messageAt, messageCount, type PackedMessage, packFrame } from './frame-pack.ts';
+import { HeldMessages } from './held-messages.ts';
+import { DEFAULT_QUEUE_LIMITS } from './link-queue.ts';
+import { type MessageLanguage, RAFT_LANGUAGE } from './message-language.ts';
+import { copiesOf, MessageTap } from './message-tap.ts';
+import { type DropReason, RouterLink } from './router-link.ts';
+import type { RouterOptions } from './router-options.ts';
+import { SlowMotion } from './slow-motion.ts';
+import { Stepping } from './stepping.ts';
 
 /** Delivers a frame to a node. Returns false if the node's mailbox is full and the frame is lost. */
 export type Deliver = (frame: Frame) => boolean;

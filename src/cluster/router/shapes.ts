@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Matrix } from './matrix.js';
+import type { Matrix } from './matrix.ts';
 
 const matrixOf = (size: number, passes: (from: number, to: number) => boolean): Matrix =>
   Array.from({ length: size }, (_, from) =>

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Random } from '../../base/random.js';
-import type { MessageLanguage } from './message-language.js';
-import type { TravelMs } from './router-link.js';
-import type { RouterOptions } from './router-options.js';
+import type { Random } from '../../base/random.ts';
+import type { MessageLanguage } from './message-language.ts';
+import type { TravelMs } from './router-link.ts';
+import type { RouterOptions } from './router-options.ts';
 
 type ClockOptions = Pick<RouterOptions, 'now' | 'pace' | 'travelMs'>;
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { DeliveredMessage } from '../common/actions/action.js';
-import type { Pace } from '../common/time/pace.js';
-import type { PackedMessage } from './frame-pack.js';
-import type { MessageLanguage } from './message-language.js';
-import type { RouterLink } from './router-link.js';
+import type { DeliveredMessage } from '../common/actions/action.ts';
+import type { Pace } from '../common/time/pace.ts';
+import type { PackedMessage } from './frame-pack.ts';
+import type { MessageLanguage } from './message-language.ts';
+import type { RouterLink } from './router-link.ts';
 
 export class Stepping {
   /** Type of message at which a step stops time. Null: any message. */

@@ -4,10 +4,10 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import type { ControlRequest } from '../../store/node/control.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import type { RebuildingHost } from './rebuilding-host.js';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import type { ControlRequest } from '../../store/node/control.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
 
 /** Timeout for committing a membership change, including elections in the meantime. */
 export const CHANGE_TIME_LIMIT_MS = 15_000;

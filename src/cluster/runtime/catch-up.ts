@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ClusterStatus, FollowerProgress, RaftStatus } from '../../contract/status/status.js';
+import type { ClusterStatus, FollowerProgress, RaftStatus } from '../../contract/status/status.ts';
 
 /** Longest time without visible progress. A leader may first have to write a snapshot, and a follower to load it. */
 export const STALL_LIMIT_MS = 60_000;

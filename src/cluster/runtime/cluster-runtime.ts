@@ -4,40 +4,40 @@
  * @module
  */
 
-import { controlEndpointsOf } from '../../base/config/cluster-config.js';
-import { deriveSeed } from '../../base/random.js';
-import { orElse } from '../../base/text/bug-log.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { ControlFailure, ControlRequest } from '../../store/node/control.js';
-import { applySharedChange } from '../../store/storage/disk/shared-memory-disk.js';
-import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import { ControlError, type ControlErrorCode } from '../common/rpc/control-error.js';
-import { asControlError } from '../common/rpc/control-failure.js';
-import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
-import { Pace, TRAVEL_SHARE } from '../common/time/pace.js';
-import { PassedTime } from '../common/time/passed-time.js';
-import { ClientBoard, type ClientBoardOptions, type ClientGateway } from '../control/clients/client-board.js';
-import type { CommandResult } from '../control/handle.js';
-import { LogTimes } from '../control/status/log-times.js';
-import type { NodeReport } from '../control/status/node-report.js';
-import { addressMarkOf } from '../control/status/node-report.js';
-import { StatusBoard } from '../control/status/status-board.js';
-import { DropSampler } from '../router/drop-sampler.js';
-import { createForwardingTable, ForwardingTable } from '../router/forwarding-table.js';
-import { Router } from '../router/router.js';
-import { launchThreads } from '../supervisor/launch-thread.js';
-import { lifecycleDetail } from '../supervisor/lifecycle-detail.js';
-import type { LaunchNode, RunningNode } from '../supervisor/running-node.js';
-import { SleepWatch } from '../supervisor/sleep-watch.js';
-import { Supervisor } from '../supervisor/supervisor.js';
-import { ClusterTrace } from './cluster-trace.js';
-import { ClusterView } from './cluster-view.js';
-import { DiskWatch } from './disk-watch.js';
-import { Narrator } from './follow/narrator.js';
-import { WriteFates } from './follow/write-fates.js';
-import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
-import type { OtherHosts, Placement } from './placement.js';
-import { ProgressWatch } from './progress-watch.js';
+import { controlEndpointsOf } from '../../base/config/cluster-config.ts';
+import { deriveSeed } from '../../base/random.ts';
+import { orElse } from '../../base/text/bug-log.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { ControlFailure, ControlRequest } from '../../store/node/control.ts';
+import { applySharedChange } from '../../store/storage/disk/shared-memory-disk.ts';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import { ControlError, type ControlErrorCode } from '../common/rpc/control-error.ts';
+import { asControlError } from '../common/rpc/control-failure.ts';
+import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.ts';
+import { Pace, TRAVEL_SHARE } from '../common/time/pace.ts';
+import { PassedTime } from '../common/time/passed-time.ts';
+import { ClientBoard, type ClientBoardOptions, type ClientGateway } from '../control/clients/client-board.ts';
+import type { CommandResult } from '../control/handle.ts';
+import { LogTimes } from '../control/status/log-times.ts';
+import type { NodeReport } from '../control/status/node-report.ts';
+import { addressMarkOf } from '../control/status/node-report.ts';
+import { StatusBoard } from '../control/status/status-board.ts';
+import { DropSampler } from '../router/drop-sampler.ts';
+import { createForwardingTable, ForwardingTable } from '../router/forwarding-table.ts';
+import { Router } from '../router/router.ts';
+import { launchThreads } from '../supervisor/launch-thread.ts';
+import { lifecycleDetail } from '../supervisor/lifecycle-detail.ts';
+import type { LaunchNode, RunningNode } from '../supervisor/running-node.ts';
+import { SleepWatch } from '../supervisor/sleep-watch.ts';
+import { Supervisor } from '../supervisor/supervisor.ts';
+import { ClusterTrace } from './cluster-trace.ts';
+import { ClusterView } from './cluster-view.ts';
+import { DiskWatch } from './disk-watch.ts';
+import { Narrator } from './follow/narrator.ts';
+import { WriteFates } from './follow/write-fates.ts';
+import { type ClusterSignal, NodeLauncher } from './node-launcher.ts';
+import type { OtherHosts, Placement } from './placement.ts';
+import { ProgressWatch } from './progress-watch.ts';
 import {
   DRAIN_GRACE_MS,
   DRAIN_LIMIT_MS,
@@ -45,11 +45,11 @@ import {
   SLOW_READERS_LIMIT_MS,
   STORE_POPS_LIMIT_MS,
   timeLimitOf,
-} from './request-time-limit.js';
-import type { Roster } from './roster.js';
-import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.js';
-import { startNodes } from './start-nodes.js';
-import { TimeControl } from './time-control.js';
+} from './request-time-limit.ts';
+import type { Roster } from './roster.ts';
+import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.ts';
+import { startNodes } from './start-nodes.ts';
+import { TimeControl } from './time-control.ts';
 
 /** A node that does not report a variable within this time counts as silent. */
 const VARIABLE_LIMIT_MS = 2_000;

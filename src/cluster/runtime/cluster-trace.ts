@@ -5,12 +5,12 @@
  * @module
  */
 
-import { setFields } from '../../contract/link-faults.js';
-import type { ClientCall } from '../../contract/status/client-call.js';
-import type { EventDetail, LoggedEvent } from '../../contract/status/event-detail.js';
-import { TraceFile } from '../common/trace-file.js';
-import { type FaultyLink, faultyLinks } from '../router/faulty-links.js';
-import type { Router } from '../router/router.js';
+import { setFields } from '../../contract/link-faults.ts';
+import type { ClientCall } from '../../contract/status/client-call.ts';
+import type { EventDetail, LoggedEvent } from '../../contract/status/event-detail.ts';
+import { TraceFile } from '../common/trace-file.ts';
+import { type FaultyLink, faultyLinks } from '../router/faulty-links.ts';
+import type { Router } from '../router/router.ts';
 
 /** Node number for events of the whole cluster. */
 const CLUSTER = -1;

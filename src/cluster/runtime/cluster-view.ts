@@ -4,19 +4,19 @@
  * @module
  */
 
-import { isFit } from '../../contract/status/node-health.js';
-import type { ClusterStatus, LinkStatus, LogEnd } from '../../contract/status/status.js';
-import type { Pace } from '../common/time/pace.js';
-import type { NodeAddress } from '../control/node-protocol.js';
-import { canServe } from '../control/status/can-serve.js';
-import { OtherClusters } from '../control/status/other-clusters.js';
-import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
-import type { Router } from '../router/router.js';
-import type { RunningNode } from '../supervisor/running-node.js';
-import type { Supervisor } from '../supervisor/supervisor.js';
-import type { OtherHosts } from './placement.js';
-import type { ProgressWatch } from './progress-watch.js';
-import type { Roster } from './roster.js';
+import { isFit } from '../../contract/status/node-health.ts';
+import type { ClusterStatus, LinkStatus, LogEnd } from '../../contract/status/status.ts';
+import type { Pace } from '../common/time/pace.ts';
+import type { NodeAddress } from '../control/node-protocol.ts';
+import { canServe } from '../control/status/can-serve.ts';
+import { OtherClusters } from '../control/status/other-clusters.ts';
+import type { NodeFacts, StatusBoard } from '../control/status/status-board.ts';
+import type { Router } from '../router/router.ts';
+import type { RunningNode } from '../supervisor/running-node.ts';
+import type { Supervisor } from '../supervisor/supervisor.ts';
+import type { OtherHosts } from './placement.ts';
+import type { ProgressWatch } from './progress-watch.ts';
+import type { Roster } from './roster.ts';
 
 interface SeenCluster {
   readonly roster: Roster;

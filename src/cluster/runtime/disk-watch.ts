@@ -4,17 +4,17 @@
  *
  * @module
  */
-import type { LogEnd } from '../../contract/status/status.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import type { NodeReport } from '../control/status/node-report.js';
-import { DiskWitness, type Refusal } from '../data/disk-witness.js';
-import type { NodeStart } from '../data/node-start.js';
-import { awaitsRebuildText } from '../data/rebuild-texts.js';
-import type { Placement } from './placement.js';
-import { RebuildRoom } from './rebuild-room.js';
-import type { RebuildingHost } from './rebuilding-host.js';
-import { SingleHostGrants } from './single-host-grants.js';
-import { SingleHostMembers } from './single-host-members.js';
+import type { LogEnd } from '../../contract/status/status.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import type { NodeReport } from '../control/status/node-report.ts';
+import { DiskWitness, type Refusal } from '../data/disk-witness.ts';
+import type { NodeStart } from '../data/node-start.ts';
+import { awaitsRebuildText } from '../data/rebuild-texts.ts';
+import type { Placement } from './placement.ts';
+import { RebuildRoom } from './rebuild-room.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
+import { SingleHostGrants } from './single-host-grants.ts';
+import { SingleHostMembers } from './single-host-members.ts';
 
 /** A single host stores the progress of its nodes as often as linked hosts exchange it. */
 const RECORD_MS = 100;

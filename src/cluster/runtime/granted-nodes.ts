@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { messageOf } from '../../base/text/errors.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { isDiskFull } from '../data/file-reasons.js';
-import type { RebuildingHost } from './rebuilding-host.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { isDiskFull } from '../data/file-reasons.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
 
 /** Each attempt to start a node on a full disk costs a thread and a line in the log. */
 const AFTER_FULL_DISK_MS = 5_000;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
 
 export interface HostsSpec {
   /** Name of this host in the list of hosts. */

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { noteBug, orElse } from '../../base/text/bug-log.js';
-import { codeOf } from '../../base/text/errors.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { nodeIndex } from '../../store/node/peer-id.js';
-import { waitUntil } from '../common/rpc/wait-until.js';
-import { isUnanswered, unknownOutcome } from './ask-leader.js';
-import { leadingRaft, progressOf, STALL_LIMIT_MS, whileCatchingUp } from './catch-up.js';
-import type { ClusterRuntime } from './cluster-runtime.js';
+import { noteBug, orElse } from '../../base/text/bug-log.ts';
+import { codeOf } from '../../base/text/errors.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { nodeIndex } from '../../store/node/peer-id.ts';
+import { waitUntil } from '../common/rpc/wait-until.ts';
+import { isUnanswered, unknownOutcome } from './ask-leader.ts';
+import { leadingRaft, progressOf, STALL_LIMIT_MS, whileCatchingUp } from './catch-up.ts';
+import type { ClusterRuntime } from './cluster-runtime.ts';
 
 /**
  * Timeout for the status to show a new leader. Nodes report a new leader immediately, so this only matters if the

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { deriveSeed } from '../../base/random.js';
-import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
-import type { ClientBoard } from '../control/clients/client-board.js';
-import type { NodeAddress, NodeClusterApi, NodeSignal, NodeSpec } from '../control/node-protocol.js';
-import type { StatusBoard } from '../control/status/status-board.js';
-import type { Generation } from '../router/forwarding-table.js';
-import type { Router } from '../router/router.js';
-import type { LaunchNode, RunningNode } from '../supervisor/running-node.js';
-import type { SleepWatch } from '../supervisor/sleep-watch.js';
-import type { ClusterTrace } from './cluster-trace.js';
-import type { Roster } from './roster.js';
-import type { RuntimeSpec } from './runtime-protocol.js';
+import { deriveSeed } from '../../base/random.ts';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import type { ClientBoard } from '../control/clients/client-board.ts';
+import type { NodeAddress, NodeClusterApi, NodeSignal, NodeSpec } from '../control/node-protocol.ts';
+import type { StatusBoard } from '../control/status/status-board.ts';
+import type { Generation } from '../router/forwarding-table.ts';
+import type { Router } from '../router/router.ts';
+import type { LaunchNode, RunningNode } from '../supervisor/running-node.ts';
+import type { SleepWatch } from '../supervisor/sleep-watch.ts';
+import type { ClusterTrace } from './cluster-trace.ts';
+import type { Roster } from './roster.ts';
+import type { RuntimeSpec } from './runtime-protocol.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
 /**

@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { isDiskProblem } from '../../contract/status/node-health.js';
-import type { RaftStatus } from '../../contract/status/status.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import type { NodeReport } from '../control/status/node-report.js';
-import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
-import { type ActivitySample, LONGEST_SLEEP_MS, type NodeActivity } from '../router/node-activity.js';
-import { CatchUpMeter, progressOf } from './catch-up.js';
+import { isDiskProblem } from '../../contract/status/node-health.ts';
+import type { RaftStatus } from '../../contract/status/status.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import type { NodeReport } from '../control/status/node-report.ts';
+import type { NodeFacts, StatusBoard } from '../control/status/status-board.ts';
+import { type ActivitySample, LONGEST_SLEEP_MS, type NodeActivity } from '../router/node-activity.ts';
+import { CatchUpMeter, progressOf } from './catch-up.ts';
 
 const LOOK_MS = 500;
 /** A follower may learn the commit index only with the next heartbeat, so both limits grow with long heartbeat intervals. */

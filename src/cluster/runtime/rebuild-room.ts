@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { DiskSpace } from '../data/disk-space.js';
-import { lacksRoomText } from '../data/rebuild-texts.js';
-import type { RebuildingHost } from './rebuilding-host.js';
+import type { DiskSpace } from '../data/disk-space.ts';
+import { lacksRoomText } from '../data/rebuild-texts.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
 
 /** The logs of all nodes grow during the rebuild, so this share of a node's size must stay free. */
 const MARGIN_SHARE = 0.25;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { ControlRequest } from '../../store/node/control.js';
-import type { StatusBoard } from '../control/status/status-board.js';
-import type { Refusal } from '../data/disk-witness.js';
-import type { RunningNode } from '../supervisor/running-node.js';
-import type { Supervisor } from '../supervisor/supervisor.js';
-import type { OtherHosts } from './placement.js';
-import type { Roster } from './roster.js';
+import type { ControlRequest } from '../../store/node/control.ts';
+import type { StatusBoard } from '../control/status/status-board.ts';
+import type { Refusal } from '../data/disk-witness.ts';
+import type { RunningNode } from '../supervisor/running-node.ts';
+import type { Supervisor } from '../supervisor/supervisor.ts';
+import type { OtherHosts } from './placement.ts';
+import type { Roster } from './roster.ts';
 
 export interface RebuildingHost {
   readonly roster: Roster;

@@ -1,5 +1,5 @@
 /** @module The time for which an operator's request to a node may go unanswered. */
-import type { ControlRequest } from '../../store/node/control.js';
+import type { ControlRequest } from '../../store/node/control.ts';
 
 /** Timeout for a node that hangs. The node's own timeout is shorter. */
 const TIME_LIMIT_MS = 60_000;

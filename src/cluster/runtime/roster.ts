@@ -11,20 +11,20 @@ import {
   hostOfFounder,
   nodeAddress,
   portOnHost,
-} from '../../base/config/cluster-config.js';
-import type { NodeStatus } from '../../contract/status/status.js';
-import { type HostList, hostNamed } from '../../store/kv/host-list.js';
-import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { Disk } from '../../store/storage/disk/disk.js';
-import { applySharedChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.js';
-import type { DiskFault } from '../common/actions/action.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import type { ClockFault, DiskSpec, NodeAddress } from '../control/node-protocol.js';
-import type { NodeRecord } from '../data/cluster-file.js';
-import type { DataDirectory } from '../data/data-directory.js';
-import type { AsideReason } from '../data/directory-files.js';
-import type { Residence } from '../data/residence.js';
+} from '../../base/config/cluster-config.ts';
+import type { NodeStatus } from '../../contract/status/status.ts';
+import { type HostList, hostNamed } from '../../store/kv/host-list.ts';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { Disk } from '../../store/storage/disk/disk.ts';
+import { applySharedChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.ts';
+import type { DiskFault } from '../common/actions/action.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import type { ClockFault, DiskSpec, NodeAddress } from '../control/node-protocol.ts';
+import type { NodeRecord } from '../data/cluster-file.ts';
+import type { DataDirectory } from '../data/data-directory.ts';
+import type { AsideReason } from '../data/directory-files.ts';
+import type { Residence } from '../data/residence.ts';
 
 export interface RosterEntry {
   readonly record: NodeRecord;

@@ -4,24 +4,24 @@
  * @module
  */
 
-import type { ClusterAction, ConnectionAnswer, KvResult, ResultOf } from '../common/actions/action.js';
-import { unanswered } from '../common/actions/unanswered.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { asControlError } from '../common/rpc/control-failure.js';
-import type { AllPerformers } from '../common/rpc/perform.js';
-import { describeError } from '../common/rpc/rpc.js';
-import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
-import { answerInTime } from '../control/clients/client-timeout.js';
-import type { ActionInNode } from '../control/node-protocol.js';
-import { bestConnected } from '../control/status/best-connected.js';
-import { type SupervisedAction, SupervisedControl } from '../control/supervised-control.js';
-import type { RunningNode } from '../supervisor/running-node.js';
-import type { ClusterRuntime } from './cluster-runtime.js';
-import { damageDisk, reviveNode } from './damage-disk.js';
-import type { Narrator } from './follow/narrator.js';
-import type { WriteRecord } from './follow/write-record.js';
-import { transferLeadership } from './leadership.js';
-import { addNode, beginRollCall, removeNode } from './membership.js';
+import type { ClusterAction, ConnectionAnswer, KvResult, ResultOf } from '../common/actions/action.ts';
+import { unanswered } from '../common/actions/unanswered.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { asControlError } from '../common/rpc/control-failure.ts';
+import type { AllPerformers } from '../common/rpc/perform.ts';
+import { describeError } from '../common/rpc/rpc.ts';
+import { LONGEST_TIMER_MS } from '../common/time/real-time.ts';
+import { answerInTime } from '../control/clients/client-timeout.ts';
+import type { ActionInNode } from '../control/node-protocol.ts';
+import { bestConnected } from '../control/status/best-connected.ts';
+import { type SupervisedAction, SupervisedControl } from '../control/supervised-control.ts';
+import type { RunningNode } from '../supervisor/running-node.ts';
+import type { ClusterRuntime } from './cluster-runtime.ts';
+import { damageDisk, reviveNode } from './damage-disk.ts';
+import type { Narrator } from './follow/narrator.ts';
+import type { WriteRecord } from './follow/write-record.ts';
+import { transferLeadership } from './leadership.ts';
+import { addNode, beginRollCall, removeNode } from './membership.ts';
 
 /** Maximum number of messages to return for an animation. More arrows at once would be unreadable. */
 const MAX_FLIGHTS = 60;

@@ -5,18 +5,18 @@
  */
 
 import type { MessagePort } from 'node:worker_threads';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { UserAccount } from '../../base/config/users.js';
-import type { Bug } from '../../base/text/bug.js';
-import type { Notice } from '../../contract/status/event-detail.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { AnyAction } from '../common/actions/action.js';
-import type { MemoryPlan } from '../common/threads/memory-plan.js';
-import type { Threads } from '../common/threads/threads.js';
-import type { CommandResult, Sender } from '../control/handle.js';
-import type { Matrix } from '../router/matrix.js';
-import type { RestartPolicy } from '../supervisor/restart-policy.js';
-import type { GrowthSpec, HostsSpec } from './hosts-spec.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { UserAccount } from '../../base/config/users.ts';
+import type { Bug } from '../../base/text/bug.ts';
+import type { Notice } from '../../contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { AnyAction } from '../common/actions/action.ts';
+import type { MemoryPlan } from '../common/threads/memory-plan.ts';
+import type { Threads } from '../common/threads/threads.ts';
+import type { CommandResult, Sender } from '../control/handle.ts';
+import type { Matrix } from '../router/matrix.ts';
+import type { RestartPolicy } from '../supervisor/restart-policy.ts';
+import type { GrowthSpec, HostsSpec } from './hosts-spec.ts';
 
 export interface RuntimeSpec {
   /** Number of nodes with which a new cluster starts. */

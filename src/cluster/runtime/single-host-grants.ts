@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { messageOf } from '../../base/text/errors.js';
-import { nodeIndex } from '../../store/node/peer-id.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import { askLeaderOnce } from './ask-leader.js';
-import { GrantedNodes, type Grants } from './granted-nodes.js';
-import type { RebuildingHost } from './rebuilding-host.js';
-import { incarnationsIn } from './single-host-members.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { nodeIndex } from '../../store/node/peer-id.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import { askLeaderOnce } from './ask-leader.ts';
+import { GrantedNodes, type Grants } from './granted-nodes.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
+import { incarnationsIn } from './single-host-members.ts';
 
 const LOOK_MS = 500;
 

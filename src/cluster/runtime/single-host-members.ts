@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import type { RaftStatus } from '../../contract/status/status.js';
-import { nodeIndex } from '../../store/node/peer-id.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import { askLeader } from './ask-leader.js';
-import type { RebuildingHost } from './rebuilding-host.js';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import type { RaftStatus } from '../../contract/status/status.ts';
+import { nodeIndex } from '../../store/node/peer-id.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import { askLeader } from './ask-leader.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
 
 const LOOK_MS = 200;
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { RemoteError } from '../common/rpc/rpc.js';
-import { damagedMajorityText } from '../data/rebuild-texts.js';
-import type { RebuildingHost } from './rebuilding-host.js';
+import { RemoteError } from '../common/rpc/rpc.ts';
+import { damagedMajorityText } from '../data/rebuild-texts.ts';
+import type { RebuildingHost } from './rebuilding-host.ts';
 
 /** @throws an error with the code of the first node that has failed. The other nodes still run then. */
 export async function startNodes({ roster, supervisor, disks, others }: RebuildingHost): Promise<void> {

@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import type { ClusterRuntime } from './cluster-runtime.js';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import type { ClusterRuntime } from './cluster-runtime.ts';
 
 export class StatusWatch {
   readonly #runtime: ClusterRuntime;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { StepEnd, StepUntil } from '../common/actions/action.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { waitUntil } from '../common/rpc/wait-until.js';
-import type { ClusterTime } from '../common/time/cluster-time.js';
-import type { Pace } from '../common/time/pace.js';
-import type { Router } from '../router/router.js';
+import type { StepEnd, StepUntil } from '../common/actions/action.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { waitUntil } from '../common/rpc/wait-until.ts';
+import type { ClusterTime } from '../common/time/cluster-time.ts';
+import type { Pace } from '../common/time/pace.ts';
+import type { Router } from '../router/router.ts';
 
 export interface TimeControlParts {
   readonly pace: Pace;

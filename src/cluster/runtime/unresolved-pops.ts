@@ -1,6 +1,6 @@
 /** @module Describes the pops that a node could not resolve while it drained. */
-import { printableLine } from '../../base/text/printable.js';
-import type { UnresolvedPop } from './runtime-protocol.js';
+import { printableLine } from '../../base/text/printable.ts';
+import type { UnresolvedPop } from './runtime-protocol.ts';
 
 const NAMED_MAX = 20;
 const COMMAND_CHARACTERS_MAX = 200;

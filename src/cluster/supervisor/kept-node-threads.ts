@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { KeptThread } from '../common/threads/kept-thread.js';
-import type { StartTask } from '../common/threads/thread-task.js';
+import { KeptThread } from '../common/threads/kept-thread.ts';
+import type { StartTask } from '../common/threads/thread-task.ts';
 
 export class KeptNodeThreads {
   readonly #threads: KeptThread[] = [];

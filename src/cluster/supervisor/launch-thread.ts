@@ -4,15 +4,15 @@
  * @module
  */
 
-import { collectGarbage } from '../../base/system/collect-garbage.js';
-import { exposeRpc } from '../common/rpc/rpc.js';
-import type { MemoryPlan } from '../common/threads/memory-plan.js';
-import { noteSharedFile } from '../common/threads/shared-garbage.js';
-import { inNewThread, type StartTask } from '../common/threads/thread-task.js';
-import type { NodeApi, NodeClusterApi, NodeSignal } from '../control/node-protocol.js';
-import { limitsOfNodes } from './node-limits.js';
-import { NodeWorker } from './node-worker.js';
-import type { LaunchNode } from './running-node.js';
+import { collectGarbage } from '../../base/system/collect-garbage.ts';
+import { exposeRpc } from '../common/rpc/rpc.ts';
+import type { MemoryPlan } from '../common/threads/memory-plan.ts';
+import { noteSharedFile } from '../common/threads/shared-garbage.ts';
+import { inNewThread, type StartTask } from '../common/threads/thread-task.ts';
+import type { NodeApi, NodeClusterApi, NodeSignal } from '../control/node-protocol.ts';
+import { limitsOfNodes } from './node-limits.ts';
+import { NodeWorker } from './node-worker.ts';
+import type { LaunchNode } from './running-node.ts';
 
 /**
  * @param entry module that each thread runs

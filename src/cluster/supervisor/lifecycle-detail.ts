@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import type { LifecycleEvent } from './supervisor.js';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import type { LifecycleEvent } from './supervisor.ts';
 
 const OUT_OF_MEMORY = 'ERR_WORKER_OUT_OF_MEMORY';
 /** Errors that an entry of the log may cause again at every start. */

@@ -5,14 +5,14 @@
  */
 
 import { MessageChannel, type MessagePort, type ResourceLimits } from 'node:worker_threads';
-import type { Bug } from '../../base/text/bug.js';
-import { isBug } from '../../base/text/bug.js';
-import { addBug, noteBug, withVerdict } from '../../base/text/bug-log.js';
-import { codeOf } from '../../base/text/errors.js';
-import { commandOfOpcode } from '../../store/kv/commands/all-commands.js';
-import { ExecutionProgress } from '../../store/kv/progress.js';
-import type { Frame } from '../../store/node/wire/frame.js';
-import { ControlError } from '../common/rpc/control-error.js';
+import type { Bug } from '../../base/text/bug.ts';
+import { isBug } from '../../base/text/bug.ts';
+import { addBug, noteBug, withVerdict } from '../../base/text/bug-log.ts';
+import { codeOf } from '../../base/text/errors.ts';
+import { commandOfOpcode } from '../../store/kv/commands/all-commands.ts';
+import { ExecutionProgress } from '../../store/kv/progress.ts';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
 import {
   type Callable,
   describeError,
@@ -20,14 +20,14 @@ import {
   NodeGone,
   RpcClient,
   remoteError,
-} from '../common/rpc/rpc.js';
-import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.js';
-import type { NodeLifecycle } from '../control/node-protocol.js';
-import type { Generation } from '../router/forwarding-table.js';
-import { Mailbox } from '../router/mailbox.js';
-import { createNodeFlags, NodeFlags } from '../router/node-flags.js';
-import { createPeerPorts, type LinkEnd, postTo } from '../router/peer-port.js';
-import type { Sleeper } from './sleep-watch.js';
+} from '../common/rpc/rpc.ts';
+import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.ts';
+import type { NodeLifecycle } from '../control/node-protocol.ts';
+import type { Generation } from '../router/forwarding-table.ts';
+import { Mailbox } from '../router/mailbox.ts';
+import { createNodeFlags, NodeFlags } from '../router/node-flags.ts';
+import { createPeerPorts, type LinkEnd, postTo } from '../router/peer-port.ts';
+import type { Sleeper } from './sleep-watch.ts';
 
 /** Describes how the node ended. */
 export interface NodeExit {

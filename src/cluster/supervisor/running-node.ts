@@ -5,12 +5,12 @@
  * @module
  */
 
-import type { RpcClient } from '../common/rpc/rpc.js';
-import type { NodeApi, NodeClusterApi, NodeSignal, NodeSpec } from '../control/node-protocol.js';
-import type { Mailbox } from '../router/mailbox.js';
-import type { NodeIdentity, NodeWorkerHooks } from './node-worker.js';
-import type { Sleeper } from './sleep-watch.js';
-import type { SupervisedProcess } from './supervisor.js';
+import type { RpcClient } from '../common/rpc/rpc.ts';
+import type { NodeApi, NodeClusterApi, NodeSignal, NodeSpec } from '../control/node-protocol.ts';
+import type { Mailbox } from '../router/mailbox.ts';
+import type { NodeIdentity, NodeWorkerHooks } from './node-worker.ts';
+import type { Sleeper } from './sleep-watch.ts';
+import type { SupervisedProcess } from './supervisor.ts';
 
 export interface RunningNode extends SupervisedProcess {
   /** Accepts frames for the node. */

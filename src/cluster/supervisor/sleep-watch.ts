@@ -9,8 +9,8 @@
  *
  * @module
  */
-import type { SetTimer } from '../router/message-tap.js';
-import type { NodeFlags } from '../router/node-flags.js';
+import type { SetTimer } from '../router/message-tap.ts';
+import type { NodeFlags } from '../router/node-flags.ts';
 
 export interface Sleeper {
   readonly flags: NodeFlags;

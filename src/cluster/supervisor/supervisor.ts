@@ -4,14 +4,14 @@
  * @module
  */
 
-import { noteBug } from '../../base/text/bug-log.js';
-import type { NodeState } from '../../contract/status/status.js';
-import { ControlError } from '../common/rpc/control-error.js';
-import { MACHINE_TIME } from '../common/time/cluster-time.js';
-import type { Supervised } from '../control/status/status-board.js';
-import type { SetTimer } from '../router/message-tap.js';
-import type { NodeExit } from './node-worker.js';
-import { RestartHistory, type RestartPolicy } from './restart-policy.js';
+import { noteBug } from '../../base/text/bug-log.ts';
+import type { NodeState } from '../../contract/status/status.ts';
+import { ControlError } from '../common/rpc/control-error.ts';
+import { MACHINE_TIME } from '../common/time/cluster-time.ts';
+import type { Supervised } from '../control/status/status-board.ts';
+import type { SetTimer } from '../router/message-tap.ts';
+import type { NodeExit } from './node-worker.ts';
+import { RestartHistory, type RestartPolicy } from './restart-policy.ts';
 
 /** Methods and promises of a node's process that the supervisor needs. */
 export interface SupervisedProcess {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClientFault } from './client-fault.js';
+import type { ClientFault } from './client-fault.ts';
 
 export const faultNames = (faults: readonly ClientFault[]): ReadonlyMap<number, string> =>
   new Map(

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedCall } from './recorded-call.js';
+import type { RecordedCall } from './recorded-call.ts';
 
 /**
  * - `sent-twice`: a command was executed but got no reply, and the client sent it again. The second execution changed

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { EntryPosition } from '../../store/raft/types/decision.js';
-import type { RecordedReply } from './recorded-reply.js';
+import type { EntryPosition } from '../../store/raft/types/decision.ts';
+import type { RecordedReply } from './recorded-reply.ts';
 
 /**
  * `done`: the command was executed, even if the reply is an error. `refused`: the command was certainly not executed,

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { formatDouble } from '../../store/kv/numbers/double.js';
-import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.js';
+import { formatDouble } from '../../store/kv/numbers/double.ts';
+import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.ts';
 
 /** Texts have one character per byte (latin1). `isCut` marks a text of which only the beginning is kept. */
 export type RecordedReply =

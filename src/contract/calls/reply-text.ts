@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Reply } from '../../store/kv/replies/reply.js';
-import { MAX_REPLY_CHARACTERS, type RecordedReply, recordedReply } from './recorded-reply.js';
+import type { Reply } from '../../store/kv/replies/reply.ts';
+import { MAX_REPLY_CHARACTERS, type RecordedReply, recordedReply } from './recorded-reply.ts';
 
 export const replyText = (reply: Reply): string => recordedReplyText(recordedReply(reply));
 

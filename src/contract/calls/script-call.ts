@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedReply } from './recorded-reply.js';
+import type { RecordedReply } from './recorded-reply.ts';
 
 export interface ScriptCall {
   readonly client: string;

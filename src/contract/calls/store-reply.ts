@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { TextEncoding } from '../../base/client/decode-reply.js';
-import type { ClientReply } from '../../base/client/reply.js';
-import { bytesOfText } from '../../base/stored-text.js';
-import type { Reply } from '../../store/kv/replies/reply.js';
+import type { TextEncoding } from '../../base/client/decode-reply.ts';
+import type { ClientReply } from '../../base/client/reply.ts';
+import { bytesOfText } from '../../base/stored-text.ts';
+import type { Reply } from '../../store/kv/replies/reply.ts';
 
 /** @param encoding the encoding with which the client has decoded bulk strings */
 export function storeReplyOf(reply: ClientReply, encoding: TextEncoding): Reply {

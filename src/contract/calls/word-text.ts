@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { printBytes } from '../../base/stored-text.js';
+import { printBytes } from '../../base/stored-text.ts';
 
 /** This many characters are enough to recognise an argument. */
 const MAX_WORD = 40;

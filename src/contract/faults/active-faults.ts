@@ -4,8 +4,8 @@
  * @module
  */
 
-import { linkSettings } from '../link-faults.js';
-import type { ClusterStatus, LinkStatus } from '../status/status.js';
+import { linkSettings } from '../link-faults.ts';
+import type { ClusterStatus, LinkStatus } from '../status/status.ts';
 
 export interface ActiveFault {
   /** A test removes faults of links and nodes for its final reads. It leaves the user's other faults, such as those of disks and clocks. */

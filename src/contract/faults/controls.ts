@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { connect } from '../../base/client/index.js';
-import type { ClusterStatus } from '../status/status.js';
+import type { connect } from '../../base/client/index.ts';
+import type { ClusterStatus } from '../status/status.ts';
 
 /** Credentials, TLS settings and database of the clients: a subset of the options of `connect`. Plain data, so it can be sent to threads. */
 export type Access = Pick<Parameters<typeof connect>[0], 'username' | 'password' | 'tls' | 'database'>;

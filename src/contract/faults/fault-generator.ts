@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { LoadRandom } from '../../base/load-random.js';
-import type { ClusterStatus } from '../status/status.js';
-import { BASIC_FAULT_KINDS, isExternalFault, possibleKinds, type RandomFaultKind } from './fault-kinds.js';
+import { LoadRandom } from '../../base/load-random.ts';
+import type { ClusterStatus } from '../status/status.ts';
+import { BASIC_FAULT_KINDS, isExternalFault, possibleKinds, type RandomFaultKind } from './fault-kinds.ts';
 
 /** The words of a command. */
 type Words = readonly (string | number)[];

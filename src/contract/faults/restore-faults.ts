@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { linkSettings, PERFECT_LINK } from '../link-faults.js';
-import type { ClusterStatus } from '../status/status.js';
-import { type ActiveFaults, activeFaultsOf, faultsOf, lineOf, linesOf } from './active-faults.js';
-import type { ClusterControls } from './controls.js';
+import { linkSettings, PERFECT_LINK } from '../link-faults.ts';
+import type { ClusterStatus } from '../status/status.ts';
+import { type ActiveFaults, activeFaultsOf, faultsOf, lineOf, linesOf } from './active-faults.ts';
+import type { ClusterControls } from './controls.ts';
 
 /** Leaves the wanted faults of links in place. After a `heal`, a clog would have lost its messages, and a lease would take them for new. */
 export async function restoreLinks(

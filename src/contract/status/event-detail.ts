@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DriverEvent } from '../../store/node/environment.js';
+import type { DriverEvent } from '../../store/node/environment.ts';
 
 export type ClusterEventKind =
   | 'election'

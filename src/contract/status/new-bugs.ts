@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Bug } from '../../base/text/bug.js';
-import { BugWatch } from '../../base/text/bug-log.js';
-import type { ClusterStatus, HostBugs } from './status.js';
+import type { Bug } from '../../base/text/bug.ts';
+import { BugWatch } from '../../base/text/bug-log.ts';
+import type { ClusterStatus, HostBugs } from './status.ts';
 
 type Seen = Pick<ClusterStatus, 'atMs' | 'hosts' | 'bugs'>;
 

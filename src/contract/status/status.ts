@@ -5,17 +5,17 @@
  * @module
  */
 
-import type { Endpoint } from '../../base/config/cluster-config.js';
-import type { Bugs } from '../../base/text/bug.js';
-import type { NodePhase } from '../../store/node/phase.js';
-import type { FollowerProgress, RaftStatus } from '../../store/node/status/driver-status.js';
-import type { ClientFault } from '../calls/client-fault.js';
-import type { LinkFaults } from '../link-faults.js';
-import type { ClientCall } from './client-call.js';
-import type { DataLimitStatus } from './data-limit.js';
-import type { NodeDurations } from './durations.js';
-import type { ClusterEventKind, LoggedEvent } from './event-detail.js';
-import type { NodeHealth } from './node-health.js';
+import type { Endpoint } from '../../base/config/cluster-config.ts';
+import type { Bugs } from '../../base/text/bug.ts';
+import type { NodePhase } from '../../store/node/phase.ts';
+import type { FollowerProgress, RaftStatus } from '../../store/node/status/driver-status.ts';
+import type { ClientFault } from '../calls/client-fault.ts';
+import type { LinkFaults } from '../link-faults.ts';
+import type { ClientCall } from './client-call.ts';
+import type { DataLimitStatus } from './data-limit.ts';
+import type { NodeDurations } from './durations.ts';
+import type { ClusterEventKind, LoggedEvent } from './event-detail.ts';
+import type { NodeHealth } from './node-health.ts';
 
 export type { ClusterEventKind, FollowerProgress, NodePhase, RaftStatus };
 

@@ -4,10 +4,10 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { embeddedJson, escapeHtml } from '../../harness/report/html.js';
-import { pageAsset } from '../../harness/report/page-asset.js';
-import { PALETTE_CSS } from '../../harness/report/palette.js';
-import type { LogLine, Recording, Verdict } from './recording/recording.js';
+import { embeddedJson, escapeHtml } from '../../harness/report/html.ts';
+import { pageAsset } from '../../harness/report/page-asset.ts';
+import { PALETTE_CSS } from '../../harness/report/palette.ts';
+import type { LogLine, Recording, Verdict } from './recording/recording.ts';
 
 export interface PageFacts {
   readonly title: string;

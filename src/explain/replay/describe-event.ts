@@ -4,12 +4,12 @@
  * @module
  */
 
-import { commandText, eventOf } from '../../cluster/common/events/event-text.js';
-import { clocksOf, detailOf } from '../../cluster/old-data/old-texts.js';
-import type { CommandDetail, EventDetail } from '../../contract/status/event-detail.js';
-import type { ClusterEvent } from '../../contract/status/status.js';
-import { callEventText } from '../texts/client-lines.js';
-import { callAt, type TracedEvent, type TraceKind } from './trace-events.js';
+import { commandText, eventOf } from '../../cluster/common/events/event-text.ts';
+import { clocksOf, detailOf } from '../../cluster/old-data/old-texts.ts';
+import type { CommandDetail, EventDetail } from '../../contract/status/event-detail.ts';
+import type { ClusterEvent } from '../../contract/status/status.ts';
+import { callEventText } from '../texts/client-lines.ts';
+import { callAt, type TracedEvent, type TraceKind } from './trace-events.ts';
 
 type Described = Omit<ClusterEvent, 'sequence'>;
 

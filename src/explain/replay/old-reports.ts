@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Standing } from '../../cluster/common/history/history.js';
-import type { RaftReport } from '../../store/node/trace/reporter.js';
-import type { TracedEvent } from './trace-events.js';
+import type { Standing } from '../../cluster/common/history/history.ts';
+import type { RaftReport } from '../../store/node/trace/reporter.ts';
+import type { TracedEvent } from './trace-events.ts';
 
 /** @param before the node before the event */
 export function reportsOfOld(event: TracedEvent, before: Standing | undefined): readonly RaftReport[] {

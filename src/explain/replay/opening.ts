@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { TracedEvent } from './trace-events.js';
+import type { TracedEvent } from './trace-events.ts';
 
 /** Returns the time of the first leader, or 0 if the trace has none. */
 export const openingMs = (events: readonly TracedEvent[]): number =>

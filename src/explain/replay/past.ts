@@ -5,14 +5,14 @@
  * @module
  */
 
-import { History, type Standing } from '../../cluster/common/history/history.js';
-import type { Fact } from '../../cluster/common/reasons/fact.js';
-import { PERFECT_LINK } from '../../contract/link-faults.js';
-import { type ClientCall, withCall } from '../../contract/status/client-call.js';
-import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
-import type { RaftReport } from '../../store/node/trace/reporter.js';
-import { reportsOfOld } from './old-reports.js';
-import { type ClusterFact, callAt, type TracedEvent, type TraceKind } from './trace-events.js';
+import { History, type Standing } from '../../cluster/common/history/history.ts';
+import type { Fact } from '../../cluster/common/reasons/fact.ts';
+import { PERFECT_LINK } from '../../contract/link-faults.ts';
+import { type ClientCall, withCall } from '../../contract/status/client-call.ts';
+import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
+import type { RaftReport } from '../../store/node/trace/reporter.ts';
+import { reportsOfOld } from './old-reports.ts';
+import { type ClusterFact, callAt, type TracedEvent, type TraceKind } from './trace-events.ts';
 
 interface PastNode {
   isUp: boolean;

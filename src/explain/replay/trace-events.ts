@@ -4,16 +4,16 @@
  * @module
  */
 
-import { printableLine } from '../../base/text/printable.js';
-import { nameOfFile, readUnpackedText } from '../../base/text/read-text.js';
-import { checkedDetail, checkedReport } from '../../cluster/common/events/checked-detail.js';
-import type { MessageFields } from '../../cluster/router/message-language.js';
-import type { LinkFaults } from '../../contract/link-faults.js';
-import type { CallReply, ClientCall } from '../../contract/status/client-call.js';
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import type { ClusterEventKind } from '../../contract/status/status.js';
-import type { RaftReport } from '../../store/node/trace/reporter.js';
-import type { TourView } from '../view/activity-views.js';
+import { printableLine } from '../../base/text/printable.ts';
+import { nameOfFile, readUnpackedText } from '../../base/text/read-text.ts';
+import { checkedDetail, checkedReport } from '../../cluster/common/events/checked-detail.ts';
+import type { MessageFields } from '../../cluster/router/message-language.ts';
+import type { LinkFaults } from '../../contract/link-faults.ts';
+import type { CallReply, ClientCall } from '../../contract/status/client-call.ts';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import type { ClusterEventKind } from '../../contract/status/status.ts';
+import type { RaftReport } from '../../store/node/trace/reporter.ts';
+import type { TourView } from '../view/activity-views.ts';
 
 export const TRACE_KINDS = [
   'start',

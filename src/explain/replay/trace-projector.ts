@@ -5,17 +5,17 @@
  * @module
  */
 
-import { commandText } from '../../cluster/common/events/event-text.js';
-import { joinFacts } from '../../cluster/common/history/history.js';
-import type { Fact } from '../../cluster/common/reasons/fact.js';
-import { longestDelayMs } from '../../contract/link-faults.js';
-import { PlaybackRecorder } from '../page/recorder/recorder.js';
-import type { FlightMessage, Note, Verdict } from '../page/recording/recording.js';
-import { factLine, isAboutPreVote, isToldAsFact } from '../view/fact-lines.js';
-import { messagePoints, numberOf } from '../view/messages.js';
-import { describeEvent } from './describe-event.js';
-import { Past } from './past.js';
-import type { TracedEvent, TracedMessage, TraceKind } from './trace-events.js';
+import { commandText } from '../../cluster/common/events/event-text.ts';
+import { joinFacts } from '../../cluster/common/history/history.ts';
+import type { Fact } from '../../cluster/common/reasons/fact.ts';
+import { longestDelayMs } from '../../contract/link-faults.ts';
+import { PlaybackRecorder } from '../page/recorder/recorder.ts';
+import type { FlightMessage, Note, Verdict } from '../page/recording/recording.ts';
+import { factLine, isAboutPreVote, isToldAsFact } from '../view/fact-lines.ts';
+import { messagePoints, numberOf } from '../view/messages.ts';
+import { describeEvent } from './describe-event.ts';
+import { Past } from './past.ts';
+import type { TracedEvent, TracedMessage, TraceKind } from './trace-events.ts';
 
 /** Changes of the logs, and equal facts, within this time are shown in one moment. */
 const TOGETHER_MS = 30;

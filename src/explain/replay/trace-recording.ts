@@ -5,13 +5,13 @@
  * @module
  */
 
-import { printable } from '../../base/text/printable.js';
-import { readLines } from '../../base/text/read-lines.js';
-import { nameOfFile } from '../../base/text/read-text.js';
-import type { PlaybackRecorder } from '../page/recorder/recorder.js';
-import type { LogLine, Verdict } from '../page/recording/recording.js';
-import { parseLine, runsInOrder, type TracedEvent, TraceError } from './trace-events.js';
-import { TraceProjector } from './trace-projector.js';
+import { printable } from '../../base/text/printable.ts';
+import { readLines } from '../../base/text/read-lines.ts';
+import { nameOfFile } from '../../base/text/read-text.ts';
+import type { PlaybackRecorder } from '../page/recorder/recorder.ts';
+import type { LogLine, Verdict } from '../page/recording/recording.ts';
+import { parseLine, runsInOrder, type TracedEvent, TraceError } from './trace-events.ts';
+import { TraceProjector } from './trace-projector.ts';
 
 interface Timed {
   readonly atMs: number;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type CallReply, type ClientCall, inOrderOfReply } from '../../contract/status/client-call.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { reachedBy, votingOf } from './voting.js';
+import { type CallReply, type ClientCall, inOrderOfReply } from '../../contract/status/client-call.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { reachedBy, votingOf } from './voting.ts';
 
 export type CallState = 'waiting' | CallReply['outcome'];
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { numberOf, type SeenMessage } from '../view/messages.js';
+import { numberOf, type SeenMessage } from '../view/messages.ts';
 
 interface Answer {
   readonly kind: string;

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { clockTime, grouped, milliseconds, probability } from '../../base/display/format.js';
-import { isSilentRefusal, refusalText } from '../../cluster/common/reasons/reason-text.js';
-import { longestDelayMs } from '../../contract/link-faults.js';
-import type { ClusterStatus, LinkStatus, RaftStatus } from '../../contract/status/status.js';
-import type { EntryPosition, RefusalReason } from '../../store/raft/types/decision.js';
-import type { LinkMessages } from '../view/link-messages.js';
-import { isLost, numberOf, type SeenMessage } from '../view/messages.js';
-import { isForeign } from '../view/status-facts.js';
-import { deposes, isAnswered, replyTo, requestOf } from './exchange.js';
-import { programAnswers, programMessage } from './explain-program.js';
-import type { Explanation } from './explanation.js';
-import { isMoreUpToDate, type LogEnd, votingOf } from './voting.js';
+import { clockTime, grouped, milliseconds, probability } from '../../base/display/format.ts';
+import { isSilentRefusal, refusalText } from '../../cluster/common/reasons/reason-text.ts';
+import { longestDelayMs } from '../../contract/link-faults.ts';
+import type { ClusterStatus, LinkStatus, RaftStatus } from '../../contract/status/status.ts';
+import type { EntryPosition, RefusalReason } from '../../store/raft/types/decision.ts';
+import type { LinkMessages } from '../view/link-messages.ts';
+import { isLost, numberOf, type SeenMessage } from '../view/messages.ts';
+import { isForeign } from '../view/status-facts.ts';
+import { deposes, isAnswered, replyTo, requestOf } from './exchange.ts';
+import { programAnswers, programMessage } from './explain-program.ts';
+import type { Explanation } from './explanation.ts';
+import { isMoreUpToDate, type LogEnd, votingOf } from './voting.ts';
 
 /** Whether only the kind and the term of the message are known. For example, messages between etcd members have a format of their own. */
 const isUnread = ({ fields }: SeenMessage): boolean => Object.keys(fields).length === 0;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { count, duration, grouped, nodeNames } from '../../base/display/format.js';
-import { needsRebuild } from '../../cluster/data/node-start.js';
-import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
-import { conflicts } from '../view/log-terms.js';
-import { isForeign } from '../view/status-facts.js';
-import { lastLines, programState } from './explain-program.js';
-import { type Explanation, paceLines } from './explanation.js';
-import { effectOfLosing } from './quorum-effect.js';
+import { count, duration, grouped, nodeNames } from '../../base/display/format.ts';
+import { needsRebuild } from '../../cluster/data/node-start.ts';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
+import { conflicts } from '../view/log-terms.ts';
+import { isForeign } from '../view/status-facts.ts';
+import { lastLines, programState } from './explain-program.ts';
+import { type Explanation, paceLines } from './explanation.ts';
+import { effectOfLosing } from './quorum-effect.ts';
 import {
   type Candidacy,
   candidacyOf,
@@ -24,7 +24,7 @@ import {
   votesByLog,
   votesOf,
   votingOf,
-} from './voting.js';
+} from './voting.ts';
 
 /** Lists the voters that would reject the node, grouped by reason. */
 function refusals(raft: RaftStatus, status: ClusterStatus, { stopped, unreached, ahead }: Candidacy): string {

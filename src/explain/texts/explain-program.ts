@@ -5,9 +5,9 @@
  * @module
  */
 
-import { duration } from '../../base/display/format.js';
-import { type NodeStatus, STATE_LINE } from '../../contract/status/status.js';
-import type { SeenMessage } from '../view/messages.js';
+import { duration } from '../../base/display/format.ts';
+import { type NodeStatus, STATE_LINE } from '../../contract/status/status.ts';
+import type { SeenMessage } from '../view/messages.ts';
 
 const SHOWN_LINES = 8;
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ClusterStatus } from '../../contract/status/status.js';
+import type { ClusterStatus } from '../../contract/status/status.ts';
 
 export interface Explanation {
   readonly title: string;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { votingOf } from './voting.js';
-import { writeBlockOf } from './write-block.js';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { votingOf } from './voting.ts';
+import { writeBlockOf } from './write-block.ts';
 
 /** `blocked`: the island has a majority and a leader, but something else keeps it from committing. */
 export type IslandVerdict = 'writes' | 'no-majority' | 'no-leader' | 'blocked';

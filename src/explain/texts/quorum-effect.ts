@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../contract/status/status.js';
-import type { LinkAt } from '../view/selected.js';
-import { candidacyOf, keepsOffice, reachedBy, runsAsVoter, votingOf } from './voting.js';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import type { LinkAt } from '../view/selected.ts';
+import { candidacyOf, keepsOffice, reachedBy, runsAsVoter, votingOf } from './voting.ts';
 
 export interface QuorumEffect {
   /** Number of voters that a leader can reach now, and after the change. The leader itself is included. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { nodeNames } from '../../base/display/format.js';
-import type { CommandResult, FaultTargets } from '../../cluster/control/handle.js';
+import { nodeNames } from '../../base/display/format.ts';
+import type { CommandResult, FaultTargets } from '../../cluster/control/handle.ts';
 
 /** Names the nodes of a fault as the screen does, because `killed: 1` reads like a count. Other replies stay as they are. */
 export function replyOnScreen(result: CommandResult): string {

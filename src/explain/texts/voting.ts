@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
 
 /** A membership: the voters, and the size of a majority. */
 export interface Voting {

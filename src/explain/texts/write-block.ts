@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isDiskProblem } from '../../contract/status/node-health.js';
-import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
-import { connectedVoters, reachableVoters } from './quorum-effect.js';
-import { keepsOffice, reachedBy } from './voting.js';
+import { isDiskProblem } from '../../contract/status/node-health.ts';
+import type { ClusterStatus, NodeStatus } from '../../contract/status/status.ts';
+import { connectedVoters, reachableVoters } from './quorum-effect.ts';
+import { keepsOffice, reachedBy } from './voting.ts';
 
 /** The reason why no write can commit. */
 export type WriteBlock =

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { reachedBy } from '../texts/voting.js';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { reachedBy } from '../texts/voting.ts';
 
 /** A statement of a caption, which the screen must confirm. */
 export type Claim = NodeClaim | ClusterClaim;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import { leaderOf, raftOf, type Scene } from './stage.js';
+import type { RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
+import { leaderOf, raftOf, type Scene } from './stage.ts';
 
 export const ELECTION: Scene = {
   name: 'election',

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import { factText } from '../../cluster/common/reasons/step-text.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { writeAlone } from './moves.js';
-import { leaderOf, membersOf, raftOf, type Scene } from './stage.js';
+import type { RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
+import { factText } from '../../cluster/common/reasons/step-text.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { writeAlone } from './moves.ts';
+import { leaderOf, membersOf, raftOf, type Scene } from './stage.ts';
 
 /** One more than the entries of the next leader, and as many calls as a small screen shows. */
 const ALONE = 3;

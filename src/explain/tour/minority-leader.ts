@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { nodeNames } from '../../base/display/format.js';
-import { cutOffLeader, nodesAre } from './moves.js';
-import { raftOf, type Scene } from './stage.js';
+import { nodeNames } from '../../base/display/format.ts';
+import { cutOffLeader, nodesAre } from './moves.ts';
+import { raftOf, type Scene } from './stage.ts';
 
 export const MINORITY_LEADER: Scene = {
   name: 'minority-leader',

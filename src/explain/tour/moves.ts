@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { nodeNames } from '../../base/display/format.js';
-import { followersOf, leaderOf, raftOf, SceneFailure, type Stage } from './stage.js';
+import { nodeNames } from '../../base/display/format.ts';
+import { followersOf, leaderOf, raftOf, SceneFailure, type Stage } from './stage.ts';
 
 /** A busy machine may delay heartbeats and cause an unwanted election. */
 const MAX_ATTEMPTS = 5;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { nodeNames } from '../../base/display/format.js';
-import type { Claim } from './claims.js';
-import { nodesAre } from './moves.js';
-import { followersOf, membersOf, type Scene } from './stage.js';
+import { nodeNames } from '../../base/display/format.ts';
+import type { Claim } from './claims.ts';
+import { nodesAre } from './moves.ts';
+import { followersOf, membersOf, type Scene } from './stage.ts';
 
 export const NOT_EVERYWHERE: Scene = {
   name: 'not-everywhere',

@@ -8,12 +8,12 @@
  * @module
  */
 
-import { nodeNames } from '../../base/display/format.js';
-import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import { COUNTS_OWN_TERM } from '../../cluster/common/reasons/reason-text.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { nodesAre, writeAlone } from './moves.js';
-import { leaderOf, membersOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
+import { nodeNames } from '../../base/display/format.ts';
+import type { RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
+import { COUNTS_OWN_TERM } from '../../cluster/common/reasons/reason-text.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { nodesAre, writeAlone } from './moves.ts';
+import { leaderOf, membersOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.ts';
 
 /** Size of a long value. A longer value would become several entries. A message has room for 1 MiB, which is four of these entries. */
 const VALUE_BYTES = 250_000;

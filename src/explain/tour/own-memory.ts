@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { CommandResult } from '../../cluster/control/handle.js';
-import { cutOffLeader, nodesAre } from './moves.js';
-import { type Scene, SceneFailure } from './stage.js';
+import type { CommandResult } from '../../cluster/control/handle.ts';
+import { cutOffLeader, nodesAre } from './moves.ts';
+import { type Scene, SceneFailure } from './stage.ts';
 
 export const OWN_MEMORY: Scene = {
   name: 'own-memory',

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { writeAlone } from './moves.js';
-import { leaderOf, membersOf, raftOf, type Scene } from './stage.js';
+import { writeAlone } from './moves.ts';
+import { leaderOf, membersOf, raftOf, type Scene } from './stage.ts';
 
 /** A small screen has room for three calls: two lost writes, and the one that replaces them. */
 const NUMBERS = [1, 2];

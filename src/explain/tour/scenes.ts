@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { ELECTION } from './election.js';
-import { LONGEST_LOG } from './longest-log.js';
-import { MINORITY_LEADER } from './minority-leader.js';
-import { NOT_EVERYWHERE } from './not-everywhere.js';
-import { OLD_TERM } from './old-term.js';
-import { OWN_MEMORY } from './own-memory.js';
-import { REPLICATION } from './replication.js';
-import { SNAPSHOT } from './snapshot.js';
-import { SPLIT_VOTE } from './split-vote.js';
-import type { Scene } from './stage.js';
-import { STALE_READ } from './stale-read.js';
-import { TIMEOUT } from './timeout.js';
+import { ELECTION } from './election.ts';
+import { LONGEST_LOG } from './longest-log.ts';
+import { MINORITY_LEADER } from './minority-leader.ts';
+import { NOT_EVERYWHERE } from './not-everywhere.ts';
+import { OLD_TERM } from './old-term.ts';
+import { OWN_MEMORY } from './own-memory.ts';
+import { REPLICATION } from './replication.ts';
+import { SNAPSHOT } from './snapshot.ts';
+import { SPLIT_VOTE } from './split-vote.ts';
+import type { Scene } from './stage.ts';
+import { STALE_READ } from './stale-read.ts';
+import { TIMEOUT } from './timeout.ts';
 
 export const SCENES: readonly Scene[] = [
   ELECTION,

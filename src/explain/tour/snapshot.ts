@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { followersOf, leaderOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
+import { followersOf, leaderOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.ts';
 
 /** Each round writes twice as much as the one before, because a cluster keeps up to 5,000 entries after a snapshot. */
 const FIRST_ROUND_WRITES = 45;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import { detailOf } from '../../cluster/old-data/old-texts.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { retried } from './moves.js';
-import { leaderOf, membersOf, type Scene, type Stage } from './stage.js';
+import type { RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
+import { detailOf } from '../../cluster/old-data/old-texts.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { retried } from './moves.ts';
+import { leaderOf, membersOf, type Scene, type Stage } from './stage.ts';
 
 /** Returns the terms with several candidates and no leader, from the events after number `after`. */
 export function splitTerms({ events }: ClusterStatus, after: number): readonly number[] {

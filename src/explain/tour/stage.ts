@@ -4,15 +4,15 @@
  * @module
  */
 
-import { messageOf } from '../../base/text/errors.js';
-import { isFailed, isWon, type RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import { undoLines } from '../../cluster/common/actions/undo.js';
-import type { ClusterHandle, CommandResult } from '../../cluster/control/handle.js';
-import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
-import type { TourPanel, VisiblePart } from '../view/activity-views.js';
-import { beginRecording, readRecording } from '../view/record-election.js';
-import type { EntryAt } from '../view/selected.js';
-import type { Claim } from './claims.js';
+import { messageOf } from '../../base/text/errors.ts';
+import { isFailed, isWon, type RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
+import { undoLines } from '../../cluster/common/actions/undo.ts';
+import type { ClusterHandle, CommandResult } from '../../cluster/control/handle.ts';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
+import type { TourPanel, VisiblePart } from '../view/activity-views.ts';
+import { beginRecording, readRecording } from '../view/record-election.ts';
+import type { EntryAt } from '../view/selected.ts';
+import type { Claim } from './claims.ts';
 
 /** Thrown if the cluster did not behave as the scene describes. The message contains the command and its result. */
 export class SceneFailure extends Error {

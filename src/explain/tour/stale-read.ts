@@ -7,10 +7,10 @@
  * @module
  */
 
-import type { KvResult } from '../../cluster/common/actions/action.js';
-import { checkLinearizable, type Operation } from '../../harness/check.js';
-import { contradictionIn, contradictionText } from '../../harness/linearizability/explain.js';
-import { followersOf, type Scene, SceneFailure, type Stage } from './stage.js';
+import type { KvResult } from '../../cluster/common/actions/action.ts';
+import { checkLinearizable, type Operation } from '../../harness/check.ts';
+import { contradictionIn, contradictionText } from '../../harness/linearizability/explain.ts';
+import { followersOf, type Scene, SceneFailure, type Stage } from './stage.ts';
 
 const KEY = 'tour:price';
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { CommandResult } from '../../cluster/control/handle.js';
-import { leaderOf, membersOf, raftOf, type Scene, SceneFailure } from './stage.js';
+import type { CommandResult } from '../../cluster/control/handle.ts';
+import { leaderOf, membersOf, raftOf, type Scene, SceneFailure } from './stage.ts';
 
 export const TIMEOUT: Scene = {
   name: 'timeout',

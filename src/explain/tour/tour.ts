@@ -4,10 +4,10 @@
  * @module
  */
 
-import { messageOf } from '../../base/text/errors.js';
-import type { TourView } from '../view/activity-views.js';
-import { type Claim, holds } from './claims.js';
-import type { Scene, SceneStep, Stage } from './stage.js';
+import { messageOf } from '../../base/text/errors.ts';
+import type { TourView } from '../view/activity-views.ts';
+import { type Claim, holds } from './claims.ts';
+import type { Scene, SceneStep, Stage } from './stage.ts';
 
 export interface TourOptions {
   readonly scenes: readonly Scene[];

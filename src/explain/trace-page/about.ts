@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { programVersion } from '../../base/config/program-version.js';
-import { count } from '../../base/display/format.js';
+import { programVersion } from '../../base/config/program-version.ts';
+import { count } from '../../base/display/format.ts';
 
 export function aboutText(
   nodes: number,

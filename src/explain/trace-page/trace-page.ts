@@ -4,9 +4,9 @@
  * @module
  */
 import { basename } from 'node:path';
-import { replayPage } from '../page/replay-page.js';
-import { recordTrace } from '../replay/trace-recording.js';
-import { aboutText } from './about.js';
+import { replayPage } from '../page/replay-page.ts';
+import { recordTrace } from '../replay/trace-recording.ts';
+import { aboutText } from './about.ts';
 
 export interface TracePage {
   readonly html: string;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { RecordedElection } from '../../cluster/common/actions/recorded-election.js';
-import type { ClientFaultStatus, ConnectedClient } from '../../cluster/control/clients/client-api.js';
-import type { EntryAt } from './selected.js';
+import type { RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
+import type { ClientFaultStatus, ConnectedClient } from '../../cluster/control/clients/client-api.ts';
+import type { EntryAt } from './selected.ts';
 
 /** Panel that shows a step of the tour best. */
 export type TourPanel = 'nodes' | 'log' | 'roles';

@@ -13,10 +13,10 @@ import {
   type RecordedElection,
   type RecordedMessage,
   type Round,
-} from '../../cluster/common/actions/recorded-election.js';
-import { voteCount } from '../../cluster/common/history/history.js';
-import type { Fact } from '../../cluster/common/reasons/fact.js';
-import { factText } from '../../cluster/common/reasons/step-text.js';
+} from '../../cluster/common/actions/recorded-election.ts';
+import { voteCount } from '../../cluster/common/history/history.ts';
+import type { Fact } from '../../cluster/common/reasons/fact.ts';
+import { factText } from '../../cluster/common/reasons/step-text.ts';
 
 /** What a node has done in the round so far. */
 export type Part =

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Fact } from '../../cluster/common/reasons/fact.js';
-import { factText } from '../../cluster/common/reasons/step-text.js';
-import type { LoggedEvent } from '../../contract/status/event-detail.js';
-import type { ClusterEventKind } from '../../contract/status/status.js';
+import type { Fact } from '../../cluster/common/reasons/fact.ts';
+import { factText } from '../../cluster/common/reasons/step-text.ts';
+import type { LoggedEvent } from '../../contract/status/event-detail.ts';
+import type { ClusterEventKind } from '../../contract/status/status.ts';
 
 const KINDS: Partial<Record<Fact['kind'], ClusterEventKind>> = {
   'pre-vote-granted': 'vote',

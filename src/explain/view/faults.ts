@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { count } from '../../base/display/format.js';
-import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
-import { faultText } from '../../cluster/chaos/language/commands/print-clients.js';
-import { isPerfect } from '../../contract/link-faults.js';
-import type { NodeHealth } from '../../contract/status/node-health.js';
-import type { ClusterStatus, LinkStatus, NodeStatus } from '../../contract/status/status.js';
-import { linkSummaries } from './link-fault-texts.js';
+import { count } from '../../base/display/format.ts';
+import { printDuration } from '../../cluster/chaos/language/argument-reader.ts';
+import { faultText } from '../../cluster/chaos/language/commands/print-clients.ts';
+import { isPerfect } from '../../contract/link-faults.ts';
+import type { NodeHealth } from '../../contract/status/node-health.ts';
+import type { ClusterStatus, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
+import { linkSummaries } from './link-fault-texts.ts';
 
 /** A longer list of links is replaced by their number. */
 const MAX_LINKS_TEXT = 22;

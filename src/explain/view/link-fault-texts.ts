@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { probability } from '../../base/display/format.js';
-import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
-import { hasFault, type LinkFaultName, type LinkFaults } from '../../contract/link-faults.js';
+import { probability } from '../../base/display/format.ts';
+import { printDuration } from '../../cluster/chaos/language/argument-reader.ts';
+import { hasFault, type LinkFaultName, type LinkFaults } from '../../contract/link-faults.ts';
 
 /** One entry of the list of active faults. It covers all links that have the fault. */
 export interface Summary {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { SeenMessage } from '../../cluster/router/message-tap.js';
-import type { LinkAt } from './selected.js';
+import type { SeenMessage } from '../../cluster/router/message-tap.ts';
+import type { LinkAt } from './selected.ts';
 
 export interface LinkMessages {
   /** The link. `messages` contains the messages of both directions. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.js';
-import { type LogOutline, termIn } from './log-columns.js';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
+import { type LogOutline, termIn } from './log-columns.ts';
 
 const outlines = new WeakMap<RaftStatus, LogOutline>();
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { detailOf } from '../../cluster/old-data/old-texts.js';
-import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
-import type { LiveView } from './activity-views.js';
+import { detailOf } from '../../cluster/old-data/old-texts.ts';
+import type { ClusterStatus, NodeStatus } from '../../contract/status/status.ts';
+import type { LiveView } from './activity-views.ts';
 
 export const isForeign = (status: ClusterStatus | null): boolean => status?.program !== undefined;
 

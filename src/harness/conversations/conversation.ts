@@ -6,10 +6,10 @@
  * @module
  */
 
-import type { LoadRandom } from '../../base/load-random.js';
-import { coreData, DATA_TYPES, type DataSource, type DataType, type Stage } from './data-source.js';
-import { type Command, type Turn, WAIT_SECONDS } from './turns.js';
-import { featureOf } from './vocabulary.js';
+import type { LoadRandom } from '../../base/load-random.ts';
+import { coreData, DATA_TYPES, type DataSource, type DataType, type Stage } from './data-source.ts';
+import { type Command, type Turn, WAIT_SECONDS } from './turns.ts';
+import { featureOf } from './vocabulary.ts';
 
 /** `databases` includes RESET, which selects database 0. */
 export const TOPICS = [

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Conversation } from './conversation.js';
-import type { Ending } from './endings.js';
-import { Player, type PlayerOptions } from './player.js';
-import type { TalkEvent, Turn } from './turns.js';
+import type { Conversation } from './conversation.ts';
+import type { Ending } from './endings.ts';
+import { Player, type PlayerOptions } from './player.ts';
+import type { TalkEvent, Turn } from './turns.ts';
 
 export interface ConversationJudge {
   /** `over` ends the conversation. `suspects` does so after a roll call. */

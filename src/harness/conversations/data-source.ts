@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../base/load-random.js';
-import type { Command } from './turns.js';
+import type { LoadRandom } from '../../base/load-random.ts';
+import type { Command } from './turns.ts';
 
 export const DATA_TYPES = ['string', 'list', 'hash', 'set', 'zset'] as const;
 export type DataType = (typeof DATA_TYPES)[number];

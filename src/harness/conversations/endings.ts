@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { count, grouped } from '../../base/text/count.js';
-import { printableLine } from '../../base/text/printable.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
+import { count, grouped } from '../../base/text/count.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
 
 /** Each text continues a number of conversations. */
 const TEXTS = {

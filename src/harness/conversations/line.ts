@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { ClientConnection } from '../../base/client/connection.js';
-import { type DecodedReply, decodeReply } from '../../base/client/decode-reply.js';
-import { ReplyFrames } from '../../base/client/reply-frames.js';
-import { encodeRequest } from '../../base/client/request.js';
-import { type Command, isSubscription } from './turns.js';
+import type { ClientConnection } from '../../base/client/connection.ts';
+import { type DecodedReply, decodeReply } from '../../base/client/decode-reply.ts';
+import { ReplyFrames } from '../../base/client/reply-frames.ts';
+import { encodeRequest } from '../../base/client/request.ts';
+import { type Command, isSubscription } from './turns.ts';
 
 /** A PING with this text follows each subscription. So a missing or malformed confirmation shows without a timeout. */
 const END_MARK = 'end-of-confirmations';

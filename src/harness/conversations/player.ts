@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { ClientConnection } from '../../base/client/connection.js';
-import type { DecodedReply } from '../../base/client/decode-reply.js';
-import { type PlainReply, plain } from '../../base/client/reply.js';
-import type { Ending } from './endings.js';
-import { Line } from './line.js';
-import { type Command, type Fact, type TalkEvent, type Turn, WAIT_SECONDS } from './turns.js';
+import type { ClientConnection } from '../../base/client/connection.ts';
+import type { DecodedReply } from '../../base/client/decode-reply.ts';
+import { type PlainReply, plain } from '../../base/client/reply.ts';
+import type { Ending } from './endings.ts';
+import { Line } from './line.ts';
+import { type Command, type Fact, type TalkEvent, type Turn, WAIT_SECONDS } from './turns.ts';
 
 export interface PlayerOptions {
   readonly nodes: number;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Reply, replyText } from './model/replies.js';
-import type { Finding } from './model/world.js';
-import { type Command, isSubscription, type TalkEvent } from './turns.js';
+import { type Reply, replyText } from './model/replies.ts';
+import type { Finding } from './model/world.ts';
+import { type Command, isSubscription, type TalkEvent } from './turns.ts';
 
 type Event = TalkEvent<Reply>;
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { DecodedReply } from '../../base/client/decode-reply.js';
-import { type Operation, stepOf } from '../history/history.js';
-import { ENDING_KINDS, type Ending, type TimedEnding } from './endings.js';
-import type { Reply } from './model/replies.js';
-import type { Command, TalkEvent } from './turns.js';
+import type { DecodedReply } from '../../base/client/decode-reply.ts';
+import { type Operation, stepOf } from '../history/history.ts';
+import { ENDING_KINDS, type Ending, type TimedEnding } from './endings.ts';
+import type { Reply } from './model/replies.ts';
+import type { Command, TalkEvent } from './turns.ts';
 
 export const CONVERSATION_SCENE = 'conversation';
 const NOTES = ['blocked', 'in-line', 'leave', 'gone', 'lapse', 'caught-up', 'all-present'] as const;

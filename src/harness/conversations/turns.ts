@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DecodedReply } from '../../base/client/decode-reply.js';
+import type { DecodedReply } from '../../base/client/decode-reply.ts';
 
 /** A command with its arguments, in latin1. */
 export type Command = readonly string[];

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { DATA_FORMS } from './data-source.js';
-import type { Command } from './turns.js';
+import { DATA_FORMS } from './data-source.ts';
+import type { Command } from './turns.ts';
 
 /** The commands of the generator itself, written like `DATA_FORMS`. */
 const OTHER_FORMS = [

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Violation } from '../check.js';
-import type { Operation } from '../history/history.js';
-import { proofLines } from '../linearizability/explain.js';
-import { GUARANTEES, type GuaranteeName, type GuaranteeVerdict } from './guarantees.js';
+import type { Violation } from '../check.ts';
+import type { Operation } from '../history/history.ts';
+import { proofLines } from '../linearizability/explain.ts';
+import { GUARANTEES, type GuaranteeName, type GuaranteeVerdict } from './guarantees.ts';
 
 /** Further violations of a guarantee are only counted. */
 const MAX_PROOFS = 3;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Violation } from '../check.js';
+import type { Violation } from '../check.ts';
 
 interface Guarantee {
   /** The situations that could expose a bug, in the plural. */

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Violation } from '../check.js';
-import { type Operation, READS } from '../history/history.js';
-import type { Steps } from '../steps.js';
-import type { Findings } from './findings.js';
-import { acknowledgedBefore, type LostWrite, missingIn, WRITES } from './missing-writes.js';
+import type { Violation } from '../check.ts';
+import { type Operation, READS } from '../history/history.ts';
+import type { Steps } from '../steps.ts';
+import type { Findings } from './findings.ts';
+import { acknowledgedBefore, type LostWrite, missingIn, WRITES } from './missing-writes.ts';
 
 interface KeyHistory {
   readonly writes: Operation[];

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { clientText, type Operation } from '../history/history.js';
-import { compareIds } from '../linearizability/stream/entries.js';
+import { clientText, type Operation } from '../history/history.ts';
+import { compareIds } from '../linearizability/stream/entries.ts';
 
 export interface LostWrite {
   readonly key: string;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Operation, READS } from '../history/history.js';
+import { type Operation, READS } from '../history/history.ts';
 
 interface KeyTimes {
   firstAcknowledgedNs: number;

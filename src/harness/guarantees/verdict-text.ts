@@ -4,10 +4,10 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import type { Violation } from '../check.js';
-import { shortestFirst } from './findings.js';
-import { GUARANTEES, type GuaranteeVerdict } from './guarantees.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { Violation } from '../check.ts';
+import { shortestFirst } from './findings.ts';
+import { GUARANTEES, type GuaranteeVerdict } from './guarantees.ts';
 
 const NAME_WIDTH = 21;
 const STATUS_WIDTH = 12;

@@ -4,9 +4,9 @@
  * @module
  */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { appendWhole } from '../../base/system/append-whole.js';
-import { runSteps, type Steps } from '../steps.js';
-import { formatOperation, type Operation, parseOperation } from './history.js';
+import { appendWhole } from '../../base/system/append-whole.ts';
+import { runSteps, type Steps } from '../steps.ts';
+import { formatOperation, type Operation, parseOperation } from './history.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 const NEWLINE = 0x0a;

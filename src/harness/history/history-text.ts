@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { foreignFormOf, foreignOperations } from './foreign/foreign-history.js';
-import { jsonObjects } from './foreign/json-objects.js';
-import { HistoryError, type Operation, parseHistory } from './history.js';
+import { foreignFormOf, foreignOperations } from './foreign/foreign-history.ts';
+import { jsonObjects } from './foreign/json-objects.ts';
+import { HistoryError, type Operation, parseHistory } from './history.ts';
 
 /** Number of characters that are examined to detect the format. */
 const START_CHARACTERS = 64 * 1024;

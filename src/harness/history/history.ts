@@ -4,10 +4,10 @@
  * @module
  */
 
-import { didYouMean } from '../../base/text/closest.js';
-import { found } from '../../base/text/found.js';
-import { HistoryClock } from './history-clock.js';
-import { TextPool } from './text-pool.js';
+import { didYouMean } from '../../base/text/closest.ts';
+import { found } from '../../base/text/found.ts';
+import { HistoryClock } from './history-clock.ts';
+import { TextPool } from './text-pool.ts';
 
 /**
  * `true`: the operation took effect, and `output` is its reply. `false`: the operation was certainly not executed. `'unknown'`: the operation may

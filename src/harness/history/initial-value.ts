@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { clientNamed, type Operation } from './history.js';
+import { clientNamed, type Operation } from './history.ts';
 
 const READS: ReadonlySet<string> = new Set(['get', 'read']);
 const WRITES: ReadonlySet<string> = new Set(['put', 'set', 'write']);

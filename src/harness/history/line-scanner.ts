@@ -12,9 +12,9 @@ import {
   type Operation,
   type OperationOutcome,
   type OperationOutput,
-} from './history.js';
-import { HistoryClock } from './history-clock.js';
-import { TextPool } from './text-pool.js';
+} from './history.ts';
+import { HistoryClock } from './history-clock.ts';
+import { TextPool } from './text-pool.ts';
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { printableLine } from '../../base/text/printable.js';
-import { clientText, type Operation, stepOf } from './history.js';
+import { printableLine } from '../../base/text/printable.ts';
+import { clientText, type Operation, stepOf } from './history.ts';
 
 export interface PictureOptions {
   /** Width of the whole picture in columns. */

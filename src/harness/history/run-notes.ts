@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Operation } from './history.js';
+import type { Operation } from './history.ts';
 
 export const RUN_KEY = 'run';
 

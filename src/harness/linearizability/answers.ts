@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { found } from '../../base/text/found.js';
-import type { Operation, OperationOutput } from '../history/history.js';
-import { ModelError } from './effect.js';
+import { found } from '../../base/text/found.ts';
+import type { Operation, OperationOutput } from '../history/history.ts';
+import { ModelError } from './effect.ts';
 
 type Answer = OperationOutput | undefined;
 

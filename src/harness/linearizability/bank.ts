@@ -5,10 +5,10 @@
  *
  * @module
  */
-import type { Operation } from '../history/history.js';
-import { type Effect, ModelError, seeing } from './effect.js';
-import type { Interner } from './interner.js';
-import { ANY, ILLEGAL } from './problem.js';
+import type { Operation } from '../history/history.ts';
+import { type Effect, ModelError, seeing } from './effect.ts';
+import type { Interner } from './interner.ts';
+import { ANY, ILLEGAL } from './problem.ts';
 
 type Accounts = readonly (readonly [string, number])[];
 

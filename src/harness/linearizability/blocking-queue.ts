@@ -7,11 +7,11 @@
  *
  * @module
  */
-import type { Operation } from '../history/history.js';
-import { derived } from './derived.js';
-import { type Effect, ModelError } from './effect.js';
-import type { Interner } from './interner.js';
-import { ANY, ILLEGAL } from './problem.js';
+import type { Operation } from '../history/history.ts';
+import { derived } from './derived.ts';
+import { type Effect, ModelError } from './effect.ts';
+import type { Interner } from './interner.ts';
+import { ANY, ILLEGAL } from './problem.ts';
 
 export const QUEUE_OPERATIONS: readonly string[] = ['enqueue', 'dequeue', 'queued'];
 

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Operation } from '../history/history.js';
-import type { Effect } from './effect.js';
-import { effectsOf } from './effects.js';
-import type { Growth } from './growth/growth.js';
-import { growthOf } from './growth/growth-of.js';
-import { Interner } from './interner.js';
-import { ANY, NEVER, type Problem } from './problem.js';
+import type { Operation } from '../history/history.ts';
+import type { Effect } from './effect.ts';
+import { effectsOf } from './effects.ts';
+import type { Growth } from './growth/growth.ts';
+import { growthOf } from './growth/growth-of.ts';
+import { Interner } from './interner.ts';
+import { ANY, NEVER, type Problem } from './problem.ts';
 
 export interface Compiled {
   readonly problem: Problem;

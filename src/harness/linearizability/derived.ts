@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Effect } from './effect.js';
-import type { Interner } from './interner.js';
-import { ILLEGAL } from './problem.js';
+import type { Effect } from './effect.ts';
+import type { Interner } from './interner.ts';
+import { ILLEGAL } from './problem.ts';
 
 /** Returns the new value, or undefined if the operation cannot have had its output with this value. */
 export type Change = (value: string | null) => string | null | undefined;

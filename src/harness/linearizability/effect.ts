@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ANY, ILLEGAL } from './problem.js';
+import { ANY, ILLEGAL } from './problem.ts';
 
 /** The effect of one operation. `problem.ts` describes `pure`, `needs` and `produces`. */
 export interface Effect {

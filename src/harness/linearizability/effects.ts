@@ -6,15 +6,15 @@
  * @module
  */
 
-import type { Operation, OperationOutput } from '../history/history.js';
-import { balances, open, transfer } from './bank.js';
-import { QUEUE_OPERATIONS, queueEffects } from './blocking-queue.js';
-import { derived } from './derived.js';
-import { type Effect, ModelError, seeing } from './effect.js';
-import type { Interner } from './interner.js';
-import { ANY, ILLEGAL } from './problem.js';
-import { zadd, zpopmin, zrange } from './sorted-set.js';
-import { STREAM_OPERATIONS, streamEffects } from './stream/effects.js';
+import type { Operation, OperationOutput } from '../history/history.ts';
+import { balances, open, transfer } from './bank.ts';
+import { QUEUE_OPERATIONS, queueEffects } from './blocking-queue.ts';
+import { derived } from './derived.ts';
+import { type Effect, ModelError, seeing } from './effect.ts';
+import type { Interner } from './interner.ts';
+import { ANY, ILLEGAL } from './problem.ts';
+import { zadd, zpopmin, zrange } from './sorted-set.ts';
+import { STREAM_OPERATIONS, streamEffects } from './stream/effects.ts';
 
 type Values = Interner;
 

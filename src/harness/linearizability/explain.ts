@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { clientText, isProbeCall, type Operation, stepOf } from '../history/history.js';
-import { operationText } from '../history/picture.js';
-import { wrongSumIn } from './bank.js';
-import { compileKey } from './compile.js';
-import { shrinkingOf } from './growth/growth-of.js';
-import { search } from './search.js';
-import { LIMITS, smallestProof } from './smallest-proof.js';
-import { brokenInvariantIn } from './stream/invariants.js';
+import { clientText, isProbeCall, type Operation, stepOf } from '../history/history.ts';
+import { operationText } from '../history/picture.ts';
+import { wrongSumIn } from './bank.ts';
+import { compileKey } from './compile.ts';
+import { shrinkingOf } from './growth/growth-of.ts';
+import { search } from './search.ts';
+import { LIMITS, smallestProof } from './smallest-proof.ts';
+import { brokenInvariantIn } from './stream/invariants.ts';
 
 export interface Explanation {
   readonly key: string;

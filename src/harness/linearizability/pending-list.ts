@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { NEVER, type Problem } from './problem.js';
+import { NEVER, type Problem } from './problem.ts';
 
 export class PendingList {
   readonly #next: Int32Array;

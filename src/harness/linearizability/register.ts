@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { ANY, NEVER, type Problem } from './problem.js';
+import { ANY, NEVER, type Problem } from './problem.ts';
 
 interface Cluster {
   /** Operation numbers. `write` is -1 for the initial state, which no operation wrote. */

@@ -9,11 +9,11 @@
  *
  * @module
  */
-import { TooManyValues } from './interner.js';
-import { Memo } from './memo.js';
-import { PendingList } from './pending-list.js';
-import { ANY, ILLEGAL, NEVER, type Problem } from './problem.js';
-import { contradictionOf } from './register.js';
+import { TooManyValues } from './interner.ts';
+import { Memo } from './memo.ts';
+import { PendingList } from './pending-list.ts';
+import { ANY, ILLEGAL, NEVER, type Problem } from './problem.ts';
+import { contradictionOf } from './register.ts';
 
 export type Verdict = 'linearizable' | 'not-linearizable' | 'undecided';
 

@@ -7,9 +7,9 @@
  *
  * @module
  */
-import { type Operation, READS } from '../history/history.js';
-import { compileKey } from './compile.js';
-import { type SearchLimits, search } from './search.js';
+import { type Operation, READS } from '../history/history.ts';
+import { compileKey } from './compile.ts';
+import { type SearchLimits, search } from './search.ts';
 
 /** Limits of a single search. The reduction makes many small searches. If one reaches a limit, the tried part does not count as a proof. */
 export const LIMITS: SearchLimits = { maxSteps: 300_000, maxMemo: 300_000 };

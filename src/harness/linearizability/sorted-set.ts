@@ -6,11 +6,11 @@
  *
  * @module
  */
-import type { Operation } from '../history/history.js';
-import { derived } from './derived.js';
-import { type Effect, ModelError, seeing } from './effect.js';
-import type { Interner } from './interner.js';
-import { ANY } from './problem.js';
+import type { Operation } from '../history/history.ts';
+import { derived } from './derived.ts';
+import { type Effect, ModelError, seeing } from './effect.ts';
+import type { Interner } from './interner.ts';
+import { ANY } from './problem.ts';
 
 const ENTRY = /^(.*)=([^=]+)$/s;
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClusterUnderTest } from '../cluster-under-test.js';
-import type { Deadline } from '../deadline.js';
-import { pause } from '../pause.js';
-import { connectTo } from './socket-client.js';
+import type { ClusterUnderTest } from '../cluster-under-test.ts';
+import type { Deadline } from '../deadline.ts';
+import { pause } from '../pause.ts';
+import { connectTo } from './socket-client.ts';
 
 /** Keys that the store has not deleted for certain. Some of them may never have existed. */
 export interface LeftKeys {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Deadline } from '../deadline.js';
-import type { KeySpace } from '../workloads/key-space.js';
-import type { Workload } from '../workloads/workload.js';
-import type { LoadClient } from './load-client.js';
+import type { Deadline } from '../deadline.ts';
+import type { KeySpace } from '../workloads/key-space.ts';
+import type { Workload } from '../workloads/workload.ts';
+import type { LoadClient } from './load-client.ts';
 
 export interface KeyToRead {
   readonly key: string;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countUpTo } from '../samples.js';
+import { countUpTo } from '../samples.ts';
 
 /** A period on the clock of the history, such as one without an acknowledgement. */
 export interface Gap {

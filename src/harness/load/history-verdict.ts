@@ -4,10 +4,10 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import type { HistoryGaps } from '../../contract/calls/script-call.js';
-import type { CheckResult, Violation } from '../check.js';
-import { doubtAbout, NO_WRITE } from './thin-evidence.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { HistoryGaps } from '../../contract/calls/script-call.ts';
+import type { CheckResult, Violation } from '../check.ts';
+import { doubtAbout, NO_WRITE } from './thin-evidence.ts';
 
 export interface HistoryVerdict {
   readonly holds: boolean;

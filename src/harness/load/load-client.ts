@@ -7,9 +7,9 @@
  *
  * @module
  */
-import type { ClientConnection } from '../../base/client/connection.js';
-import type { Operation } from '../history/history.js';
-import type { CallOutcome, WorkloadCall } from '../workloads/workload.js';
+import type { ClientConnection } from '../../base/client/connection.ts';
+import type { Operation } from '../history/history.ts';
+import type { CallOutcome, WorkloadCall } from '../workloads/workload.ts';
 
 /** An operation, with the cause if the call was not acknowledged. */
 export interface PerformedOperation extends Operation {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Evidence } from './history-verdict.js';
+import type { Evidence } from './history-verdict.ts';
 
 export interface LoadCounts {
   readonly ok: number;

@@ -4,20 +4,20 @@
  * @module
  */
 import { setMaxListeners } from 'node:events';
-import type { NodeAddress } from '../../base/client/index.js';
-import { LoadRandom } from '../../base/load-random.js';
-import type { Access } from '../../contract/faults/controls.js';
-import type { ConnectInThread } from '../cluster-under-test.js';
-import { READS } from '../history/history.js';
-import { HistoryWriter } from '../history/history-file.js';
-import { type KeyDistribution, KeySpace } from '../workloads/key-space.js';
-import type { Draw, Workload, WorkloadCall } from '../workloads/workload.js';
-import type { WorkloadName } from '../workloads/workload-names.js';
-import { WORKLOADS } from '../workloads/workloads.js';
-import { type LoadClient, outcomeOf } from './load-client.js';
-import { LoadCounters } from './load-counters.js';
-import { type Backlog, runOpenLoop } from './open-loop.js';
-import { type RecordedOperation, type SocketClientOptions, socketClient } from './socket-client.js';
+import type { NodeAddress } from '../../base/client/index.ts';
+import { LoadRandom } from '../../base/load-random.ts';
+import type { Access } from '../../contract/faults/controls.ts';
+import type { ConnectInThread } from '../cluster-under-test.ts';
+import { READS } from '../history/history.ts';
+import { HistoryWriter } from '../history/history-file.ts';
+import { type KeyDistribution, KeySpace } from '../workloads/key-space.ts';
+import type { Draw, Workload, WorkloadCall } from '../workloads/workload.ts';
+import type { WorkloadName } from '../workloads/workload-names.ts';
+import { WORKLOADS } from '../workloads/workloads.ts';
+import { type LoadClient, outcomeOf } from './load-client.ts';
+import { LoadCounters } from './load-counters.ts';
+import { type Backlog, runOpenLoop } from './open-loop.ts';
+import { type RecordedOperation, type SocketClientOptions, socketClient } from './socket-client.ts';
 
 /** Plain data, because it is sent to a thread. */
 export interface LoadTask {

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { pause } from '../pause.js';
-import { RegisterWorkload } from '../workloads/register.js';
-import { ask, type WorkloadCall } from '../workloads/workload.js';
-import type { KeyToRead } from './final-reads.js';
-import type { LoadClient } from './load-client.js';
+import { pause } from '../pause.ts';
+import { RegisterWorkload } from '../workloads/register.ts';
+import { ask, type WorkloadCall } from '../workloads/workload.ts';
+import type { KeyToRead } from './final-reads.ts';
+import type { LoadClient } from './load-client.ts';
 
 /** The phase of the markers' writes in a history. They count in no figure. */
 export const MARKER_PHASE = 'marker';

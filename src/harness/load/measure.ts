@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { isProbeCall, type OperationOutcome, READS } from '../history/history.js';
-import { readLinesInSteps } from '../history/history-file.js';
-import { runSteps, runStepsUntil, type Steps } from '../steps.js';
-import type { Gap } from './gaps.js';
-import { MARKER_PHASE } from './markers.js';
-import { PhaseCalls } from './phase-calls.js';
-import type { RecordedOperation } from './socket-client.js';
-import { type EndedCall, figuresOf, Tally, type WindowFigures } from './window-figures.js';
+import { isProbeCall, type OperationOutcome, READS } from '../history/history.ts';
+import { readLinesInSteps } from '../history/history-file.ts';
+import { runSteps, runStepsUntil, type Steps } from '../steps.ts';
+import type { Gap } from './gaps.ts';
+import { MARKER_PHASE } from './markers.ts';
+import { PhaseCalls } from './phase-calls.ts';
+import type { RecordedOperation } from './socket-client.ts';
+import { type EndedCall, figuresOf, Tally, type WindowFigures } from './window-figures.ts';
 
 type OutcomeName = EndedCall['outcome'];
 

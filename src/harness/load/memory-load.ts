@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { LoadRandom } from '../../base/load-random.js';
-import type { Operation } from '../history/history.js';
-import { runNote } from '../history/run-notes.js';
-import type { Connect } from '../probes/connection-pool.js';
-import { ProbeRunner } from '../probes/probe-runner.js';
-import { RAFTKV, type StoreTraits } from '../probes/store-traits.js';
-import { KeySpace } from '../workloads/key-space.js';
-import type { Workload, WorkloadCall } from '../workloads/workload.js';
-import { type AnyWorkloadName, loadWorkloadsIn, type WorkloadName } from '../workloads/workload-names.js';
-import { WORKLOADS } from '../workloads/workloads.js';
-import { readKeys, writtenKeysOf } from './final-reads.js';
-import { LoadClient, type LoadClientOptions, staysWithNode } from './load-client.js';
+import { LoadRandom } from '../../base/load-random.ts';
+import type { Operation } from '../history/history.ts';
+import { runNote } from '../history/run-notes.ts';
+import type { Connect } from '../probes/connection-pool.ts';
+import { ProbeRunner } from '../probes/probe-runner.ts';
+import { RAFTKV, type StoreTraits } from '../probes/store-traits.ts';
+import { KeySpace } from '../workloads/key-space.ts';
+import type { Workload, WorkloadCall } from '../workloads/workload.ts';
+import { type AnyWorkloadName, loadWorkloadsIn, type WorkloadName } from '../workloads/workload-names.ts';
+import { WORKLOADS } from '../workloads/workloads.ts';
+import { readKeys, writtenKeysOf } from './final-reads.ts';
+import { LoadClient, type LoadClientOptions, staysWithNode } from './load-client.ts';
 
 export interface MemoryOperation extends Operation {
   /** Marks the reads of `readAll`. */

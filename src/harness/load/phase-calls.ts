@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Gap } from './gaps.js';
-import { type EndedCall, Tally } from './window-figures.js';
+import type { Gap } from './gaps.ts';
+import { type EndedCall, Tally } from './window-figures.ts';
 
 interface PhaseCall extends EndedCall {
   readonly phase: string;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type ClientConnection, ClientError, connect, type NodeAddress } from '../../base/client/index.js';
-import type { Access } from '../../contract/faults/controls.js';
-import type { ConnectInThread } from '../cluster-under-test.js';
-import { pause } from '../pause.js';
-import { LoadClient, type PerformedOperation, staysWithNode } from './load-client.js';
+import { type ClientConnection, ClientError, connect, type NodeAddress } from '../../base/client/index.ts';
+import type { Access } from '../../contract/faults/controls.ts';
+import type { ConnectInThread } from '../cluster-under-test.ts';
+import { pause } from '../pause.ts';
+import { LoadClient, type PerformedOperation, staysWithNode } from './load-client.ts';
 
 /** A recorded operation, with additional fields for reports. */
 export interface RecordedOperation extends PerformedOperation {

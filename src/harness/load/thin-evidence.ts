@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { plainCount } from '../../base/text/count.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import { READS } from '../history/history.js';
-import { lengthOf } from './gaps.js';
-import type { Measurements, OperationCounts } from './measure.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import { READS } from '../history/history.ts';
+import { lengthOf } from './gaps.ts';
+import type { Measurements, OperationCounts } from './measure.ts';
 
 /** With fewer replies, a wrong store can look like a correct one. */
 export const MIN_ANSWERS = 50;

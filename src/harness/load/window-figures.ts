@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { countUpTo, quantileAmong, type Sample, sortedByTime } from '../samples.js';
-import { GAP_MS, type Gap, type Gaps, gapsIn, lengthOf } from './gaps.js';
-import type { Backlog } from './open-loop.js';
+import { countUpTo, quantileAmong, type Sample, sortedByTime } from '../samples.ts';
+import { GAP_MS, type Gap, type Gaps, gapsIn, lengthOf } from './gaps.ts';
+import type { Backlog } from './open-loop.ts';
 
 export interface EndedCall {
   readonly outcome: 'ok' | 'failed' | 'unknown';

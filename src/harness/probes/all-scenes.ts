@@ -3,25 +3,25 @@
  *
  * @module
  */
-import { CONVERSATION_SCENE } from '../conversations/recording.js';
-import type { AnyWorkloadName, ProbeWorkloadName } from '../workloads/workload-names.js';
-import { RETIRED_CHECKS } from './old-histories/retired-checks.js';
-import { RACE_SCENE } from './races/check-race.js';
-import { SMALL_RACE } from './races/race-scenes.js';
-import type { Scene } from './scene.js';
-import { DELETED, LEAVER, TAIL } from './scenes/blocked.js';
-import { CACHE } from './scenes/cache.js';
-import { CHANNEL } from './scenes/channel.js';
-import { conversationAbout } from './scenes/conversation.js';
-import { LOCK } from './scenes/lock.js';
-import { NEIGHBOUR } from './scenes/neighbour.js';
-import { PIPELINE } from './scenes/pipeline.js';
-import { RESULT } from './scenes/result.js';
-import { SESSION } from './scenes/session.js';
-import { SHORT_LOCK } from './scenes/short-lock.js';
-import { LIMIT, PAIR, WATCH } from './scenes/transactions.js';
-import { TTL } from './scenes/ttl.js';
-import type { StoreTraits } from './store-traits.js';
+import { CONVERSATION_SCENE } from '../conversations/recording.ts';
+import type { AnyWorkloadName, ProbeWorkloadName } from '../workloads/workload-names.ts';
+import { RETIRED_CHECKS } from './old-histories/retired-checks.ts';
+import { RACE_SCENE } from './races/check-race.ts';
+import { SMALL_RACE } from './races/race-scenes.ts';
+import type { Scene } from './scene.ts';
+import { DELETED, LEAVER, TAIL } from './scenes/blocked.ts';
+import { CACHE } from './scenes/cache.ts';
+import { CHANNEL } from './scenes/channel.ts';
+import { conversationAbout } from './scenes/conversation.ts';
+import { LOCK } from './scenes/lock.ts';
+import { NEIGHBOUR } from './scenes/neighbour.ts';
+import { PIPELINE } from './scenes/pipeline.ts';
+import { RESULT } from './scenes/result.ts';
+import { SESSION } from './scenes/session.ts';
+import { SHORT_LOCK } from './scenes/short-lock.ts';
+import { LIMIT, PAIR, WATCH } from './scenes/transactions.ts';
+import { TTL } from './scenes/ttl.ts';
+import type { StoreTraits } from './store-traits.ts';
 
 export interface SceneEntry {
   /** Saved histories contain this name. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClientConnection } from '../../base/client/connection.js';
+import type { ClientConnection } from '../../base/client/connection.ts';
 
 /** Gives null if the node accepts no connection. */
 export type Connect = (

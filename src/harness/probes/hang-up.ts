@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { CommandOutcome } from '../../base/client/connection.js';
-import { ClientError } from '../../base/client/index.js';
+import type { CommandOutcome } from '../../base/client/connection.ts';
+import { ClientError } from '../../base/client/index.ts';
 
 const isHangUp = (outcome: CommandOutcome | null): boolean =>
   outcome?.kind === 'unknown' && outcome.error.code === 'closed';

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Probe } from './probe.js';
-import type { ProbeClient } from './probe-client.js';
+import type { Probe } from './probe.ts';
+import type { ProbeClient } from './probe-client.ts';
 
 /** Time for a store that sends its messages by another path than its replies. Neither Redis nor raftkv needs it. */
 const PATIENCE_MS = 1_000;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ProbeSite } from './probe.js';
+import type { ProbeSite } from './probe.ts';
 
 const WRITES_APART = 3;
 const FIRST_SPACING_MS = 150;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { ClientError } from '../../base/client/client-error.js';
-import type { ClientConnection, CommandOutcome } from '../../base/client/connection.js';
-import { type PlainReply, plain } from '../../base/client/reply.js';
-import type { ClientArgument } from '../../base/client/request.js';
-import type { Operation, OperationOutput } from '../history/history.js';
-import { tokenOf } from '../workloads/sized-value.js';
-import { errorWord } from '../workloads/workload.js';
+import { ClientError } from '../../base/client/client-error.ts';
+import type { ClientConnection, CommandOutcome } from '../../base/client/connection.ts';
+import { type PlainReply, plain } from '../../base/client/reply.ts';
+import type { ClientArgument } from '../../base/client/request.ts';
+import type { Operation, OperationOutput } from '../history/history.ts';
+import { tokenOf } from '../workloads/sized-value.ts';
+import { errorWord } from '../workloads/workload.ts';
 
 export type Words = readonly ClientArgument[];
 type Value = Operation['value'];

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { LoadRandom } from '../../base/load-random.js';
-import type { Operation } from '../history/history.js';
-import { conversationScenes, type SceneEntry, scenesFor } from './all-scenes.js';
-import { type Connect, ConnectionPool } from './connection-pool.js';
-import { Crowd } from './crowd.js';
-import { Pacer } from './pacer.js';
-import { Probe, type ProbeSite } from './probe.js';
-import { RACE_SCENE } from './races/check-race.js';
-import { LargeRaces } from './races/race-scenes.js';
+import { LoadRandom } from '../../base/load-random.ts';
+import type { Operation } from '../history/history.ts';
+import { conversationScenes, type SceneEntry, scenesFor } from './all-scenes.ts';
+import { type Connect, ConnectionPool } from './connection-pool.ts';
+import { Crowd } from './crowd.ts';
+import { Pacer } from './pacer.ts';
+import { Probe, type ProbeSite } from './probe.ts';
+import { RACE_SCENE } from './races/check-race.ts';
+import { LargeRaces } from './races/race-scenes.ts';
 
 export interface ProbeOptions extends Omit<ProbeSite, 'pool' | 'isStopping'> {
   readonly seed: number;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../base/load-random.js';
-import type { Operation } from '../history/history.js';
-import type { AnyWorkloadName } from '../workloads/workload-names.js';
-import type { ConnectionPool } from './connection-pool.js';
-import { ProbeClient } from './probe-client.js';
-import type { StoreTraits } from './store-traits.js';
+import type { LoadRandom } from '../../base/load-random.ts';
+import type { Operation } from '../history/history.ts';
+import type { AnyWorkloadName } from '../workloads/workload-names.ts';
+import type { ConnectionPool } from './connection-pool.ts';
+import { ProbeClient } from './probe-client.ts';
+import type { StoreTraits } from './store-traits.ts';
 
 /** What probes take from outside. */
 export interface ProbeSite {

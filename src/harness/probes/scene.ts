@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Findings } from '../guarantees/findings.js';
-import { type Operation, stepOf } from '../history/history.js';
-import type { Probe } from './probe.js';
+import type { Findings } from '../guarantees/findings.ts';
+import { type Operation, stepOf } from '../history/history.ts';
+import type { Probe } from './probe.ts';
 
 export interface Scene {
   /** Must end soon when all its calls fail. */

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { type CommandOutcome, passes } from '../../base/client/connection.js';
-import { plain } from '../../base/client/reply.js';
-import { sampleCommands } from '../conversations/vocabulary.js';
-import type { AnyWorkloadName } from '../workloads/workload-names.js';
-import { conversationScenes } from './all-scenes.js';
-import type { Connect } from './connection-pool.js';
-import { withHangUpAsError } from './hang-up.js';
-import type { StoreTraits } from './store-traits.js';
+import { type CommandOutcome, passes } from '../../base/client/connection.ts';
+import { plain } from '../../base/client/reply.ts';
+import { sampleCommands } from '../conversations/vocabulary.ts';
+import type { AnyWorkloadName } from '../workloads/workload-names.ts';
+import { conversationScenes } from './all-scenes.ts';
+import type { Connect } from './connection-pool.ts';
+import { withHangUpAsError } from './hang-up.ts';
+import type { StoreTraits } from './store-traits.ts';
 
 export interface Survey {
   readonly store: StoreTraits;

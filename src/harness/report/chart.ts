@@ -6,10 +6,10 @@
  * @module
  */
 
-import { colourOf } from '../../contract/faults/fault-kinds.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import type { Gap } from '../load/gaps.js';
-import { escapeHtml, grouped } from './html.js';
+import { colourOf } from '../../contract/faults/fault-kinds.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import type { Gap } from '../load/gaps.ts';
+import { escapeHtml, grouped } from './html.ts';
 
 /** Width of the SVG coordinate system, from the first to the last moment. */
 const WIDTH = 1_000;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { RunMetadata } from '../run-metadata.js';
-import { escapeHtml, grouped, type Section, sectionHtml, table } from './html.js';
-import { pageAsset } from './page-asset.js';
-import { PALETTE_CSS } from './palette.js';
+import type { RunMetadata } from '../run-metadata.ts';
+import { escapeHtml, grouped, type Section, sectionHtml, table } from './html.ts';
+import { pageAsset } from './page-asset.ts';
+import { PALETTE_CSS } from './palette.ts';
 
 export interface Tile {
   readonly name: string;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { escapeMarkup } from '../../base/text/markup.js';
-import { printable } from '../../base/text/printable.js';
+import { escapeMarkup } from '../../base/text/markup.ts';
+import { printable } from '../../base/text/printable.ts';
 
 /** Escapes text for HTML elements and attributes. Also escapes control characters, such as those that would reorder the text around them. */
 export const escapeHtml = (text: string): string => escapeMarkup(printable(text));

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { colourOf } from '../../contract/faults/fault-kinds.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import type { PhaseCounts } from '../load/measure.js';
-import { barHtml, chartHtml, seconds, type TimeScale } from './chart.js';
+import { colourOf } from '../../contract/faults/fault-kinds.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import type { PhaseCounts } from '../load/measure.ts';
+import { barHtml, chartHtml, seconds, type TimeScale } from './chart.ts';
 
 const ROW = 22;
 const MAX_ROWS = 8;

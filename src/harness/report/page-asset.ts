@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 
-const FOLDER = new URL('../../../page/', import.meta.url);
+const FOLDER = new URL('../../../dist/page/', import.meta.url);
 
 type Asset =
   | 'viewer.js'

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import { shellCommand } from '../../base/text/shell.js';
-import type { Violation } from '../check.js';
-import { endingsText } from '../conversations/endings.js';
-import { isConversation } from '../conversations/recording.js';
-import { namedProofs, verdictCells } from '../guarantees/verdict-text.js';
-import { CLIENT_STEP, clientText, READS } from '../history/history.js';
-import { intervalsOf, operationText } from '../history/picture.js';
-import { lengthOf } from '../load/gaps.js';
-import { isRace } from '../probes/races/check-race.js';
+import { plainCount } from '../../base/text/count.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import type { Violation } from '../check.ts';
+import { endingsText } from '../conversations/endings.ts';
+import { isConversation } from '../conversations/recording.ts';
+import { namedProofs, verdictCells } from '../guarantees/verdict-text.ts';
+import { CLIENT_STEP, clientText, READS } from '../history/history.ts';
+import { intervalsOf, operationText } from '../history/picture.ts';
+import { lengthOf } from '../load/gaps.ts';
+import { isRace } from '../probes/races/check-race.ts';
 import {
   callsPerSecond,
   electionsOf,
@@ -23,12 +23,12 @@ import {
   type ReadCounts,
   readCounts,
   type TestDescription,
-} from '../summary.js';
-import type { TestResult } from '../test-run.js';
-import { timeScale } from './chart.js';
-import { framed, type Tile } from './frame.js';
-import { escapeHtml, grouped, type Section, table } from './html.js';
-import { type OverTime, timelineData, timelineSections } from './timeline.js';
+} from '../summary.ts';
+import type { TestResult } from '../test-run.ts';
+import { timeScale } from './chart.ts';
+import { framed, type Tile } from './frame.ts';
+import { escapeHtml, grouped, type Section, table } from './html.ts';
+import { type OverTime, timelineData, timelineSections } from './timeline.ts';
 
 const MAX_ROWS = 200;
 const MAX_VIOLATIONS = 20;

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import type { Violation } from '../check.js';
-import { lengthOf } from '../load/gaps.js';
-import type { Measurements } from '../load/measure.js';
-import type { Timeline } from '../observer.js';
-import type { RunMetadata } from '../run-metadata.js';
-import { timeScale } from './chart.js';
-import { framed, type Tile } from './frame.js';
-import { escapeHtml, grouped, type Section, table } from './html.js';
-import { operationsTable, violationHtml, withFirstNumbers } from './page.js';
-import { timelineData, timelineSections } from './timeline.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import type { Violation } from '../check.ts';
+import { lengthOf } from '../load/gaps.ts';
+import type { Measurements } from '../load/measure.ts';
+import type { Timeline } from '../observer.ts';
+import type { RunMetadata } from '../run-metadata.ts';
+import { timeScale } from './chart.ts';
+import { framed, type Tile } from './frame.ts';
+import { escapeHtml, grouped, type Section, table } from './html.ts';
+import { operationsTable, violationHtml, withFirstNumbers } from './page.ts';
+import { timelineData, timelineSections } from './timeline.ts';
 
 /** One command that ran. Times are in milliseconds since the script began. */
 export interface ReportedStep {

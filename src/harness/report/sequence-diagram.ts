@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { escapeHtml } from './html.js';
+import { escapeHtml } from './html.ts';
 
 export interface DrawnCall {
   readonly atMs: number;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import { lengthOf } from '../load/gaps.js';
-import type { Measurements } from '../load/measure.js';
-import { chartHtml, round, type TimeScale, ticks } from './chart.js';
-import { escapeHtml, grouped } from './html.js';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import { lengthOf } from '../load/gaps.ts';
+import type { Measurements } from '../load/measure.ts';
+import { chartHtml, round, type TimeScale, ticks } from './chart.ts';
+import { escapeHtml, grouped } from './html.ts';
 
 const HEIGHT = 260;
 const MS_MIN = 0.1;

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { count } from '../../base/text/count.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import { GAP_MS, lengthOf } from '../load/gaps.js';
-import type { Measurements } from '../load/measure.js';
-import type { MatrixChange, Timeline } from '../observer.js';
-import { barHtml, chartHtml, seconds, type TimeScale } from './chart.js';
-import { embeddedJson, escapeHtml, grouped, heading, type Section, swatch, table } from './html.js';
-import { faultLane, phaseLane } from './lanes.js';
-import { latencyChart, throughputChart } from './speed-charts.js';
+import { count } from '../../base/text/count.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import { GAP_MS, lengthOf } from '../load/gaps.ts';
+import type { Measurements } from '../load/measure.ts';
+import type { MatrixChange, Timeline } from '../observer.ts';
+import { barHtml, chartHtml, seconds, type TimeScale } from './chart.ts';
+import { embeddedJson, escapeHtml, grouped, heading, type Section, swatch, table } from './html.ts';
+import { faultLane, phaseLane } from './lanes.ts';
+import { latencyChart, throughputChart } from './speed-charts.ts';
 
 const PITCH = 24;
 const STRIP = 20;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import type { RunMetadata } from '../run-metadata.js';
-import { framed } from './frame.js';
-import { escapeHtml, type Section, table } from './html.js';
-import { type DrawnCall, sequenceDiagram } from './sequence-diagram.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { RunMetadata } from '../run-metadata.ts';
+import { framed } from './frame.ts';
+import { escapeHtml, type Section, table } from './html.ts';
+import { type DrawnCall, sequenceDiagram } from './sequence-diagram.ts';
 
 interface ReportedFinding {
   /** Its cause in a few words. */

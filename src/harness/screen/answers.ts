@@ -4,17 +4,17 @@
  *
  * @module
  */
-import { count, grouped } from '../../base/text/count.js';
-import { isConversation } from '../conversations/recording.js';
+import { count, grouped } from '../../base/text/count.ts';
+import { isConversation } from '../conversations/recording.ts';
 import {
   GUARANTEES,
   type GuaranteeName,
   type GuaranteeVerdict,
   needsWorkload,
-} from '../guarantees/guarantees.js';
-import { lengthOf } from '../load/gaps.js';
-import type { Speed } from '../load/measure.js';
-import { perSecond } from '../load/window-figures.js';
+} from '../guarantees/guarantees.ts';
+import { lengthOf } from '../load/gaps.ts';
+import type { Speed } from '../load/measure.ts';
+import { perSecond } from '../load/window-figures.ts';
 import {
   commonestErrors,
   electionsOf,
@@ -22,8 +22,8 @@ import {
   lackTexts,
   lostWritesText,
   unsentText,
-} from '../summary.js';
-import type { TestResult } from '../test-run.js';
+} from '../summary.ts';
+import type { TestResult } from '../test-run.ts';
 
 /** A label and its text. A list is cut after `maxLines` if the screen is tight. */
 export type Fact = readonly [label: string, text: string, maxLines?: number];

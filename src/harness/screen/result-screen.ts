@@ -4,17 +4,17 @@
  * @module
  */
 
-import { textWidth } from '../../base/display/clusters.js';
-import { tableLines } from '../../base/display/table.js';
-import { fit, printable, wrap } from '../../base/display/text.js';
-import { count } from '../../base/text/count.js';
-import { hideSecrets } from '../../base/text/secrets.js';
-import { shortestFirst } from '../guarantees/findings.js';
-import { namedProofs } from '../guarantees/verdict-text.js';
-import { type TestDescription, titleLine, verdictLine } from '../summary.js';
-import type { ExperimentTable, TestResult } from '../test-run.js';
-import { answersOf, type Fact } from './answers.js';
-import { type ChartPhase, throughputChart } from './throughput-chart.js';
+import { textWidth } from '../../base/display/clusters.ts';
+import { tableLines } from '../../base/display/table.ts';
+import { fit, printable, wrap } from '../../base/display/text.ts';
+import { count } from '../../base/text/count.ts';
+import { hideSecrets } from '../../base/text/secrets.ts';
+import { shortestFirst } from '../guarantees/findings.ts';
+import { namedProofs } from '../guarantees/verdict-text.ts';
+import { type TestDescription, titleLine, verdictLine } from '../summary.ts';
+import type { ExperimentTable, TestResult } from '../test-run.ts';
+import { answersOf, type Fact } from './answers.ts';
+import { type ChartPhase, throughputChart } from './throughput-chart.ts';
 
 export interface ScreenSize {
   readonly columns: number;

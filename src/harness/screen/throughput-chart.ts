@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { compact } from '../../base/display/format.js';
-import type { FaultPeriod } from '../../contract/faults/fault-period.js';
-import type { Measurements } from '../load/measure.js';
+import { compact } from '../../base/display/format.ts';
+import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import type { Measurements } from '../load/measure.ts';
 
 export interface ChartSize {
   /** Cells left of the bars. */

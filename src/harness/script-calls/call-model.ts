@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { textOfBytes } from '../../base/stored-text.js';
-import { isWholeReply, itemsOf } from '../../contract/calls/recorded-reply.js';
-import type { ScriptCall } from '../../contract/calls/script-call.js';
-import { clientNamed, type Operation, type OperationOutput } from '../history/history.js';
+import { textOfBytes } from '../../base/stored-text.ts';
+import { isWholeReply, itemsOf } from '../../contract/calls/recorded-reply.ts';
+import type { ScriptCall } from '../../contract/calls/script-call.ts';
+import { clientNamed, type Operation, type OperationOutput } from '../history/history.ts';
 
 /** The command that reads the whole value, for each type that has a model. */
 export const WHOLE_READS = {

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { printBytes } from '../../base/stored-text.js';
-import { plainCount } from '../../base/text/count.js';
-import type { HistoryQuestion, ScriptCalls } from '../../contract/calls/script-call.js';
-import { checkLinearizable } from '../check.js';
-import { type Operation, READS } from '../history/history.js';
-import { checkedFinding, type HistoryVerdict, unreadFinding } from '../load/history-verdict.js';
-import { modelledCall, WHOLE_READS } from './call-model.js';
-import { type KeyHistory, keyHistoriesOf } from './key-histories.js';
+import { printBytes } from '../../base/stored-text.ts';
+import { plainCount } from '../../base/text/count.ts';
+import type { HistoryQuestion, ScriptCalls } from '../../contract/calls/script-call.ts';
+import { checkLinearizable } from '../check.ts';
+import { type Operation, READS } from '../history/history.ts';
+import { checkedFinding, type HistoryVerdict, unreadFinding } from '../load/history-verdict.ts';
+import { modelledCall, WHOLE_READS } from './call-model.ts';
+import { type KeyHistory, keyHistoriesOf } from './key-histories.ts';
 
 const isAcknowledgedWrite = ({ op, ok, output }: Operation): boolean =>
   !READS.has(op) && ok === true && output !== false;

@@ -6,11 +6,11 @@
  * @module
  */
 
-import type { ScriptCalls } from '../../contract/calls/script-call.js';
-import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { hasRightArity, keysOf } from '../../store/kv/execution/command.js';
-import type { Operation } from '../history/history.js';
-import { modelledCall, type ValueType } from './call-model.js';
+import type { ScriptCalls } from '../../contract/calls/script-call.ts';
+import { commandNamed } from '../../store/kv/commands/all-commands.ts';
+import { hasRightArity, keysOf } from '../../store/kv/execution/command.ts';
+import type { Operation } from '../history/history.ts';
+import { modelledCall, type ValueType } from './call-model.ts';
 
 export interface KeyHistory {
   /** Bytes. */

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { READS } from '../history/history.js';
-import type { Gap } from '../load/gaps.js';
-import { figuresOf, Tally, type WindowFigures } from '../load/window-figures.js';
-import { type CallSetting, type MeasuredCall, outagesOf } from './outages.js';
+import { READS } from '../history/history.ts';
+import type { Gap } from '../load/gaps.ts';
+import { figuresOf, Tally, type WindowFigures } from '../load/window-figures.ts';
+import { type CallSetting, type MeasuredCall, outagesOf } from './outages.ts';
 
 export interface CallFigures extends WindowFigures {
   readonly calls: number;

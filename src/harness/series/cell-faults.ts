@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import type { ClusterControls } from '../../contract/faults/controls.js';
-import type { LinkStatus } from '../../contract/status/status.js';
-import type { CellSettings } from './cells.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import type { ClusterControls } from '../../contract/faults/controls.ts';
+import type { LinkStatus } from '../../contract/status/status.ts';
+import type { CellSettings } from './cells.ts';
 
 const dropLine = (link: string, drop: number): string => `edit ${link} ${drop.toFixed(6)}`;
 

@@ -5,28 +5,28 @@
  * @module
  */
 
-import { OperationFailed } from '../../base/console/cli-error.js';
-import type { ClusterControls, TestControls } from '../../contract/faults/controls.js';
-import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
-import type { ClusterUnderTest } from '../cluster-under-test.js';
-import { type ExperimentName, runExperiment } from '../experiments.js';
-import { GAP_MS, lengthOf } from '../load/gaps.js';
-import type { LoadThreads } from '../load/load.js';
-import { readCalls, WARM_UP_PHASE } from '../load/measure.js';
-import { unsentCalls } from '../load/open-loop.js';
-import type { FaultMix } from '../nemesis.js';
-import { medianOf, type Sample, sortedByTime } from '../samples.js';
-import { type ExperimentTable, type TestResult, TestRun } from '../test-run.js';
-import type { KeyDistribution } from '../workloads/key-space.js';
-import type { AnyWorkloadName } from '../workloads/workload-names.js';
-import { callFiguresOf } from './call-figures.js';
-import { setFaults } from './cell-faults.js';
-import type { CellSettings } from './cells.js';
-import { FIGURES_BY_LENGTH, type Figure } from './figures.js';
-import { MeasuredTime } from './measured-time.js';
-import type { MeasuredCall } from './outages.js';
-import { isSpeedRising } from './rising-speed.js';
-import { ScriptExperiment, type ScriptParts } from './script-experiment.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import type { ClusterControls, TestControls } from '../../contract/faults/controls.ts';
+import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.ts';
+import type { ClusterUnderTest } from '../cluster-under-test.ts';
+import { type ExperimentName, runExperiment } from '../experiments.ts';
+import { GAP_MS, lengthOf } from '../load/gaps.ts';
+import type { LoadThreads } from '../load/load.ts';
+import { readCalls, WARM_UP_PHASE } from '../load/measure.ts';
+import { unsentCalls } from '../load/open-loop.ts';
+import type { FaultMix } from '../nemesis.ts';
+import { medianOf, type Sample, sortedByTime } from '../samples.ts';
+import { type ExperimentTable, type TestResult, TestRun } from '../test-run.ts';
+import type { KeyDistribution } from '../workloads/key-space.ts';
+import type { AnyWorkloadName } from '../workloads/workload-names.ts';
+import { callFiguresOf } from './call-figures.ts';
+import { setFaults } from './cell-faults.ts';
+import type { CellSettings } from './cells.ts';
+import { FIGURES_BY_LENGTH, type Figure } from './figures.ts';
+import { MeasuredTime } from './measured-time.ts';
+import type { MeasuredCall } from './outages.ts';
+import { isSpeedRising } from './rising-speed.ts';
+import { ScriptExperiment, type ScriptParts } from './script-experiment.ts';
 
 /** What all cells of a series have in common. */
 export interface SeriesLoad {

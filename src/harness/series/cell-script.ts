@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { AnyWorkloadName } from '../workloads/workload-names.js';
+import type { AnyWorkloadName } from '../workloads/workload-names.ts';
 
 interface CellCommand {
   /** `fault` begins the measured time. `wait` waits for a condition. */

@@ -9,14 +9,14 @@ import {
   nodeCountOf,
   onLoopback,
   rpcTimeoutMsFor,
-} from '../../base/config/cluster-config.js';
-import { ConfigError } from '../../base/config/config-error.js';
-import { sizeProblem } from '../../base/config/matrix-file.js';
-import { checkConfig } from '../../base/config/parse-config.js';
-import { RefusedOption } from '../../base/console/cli-error.js';
-import type { CellScript } from './cell-script.js';
-import { shownValueOf } from './labels.js';
-import type { Change, ClientPlace, Engine, Parameter, ParameterValue } from './parameters.js';
+} from '../../base/config/cluster-config.ts';
+import { ConfigError } from '../../base/config/config-error.ts';
+import { sizeProblem } from '../../base/config/matrix-file.ts';
+import { checkConfig } from '../../base/config/parse-config.ts';
+import { RefusedOption } from '../../base/console/cli-error.ts';
+import type { CellScript } from './cell-script.ts';
+import { shownValueOf } from './labels.ts';
+import type { Change, ClientPlace, Engine, Parameter, ParameterValue } from './parameters.ts';
 
 /** Everything in which two cells can differ. Plain data, so it can be sent to a thread and written as JSON. */
 export interface CellSettings {

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { cellName } from './cells.js';
-import { figureText, numberText } from './figures.js';
-import { fittingAxis, linearAxis } from './plot-axes.js';
-import { type Place, Plot, signsOfVerdict } from './plot-frame.js';
-import { variedLabels, variedParameters } from './presentation.js';
-import { type CellResult, pooledFailovers, type SeriesResult } from './series.js';
+import { cellName } from './cells.ts';
+import { figureText, numberText } from './figures.ts';
+import { fittingAxis, linearAxis } from './plot-axes.ts';
+import { type Place, Plot, signsOfVerdict } from './plot-frame.ts';
+import { variedLabels, variedParameters } from './presentation.ts';
+import { type CellResult, pooledFailovers, type SeriesResult } from './series.ts';
 
 /** Room for the arrow of a lower bound at the end of the axis. */
 const INSET = 6;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { ParameterValue } from './parameters.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { ParameterValue } from './parameters.ts';
 
 const TIMERS = ['heartbeatMs', 'electionTimeoutMinMs', 'electionTimeoutMaxMs', 'rpcTimeoutMs'] as const;
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { FIGURE_ROWS, FIGURES_BY_LENGTH, type Figure, figureText, numberText } from './figures.js';
-import { type Axis, fittingAxis, nameAxis, parameterAxis, scaleEndOf } from './plot-axes.js';
-import { type Place, Plot, signsOfVerdict } from './plot-frame.js';
-import { lengthWarnings, type PlotLayout } from './presentation.js';
-import { type CellResult, isPartial } from './series.js';
+import { FIGURE_ROWS, FIGURES_BY_LENGTH, type Figure, figureText, numberText } from './figures.ts';
+import { type Axis, fittingAxis, nameAxis, parameterAxis, scaleEndOf } from './plot-axes.ts';
+import { type Place, Plot, signsOfVerdict } from './plot-frame.ts';
+import { lengthWarnings, type PlotLayout } from './presentation.ts';
+import { type CellResult, isPartial } from './series.ts';
 
 /** Distance of the first and last number from the ends of the horizontal axis. */
 const INSET = 28;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import type { ClusterControls } from '../../contract/faults/controls.js';
-import type { Gap } from '../load/gaps.js';
-import type { FailoverPeriod } from '../observer.js';
-import type { Sample } from '../samples.js';
-import { Routes } from './routes.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import type { ClusterControls } from '../../contract/faults/controls.ts';
+import type { Gap } from '../load/gaps.ts';
+import type { FailoverPeriod } from '../observer.ts';
+import type { Sample } from '../samples.ts';
+import { Routes } from './routes.ts';
 
 /** The counters of the cluster at one moment. */
 interface Reading {

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { GAP_MS, type Gap, lengthOf } from '../load/gaps.js';
-import type { TimedCall } from '../load/measure.js';
-import type { Backlog } from '../load/open-loop.js';
+import { GAP_MS, type Gap, lengthOf } from '../load/gaps.ts';
+import type { TimedCall } from '../load/measure.ts';
+import type { Backlog } from '../load/open-loop.ts';
 
 /** What the figures need to know about a call. */
 export type MeasuredCall = Pick<TimedCall, 'op' | 'node' | 'outcome' | 'error' | 'returnMs' | 'latencyMs'>;

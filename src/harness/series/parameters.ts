@@ -4,18 +4,18 @@
  * @module
  */
 
-import { type ClusterConfig, MAX_LOCAL_NODES } from '../../base/config/cluster-config.js';
-import { ConfigError } from '../../base/config/config-error.js';
-import { choice, Expected, integer, type Reader } from '../../base/config/config-values.js';
-import { loadConfig, loadMatrix } from '../../base/config/load-config.js';
-import type { MatrixRows } from '../../base/config/matrix-file.js';
-import { CONFIG_KEYS, readSetting } from '../../base/config/parse-config.js';
-import { switchValue } from '../../base/config/with-settings.js';
-import { RefusedOption } from '../../base/console/cli-error.js';
-import { closest } from '../../base/text/closest.js';
-import { found } from '../../base/text/found.js';
-import { MAX_CLIENTS, MAX_RATE, MAX_VALUE_BYTES } from '../test-kinds.js';
-import type { CellScript } from './cell-script.js';
+import { type ClusterConfig, MAX_LOCAL_NODES } from '../../base/config/cluster-config.ts';
+import { ConfigError } from '../../base/config/config-error.ts';
+import { choice, Expected, integer, type Reader } from '../../base/config/config-values.ts';
+import { loadConfig, loadMatrix } from '../../base/config/load-config.ts';
+import type { MatrixRows } from '../../base/config/matrix-file.ts';
+import { CONFIG_KEYS, readSetting } from '../../base/config/parse-config.ts';
+import { switchValue } from '../../base/config/with-settings.ts';
+import { RefusedOption } from '../../base/console/cli-error.ts';
+import { closest } from '../../base/text/closest.ts';
+import { found } from '../../base/text/found.ts';
+import { MAX_CLIENTS, MAX_RATE, MAX_VALUE_BYTES } from '../test-kinds.ts';
+import type { CellScript } from './cell-script.ts';
 
 export type Engine = 'raftkv' | 'etcd';
 /** The nodes to which the clients connect, by their role when the load begins. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { ticks } from '../report/chart.js';
-import type { Spread } from './series.js';
+import { ticks } from '../report/chart.ts';
+import type { Spread } from './series.ts';
 
 export interface AxisMark {
   readonly value: number;

@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { textWidth } from '../../base/display/clusters.js';
-import { shortNames } from '../../base/display/short-names.js';
-import { printableLine } from '../../base/text/printable.js';
-import { round } from '../report/chart.js';
-import { escapeHtml } from '../report/html.js';
-import type { RunVerdict } from './cell-run.js';
-import type { Axis } from './plot-axes.js';
+import { textWidth } from '../../base/display/clusters.ts';
+import { shortNames } from '../../base/display/short-names.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import { round } from '../report/chart.ts';
+import { escapeHtml } from '../report/html.ts';
+import type { RunVerdict } from './cell-run.ts';
+import type { Axis } from './plot-axes.ts';
 
 const WIDTH = 640;
 const LEFT = 64;

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { bugText } from '../../base/text/bug-text.js';
-import { grouped, plainCount } from '../../base/text/count.js';
-import { messageOf } from '../../base/text/errors.js';
-import { isBehind } from '../load/open-loop.js';
-import { quantileOf } from '../samples.js';
-import { type Cell, cellName } from './cells.js';
-import { FIGURES, figureText, secondsText } from './figures.js';
-import type { Parameter } from './parameters.js';
+import { bugText } from '../../base/text/bug-text.ts';
+import { grouped, plainCount } from '../../base/text/count.ts';
+import { messageOf } from '../../base/text/errors.ts';
+import { isBehind } from '../load/open-loop.ts';
+import { quantileOf } from '../samples.ts';
+import { type Cell, cellName } from './cells.ts';
+import { FIGURES, figureText, secondsText } from './figures.ts';
+import type { Parameter } from './parameters.ts';
 import {
   type CellResult,
   finishedRuns,
@@ -19,7 +19,7 @@ import {
   type SeriesResult,
   secondsOf,
   seriesVerdict,
-} from './series.js';
+} from './series.ts';
 
 /** Returns the parameters with several values. The others are settings of all cells. */
 export const variedParameters = (parameters: readonly Parameter[]): readonly Parameter[] =>

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { cellName } from './cells.js';
-import { FIGURE_ROWS, type Figure } from './figures.js';
-import { variedLabels, variedParameters } from './presentation.js';
-import { type CellResult, pooledFailovers, type SeriesResult } from './series.js';
+import { cellName } from './cells.ts';
+import { FIGURE_ROWS, type Figure } from './figures.ts';
+import { variedLabels, variedParameters } from './presentation.ts';
+import { type CellResult, pooledFailovers, type SeriesResult } from './series.ts';
 
 const BEST = {
   throughput: 'the highest throughput',

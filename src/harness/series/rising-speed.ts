@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Gap, lengthOf } from '../load/gaps.js';
-import type { MeasuredCall } from './outages.js';
+import { type Gap, lengthOf } from '../load/gaps.ts';
+import type { MeasuredCall } from './outages.ts';
 
 /** The last third of the time must have this many times the calls of the first. */
 const RISE = 1.3;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../contract/status/status.js';
+import type { ClusterStatus } from '../../contract/status/status.ts';
 
 export class Routes {
   readonly #changes: { readonly atMs: number; readonly byNode: readonly number[] }[] = [];

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { activeFaultsOf } from '../../contract/faults/active-faults.js';
-import type { ClusterControls } from '../../contract/faults/controls.js';
-import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
-import type { PhaseOptions } from '../load/load.js';
-import type { TestResult, TestRun } from '../test-run.js';
-import { missingFaultLines, setFaults } from './cell-faults.js';
-import type { CellScript, CellStatement, CellStep } from './cell-script.js';
-import type { CellSettings } from './cells.js';
-import type { MeasuredTime } from './measured-time.js';
+import { activeFaultsOf } from '../../contract/faults/active-faults.ts';
+import type { ClusterControls } from '../../contract/faults/controls.ts';
+import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.ts';
+import type { PhaseOptions } from '../load/load.ts';
+import type { TestResult, TestRun } from '../test-run.ts';
+import { missingFaultLines, setFaults } from './cell-faults.ts';
+import type { CellScript, CellStatement, CellStep } from './cell-script.ts';
+import type { CellSettings } from './cells.ts';
+import type { MeasuredTime } from './measured-time.ts';
 
 export interface ScriptParts {
   readonly run: TestRun;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { tableJson } from '../experiment-tables.js';
-import { framed } from '../report/frame.js';
-import { escapeHtml, type Section, table } from '../report/html.js';
-import { failoverPlot } from './failover-plot.js';
-import { FIGURE_ROWS, FIGURES, type Figure } from './figures.js';
-import { latencyPlot, linePlot } from './line-plot.js';
-import { plotLayout, problemLines, remarksOn, verdictSentence } from './presentation.js';
-import { bestValueText, isRateVaried, mainFigure } from './ranking.js';
+import { tableJson } from '../experiment-tables.ts';
+import { framed } from '../report/frame.ts';
+import { escapeHtml, type Section, table } from '../report/html.ts';
+import { failoverPlot } from './failover-plot.ts';
+import { FIGURE_ROWS, FIGURES, type Figure } from './figures.ts';
+import { latencyPlot, linePlot } from './line-plot.ts';
+import { plotLayout, problemLines, remarksOn, verdictSentence } from './presentation.ts';
+import { bestValueText, isRateVaried, mainFigure } from './ranking.ts';
 import {
   type CellResult,
   finishedRuns,
@@ -23,9 +23,9 @@ import {
   secondsOf,
   seriesVerdict,
   withAllRuns,
-} from './series.js';
-import { type StepRows, stepRows } from './step-rows.js';
-import { seriesTables } from './tables.js';
+} from './series.ts';
+import { type StepRows, stepRows } from './step-rows.ts';
+import { seriesTables } from './tables.ts';
 
 const CELLS_FILE = 'series.csv';
 const STEPS_FILE = 'steps.csv';

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { shortNames } from '../../base/display/short-names.js';
-import { fit, wrap } from '../../base/display/text.js';
-import { printableLine } from '../../base/text/printable.js';
-import { tableText } from '../summary.js';
-import { FIGURE_ROWS, type Figure, figureText } from './figures.js';
-import { scaleEndOf } from './plot-axes.js';
-import { type PlotLayout, plotLayout, problemLines, remarksOn, variedParameters } from './presentation.js';
-import { bestValueText, mainFigure, type RankedFigure } from './ranking.js';
-import type { CellResult, SeriesDescription, SeriesResult, Spread } from './series.js';
-import { type SeriesTable, seriesTables } from './tables.js';
+import { shortNames } from '../../base/display/short-names.ts';
+import { fit, wrap } from '../../base/display/text.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import { tableText } from '../summary.ts';
+import { FIGURE_ROWS, type Figure, figureText } from './figures.ts';
+import { scaleEndOf } from './plot-axes.ts';
+import { type PlotLayout, plotLayout, problemLines, remarksOn, variedParameters } from './presentation.ts';
+import { bestValueText, mainFigure, type RankedFigure } from './ranking.ts';
+import type { CellResult, SeriesDescription, SeriesResult, Spread } from './series.ts';
+import { type SeriesTable, seriesTables } from './tables.ts';
 
 /** The figure whose bars stand beside those of the main figure. */
 const SECOND_FIGURE: Readonly<Record<RankedFigure, Figure>> = {

@@ -6,13 +6,13 @@
  *
  * @module
  */
-import type { Bug } from '../../base/text/bug.js';
-import type { RunMetadata } from '../run-metadata.js';
-import { medianOf, type Sample, sortedByTime } from '../samples.js';
-import type { RunResult, RunVerdict, SeriesLoad } from './cell-run.js';
-import type { Cell } from './cells.js';
-import { FIGURES, FIGURES_BY_LENGTH, type Figure } from './figures.js';
-import type { Parameter } from './parameters.js';
+import type { Bug } from '../../base/text/bug.ts';
+import type { RunMetadata } from '../run-metadata.ts';
+import { medianOf, type Sample, sortedByTime } from '../samples.ts';
+import type { RunResult, RunVerdict, SeriesLoad } from './cell-run.ts';
+import type { Cell } from './cells.ts';
+import { FIGURES, FIGURES_BY_LENGTH, type Figure } from './figures.ts';
+import type { Parameter } from './parameters.ts';
 
 export interface SeriesPlan {
   readonly parameters: readonly Parameter[];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type CellResult, type SeriesResult, type Spread, spreadOf } from './series.js';
+import { type CellResult, type SeriesResult, type Spread, spreadOf } from './series.ts';
 
 interface StepRow {
   readonly cell: CellResult;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { printableLine } from '../../base/text/printable.js';
-import { meanOf, medianOf, quantileOf, type Sample } from '../samples.js';
-import { FIGURE_ROWS, FIGURES, type Figure, figureText, secondsText } from './figures.js';
-import { timeLabel, timeoutLabel } from './labels.js';
-import { variedParameters } from './presentation.js';
+import { printableLine } from '../../base/text/printable.ts';
+import { meanOf, medianOf, quantileOf, type Sample } from '../samples.ts';
+import { FIGURE_ROWS, FIGURES, type Figure, figureText, secondsText } from './figures.ts';
+import { timeLabel, timeoutLabel } from './labels.ts';
+import { variedParameters } from './presentation.ts';
 import {
   type CellResult,
   isPartial,
@@ -15,8 +15,8 @@ import {
   type SeriesResult,
   type Spread,
   secondsOf,
-} from './series.js';
-import { type StepRows, stepRows } from './step-rows.js';
+} from './series.ts';
+import { type StepRows, stepRows } from './step-rows.ts';
 
 export interface SeriesTable {
   readonly title: string;

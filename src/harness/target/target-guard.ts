@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { evictionRisk, evictsText, freeBytesOf, type ServerMemory } from '../../base/client/server-memory.js';
-import { lackOf, ServerSurvey } from '../../base/client/server-survey.js';
-import { count } from '../../base/text/count.js';
-import { pause } from '../pause.js';
-import type { TestResult, TestRun } from '../test-run.js';
-import type { TargetServer } from './target-server.js';
+import { evictionRisk, evictsText, freeBytesOf, type ServerMemory } from '../../base/client/server-memory.ts';
+import { lackOf, ServerSurvey } from '../../base/client/server-survey.ts';
+import { count } from '../../base/text/count.ts';
+import { pause } from '../pause.ts';
+import type { TestResult, TestRun } from '../test-run.ts';
+import type { TargetServer } from './target-server.ts';
 
 export interface GuardOptions {
   readonly clients: number;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { CommandOutcome, ConnectOptions } from '../../base/client/connection.js';
-import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
-import { memoryIn, type ServerMemory } from '../../base/client/server-memory.js';
-import { listOf } from '../../base/client/server-survey.js';
-import { withHangUpAsError } from '../probes/hang-up.js';
+import type { CommandOutcome, ConnectOptions } from '../../base/client/connection.ts';
+import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.ts';
+import { memoryIn, type ServerMemory } from '../../base/client/server-memory.ts';
+import { listOf } from '../../base/client/server-survey.ts';
+import { withHangUpAsError } from '../probes/hang-up.ts';
 
 /** No figure depends on these replies, so a slow server gets much time. */
 const TIMEOUT_MS = 20_000;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type ClientArgument, type ClientConnection, plain } from '../../base/client/index.js';
-import type { LoadRandom } from '../../base/load-random.js';
+import { type ClientArgument, type ClientConnection, plain } from '../../base/client/index.ts';
+import type { LoadRandom } from '../../base/load-random.ts';
 import {
   ask,
   type CallOutcome,
@@ -14,7 +14,7 @@ import {
   transact,
   type Workload,
   type WorkloadCall,
-} from './workload.js';
+} from './workload.ts';
 
 const ACCOUNTS = ['a', 'b', 'c', 'd', 'e'] as const;
 const OPENING_BALANCE = 100;

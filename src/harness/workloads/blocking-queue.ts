@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.js';
-import { ask, type Draw, strings, transact, type Workload, type WorkloadCall } from './workload.js';
+import { plain } from '../../base/client/index.ts';
+import { ask, type Draw, strings, transact, type Workload, type WorkloadCall } from './workload.ts';
 
 const PRIORITIES = [0, 1, 2];
 /** Clients push as often as they pop, so the lists are often empty and often have several jobs. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.js';
+import { plain } from '../../base/client/index.ts';
 import {
   ask,
   type Draw,
@@ -12,7 +12,7 @@ import {
   transact,
   type Workload,
   type WorkloadCall,
-} from './workload.js';
+} from './workload.ts';
 
 /** One counter per key. Every increment records the resulting value. */
 export class CounterWorkload implements Workload {

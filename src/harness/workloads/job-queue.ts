@@ -9,8 +9,8 @@ import {
   type ClientConnection,
   type PlainReply,
   plain,
-} from '../../base/client/index.js';
-import type { LoadRandom } from '../../base/load-random.js';
+} from '../../base/client/index.ts';
+import type { LoadRandom } from '../../base/load-random.ts';
 import {
   ask,
   type CallOutcome,
@@ -19,7 +19,7 @@ import {
   transact,
   type Workload,
   type WorkloadCall,
-} from './workload.js';
+} from './workload.ts';
 
 /** Every group receives every job. */
 const GROUPS = ['workers', 'audit'] as const;

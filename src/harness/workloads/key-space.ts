@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../base/load-random.js';
+import type { LoadRandom } from '../../base/load-random.ts';
 
 export type KeyDistribution = 'uniform' | 'zipf';
 

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { ClientArgument } from '../../base/client/index.js';
-import type { LoadRandom } from '../../base/load-random.js';
-import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from '../../store/kv/limits.js';
-import { BankWorkload, type Payment, transferIfCovered } from './bank.js';
-import { ask, type WorkloadCall } from './workload.js';
+import type { ClientArgument } from '../../base/client/index.ts';
+import type { LoadRandom } from '../../base/load-random.ts';
+import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from '../../store/kv/limits.ts';
+import { BankWorkload, type Payment, transferIfCovered } from './bank.ts';
+import { ask, type WorkloadCall } from './workload.ts';
 
 type Commands = readonly (readonly ClientArgument[])[];
 

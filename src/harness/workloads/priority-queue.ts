@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { plain } from '../../base/client/index.js';
-import { ask, type Draw, type Workload, type WorkloadCall } from './workload.js';
+import type { plain } from '../../base/client/index.ts';
+import { ask, type Draw, type Workload, type WorkloadCall } from './workload.ts';
 
 /** Only a few scores, so that members often have equal scores. Those are removed in the order of their bytes. */
 const SCORES = 5;

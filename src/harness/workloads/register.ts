@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type ClientConnection, plain } from '../../base/client/index.js';
-import { sizedValue, tokenOf } from './sized-value.js';
+import { type ClientConnection, plain } from '../../base/client/index.ts';
+import { sizedValue, tokenOf } from './sized-value.ts';
 import {
   ask,
   type CallOutcome,
@@ -14,7 +14,7 @@ import {
   transact,
   type Workload,
   type WorkloadCall,
-} from './workload.js';
+} from './workload.ts';
 
 /** Share of the writes that are a compare-and-set. */
 const SWAP_SHARE = 0.3;

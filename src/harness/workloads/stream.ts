@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.js';
-import { ask, type CallOutcome, type Draw, transact, type Workload, type WorkloadCall } from './workload.js';
+import { plain } from '../../base/client/index.ts';
+import { ask, type CallOutcome, type Draw, transact, type Workload, type WorkloadCall } from './workload.ts';
 
 const FIELD = 'token';
 

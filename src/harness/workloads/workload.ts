@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { ClientError } from '../../base/client/client-error.js';
-import type { ClientArgument, ClientConnection, ClientReply } from '../../base/client/index.js';
-import { plain } from '../../base/client/index.js';
-import type { LoadRandom } from '../../base/load-random.js';
-import type { Operation, OperationOutput } from '../history/history.js';
-import type { KeySpace } from './key-space.js';
+import { ClientError } from '../../base/client/client-error.ts';
+import type { ClientArgument, ClientConnection, ClientReply } from '../../base/client/index.ts';
+import { plain } from '../../base/client/index.ts';
+import type { LoadRandom } from '../../base/load-random.ts';
+import type { Operation, OperationOutput } from '../history/history.ts';
+import type { KeySpace } from './key-space.ts';
 
 /** Outcome of a call. `failed`: the call certainly had no effect. */
 export type CallOutcome =

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { BankWorkload } from './bank.js';
-import { BlockingQueueWorkload } from './blocking-queue.js';
-import { CounterWorkload, ListAppendWorkload, SetAddWorkload } from './collections.js';
-import { JobQueueWorkload } from './job-queue.js';
-import { LimitTransfersWorkload } from './limit-transfers.js';
-import { PriorityQueueWorkload } from './priority-queue.js';
-import { GetWorkload, PutThenGetWorkload, PutWorkload, RegisterWorkload } from './register.js';
-import { StreamAddWorkload } from './stream.js';
-import type { Workload } from './workload.js';
-import type { WorkloadName } from './workload-names.js';
+import { BankWorkload } from './bank.ts';
+import { BlockingQueueWorkload } from './blocking-queue.ts';
+import { CounterWorkload, ListAppendWorkload, SetAddWorkload } from './collections.ts';
+import { JobQueueWorkload } from './job-queue.ts';
+import { LimitTransfersWorkload } from './limit-transfers.ts';
+import { PriorityQueueWorkload } from './priority-queue.ts';
+import { GetWorkload, PutThenGetWorkload, PutWorkload, RegisterWorkload } from './register.ts';
+import { StreamAddWorkload } from './stream.ts';
+import type { Workload } from './workload.ts';
+import type { WorkloadName } from './workload-names.ts';
 
 /**
  * `keys` is the number of keys in use at the same time, and `writesPerKey` the number of writes after which a key is replaced. Lists and sets are

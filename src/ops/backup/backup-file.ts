@@ -24,15 +24,15 @@ import {
   writeSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { codeOf } from '../../base/text/errors.js';
-import { keepPrivate } from '../../base/text/output-file.js';
-import { reasonOf } from '../../cluster/data/file-reasons.js';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.js';
-import { checksum } from '../../store/storage/checksum.js';
-import { syncDirectory } from '../../store/storage/disk/make-directory.js';
-import { renameFile } from '../../store/storage/disk/rename-file.js';
-import { BackupFileError, damaged } from './backup-error.js';
-import type { InputFile } from './input-file.js';
+import { codeOf } from '../../base/text/errors.ts';
+import { keepPrivate } from '../../base/text/output-file.ts';
+import { reasonOf } from '../../cluster/data/file-reasons.ts';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.ts';
+import { checksum } from '../../store/storage/checksum.ts';
+import { syncDirectory } from '../../store/storage/disk/make-directory.ts';
+import { renameFile } from '../../store/storage/disk/rename-file.ts';
+import { BackupFileError, damaged } from './backup-error.ts';
+import type { InputFile } from './input-file.ts';
 
 const MAGIC = Buffer.from('RKVBACK\n', 'latin1');
 const HEAD_BYTES = MAGIC.length + 4;

@@ -6,22 +6,22 @@
  */
 
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { codeOf } from '../../base/text/errors.js';
-import { nameOfFile } from '../../base/text/read-text.js';
-import { NodeGone, RpcClient } from '../../cluster/common/rpc/rpc.js';
-import { type MemoryPlan, planMemory } from '../../cluster/common/threads/memory-plan.js';
-import { startThread } from '../../cluster/common/threads/thread-task.js';
-import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.js';
-import { limitsOfNodes } from '../../cluster/supervisor/node-limits.js';
-import type { HostList } from '../../store/kv/host-list.js';
-import type { Reply } from '../../store/kv/replies/reply.js';
-import type { BackupDescription } from './backup-file.js';
-import type { DataSize } from './data-size.js';
-import type { Founding } from './found-cluster.js';
-import { tooLarge } from './load-memory.js';
-import type { RdbDescription } from './rdb-file.js';
+import { codeOf } from '../../base/text/errors.ts';
+import { nameOfFile } from '../../base/text/read-text.ts';
+import { NodeGone, RpcClient } from '../../cluster/common/rpc/rpc.ts';
+import { type MemoryPlan, planMemory } from '../../cluster/common/threads/memory-plan.ts';
+import { startThread } from '../../cluster/common/threads/thread-task.ts';
+import { LONGEST_TIMER_MS } from '../../cluster/common/time/real-time.ts';
+import { limitsOfNodes } from '../../cluster/supervisor/node-limits.ts';
+import type { HostList } from '../../store/kv/host-list.ts';
+import type { Reply } from '../../store/kv/replies/reply.ts';
+import type { BackupDescription } from './backup-file.ts';
+import type { DataSize } from './data-size.ts';
+import type { Founding } from './found-cluster.ts';
+import { tooLarge } from './load-memory.ts';
+import type { RdbDescription } from './rdb-file.ts';
 
-const ENTRY = new URL('../../../workers/backup.js', import.meta.url);
+const ENTRY = new URL('../../../workers/backup.ts', import.meta.url);
 
 export interface BackupFacts {
   readonly backup: BackupDescription;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { shownKey } from '../../base/stored-text.js';
-import type { AppliedState } from '../../store/kv/applied-state.js';
-import type { Value } from '../../store/kv/values/value-types.js';
+import { shownKey } from '../../base/stored-text.ts';
+import type { AppliedState } from '../../store/kv/applied-state.ts';
+import type { Value } from '../../store/kv/values/value-types.ts';
 
 export interface Largest {
   readonly bytes: number;

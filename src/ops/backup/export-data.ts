@@ -4,13 +4,13 @@
  * @module
  */
 
-import { codeOf } from '../../base/text/errors.js';
-import { DirectoryLock, DirectoryUnusable } from '../../cluster/data/directory-lock.js';
-import { isUndo, type ReplayOptions, type StoredState } from '../../cluster/data/replay.js';
-import { replayedState } from '../../cluster/data/replayed-state.js';
-import { type StoredEntry, storedEntry } from '../../cluster/data/stored-entry.js';
-import type { BackupDescription } from './backup-file.js';
-import { type Saved, saveBackup } from './save-backup.js';
+import { codeOf } from '../../base/text/errors.ts';
+import { DirectoryLock, DirectoryUnusable } from '../../cluster/data/directory-lock.ts';
+import { isUndo, type ReplayOptions, type StoredState } from '../../cluster/data/replay.ts';
+import { replayedState } from '../../cluster/data/replayed-state.ts';
+import { type StoredEntry, storedEntry } from '../../cluster/data/stored-entry.ts';
+import type { BackupDescription } from './backup-file.ts';
+import { type Saved, saveBackup } from './save-backup.ts';
 
 export interface ExportedData extends Omit<StoredState, 'machine'>, Saved {
   readonly backup: BackupDescription;

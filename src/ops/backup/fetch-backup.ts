@@ -4,14 +4,14 @@
  * @module
  */
 
-import { type ClientConnection, plain } from '../../base/client/index.js';
-import { objectOfReply } from '../../base/client/json-reply.js';
-import { OperationFailed } from '../../base/console/cli-error.js';
-import type { BackupOffer } from '../../cluster/node-worker/backups.js';
-import { KvError } from '../../store/kv/kv-error.js';
-import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
-import { checksum } from '../../store/storage/checksum.js';
-import { isRdbName, type Saved, saveBackup } from './save-backup.js';
+import { type ClientConnection, plain } from '../../base/client/index.ts';
+import { objectOfReply } from '../../base/client/json-reply.ts';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import type { BackupOffer } from '../../cluster/node-worker/backups.ts';
+import { KvError } from '../../store/kv/kv-error.ts';
+import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.ts';
+import { checksum } from '../../store/storage/checksum.ts';
+import { isRdbName, type Saved, saveBackup } from './save-backup.ts';
 
 /** @throws OperationFailed if the transfer is incomplete or damaged, ClientError */
 export const fetchBackup = async (

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { LARGEST_KEY_LIMIT, LARGEST_VALUE_LIMIT } from '../../base/config/parse-config.js';
-import { type AllowedMemory, allowedMemory } from '../../base/system/allowed-memory.js';
-import { plainCount } from '../../base/text/count.js';
-import { LEAST_PROCESS_MB, planMemory, SHARE_FOR_NODES } from '../../cluster/common/threads/memory-plan.js';
-import { memoryForData } from '../../cluster/node-worker/node-limit.js';
-import type { DataSize, Largest } from './data-size.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { LARGEST_KEY_LIMIT, LARGEST_VALUE_LIMIT } from '../../base/config/parse-config.ts';
+import { type AllowedMemory, allowedMemory } from '../../base/system/allowed-memory.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { LEAST_PROCESS_MB, planMemory, SHARE_FOR_NODES } from '../../cluster/common/threads/memory-plan.ts';
+import { memoryForData } from '../../cluster/node-worker/node-limit.ts';
+import type { DataSize, Largest } from './data-size.ts';
 
 const MIB = 2 ** 20;
 /** Share of the machine's memory, and of a heap, that the data may fill. The rest is for the program and for garbage. */

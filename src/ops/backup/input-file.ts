@@ -4,9 +4,9 @@
  * @module
  */
 import { closeSync, existsSync, fstatSync, openSync } from 'node:fs';
-import { isStandardInput, nameOfFile, readAvailable } from '../../base/text/read-text.js';
-import { BackupFileError } from './backup-error.js';
-import { describeFolder } from './wrong-file.js';
+import { isStandardInput, nameOfFile, readAvailable } from '../../base/text/read-text.ts';
+import { BackupFileError } from './backup-error.ts';
+import { describeFolder } from './wrong-file.ts';
 
 /** Called before each read. `done` is the share of the file that was read, or null if its size is unknown. */
 export type ReadWatch = (name: string, done: number | null) => void;

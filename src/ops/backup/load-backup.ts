@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { KIND_BYTES, kindOfFile } from '../../base/text/file-kind.js';
-import { isStandardInput } from '../../base/text/read-text.js';
-import type { AppliedState } from '../../store/kv/applied-state.js';
-import { KvError } from '../../store/kv/kv-error.js';
-import { Restorer } from '../../store/kv/snapshot/snapshot-restorer.js';
-import { BackupFileError, damaged } from './backup-error.js';
-import { type BackupDescription, readBackup } from './backup-file.js';
-import { InputFile, type ReadWatch } from './input-file.js';
-import { isRdb, type RdbDescription, readRdb } from './rdb-file.js';
-import { wrongFileText } from './wrong-file.js';
+import { KIND_BYTES, kindOfFile } from '../../base/text/file-kind.ts';
+import { isStandardInput } from '../../base/text/read-text.ts';
+import type { AppliedState } from '../../store/kv/applied-state.ts';
+import { KvError } from '../../store/kv/kv-error.ts';
+import { Restorer } from '../../store/kv/snapshot/snapshot-restorer.ts';
+import { BackupFileError, damaged } from './backup-error.ts';
+import { type BackupDescription, readBackup } from './backup-file.ts';
+import { InputFile, type ReadWatch } from './input-file.ts';
+import { isRdb, type RdbDescription, readRdb } from './rdb-file.ts';
+import { wrongFileText } from './wrong-file.ts';
 
 export interface LoadedBackup {
   readonly backup: BackupDescription;

@@ -5,13 +5,13 @@
  * @module
  */
 import { getHeapStatistics } from 'node:v8';
-import { collectGarbage } from '../../base/system/collect-garbage.js';
-import type { MemoryPlan } from '../../cluster/common/threads/memory-plan.js';
-import { BASE_BYTES } from '../../cluster/node-worker/live-memory.js';
-import { limitsOfNodes } from '../../cluster/supervisor/node-limits.js';
-import { BackupFileError } from './backup-error.js';
-import type { DataSize } from './data-size.js';
-import { hostBytesPerNode, sizeText } from './fit.js';
+import { collectGarbage } from '../../base/system/collect-garbage.ts';
+import type { MemoryPlan } from '../../cluster/common/threads/memory-plan.ts';
+import { BASE_BYTES } from '../../cluster/node-worker/live-memory.ts';
+import { limitsOfNodes } from '../../cluster/supervisor/node-limits.ts';
+import { BackupFileError } from './backup-error.ts';
+import type { DataSize } from './data-size.ts';
+import { hostBytesPerNode, sizeText } from './fit.ts';
 
 const MIB = 2 ** 20;
 /** Shares of the room at which garbage is collected, and above which the rest is too much. The gap keeps the collections rare. */

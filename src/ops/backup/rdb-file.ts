@@ -8,20 +8,20 @@
  * @module
  */
 import { constants } from 'node:buffer';
-import { DataMissing } from '../../base/console/missing-data.js';
-import { shownKey } from '../../base/stored-text.js';
-import { plainCount } from '../../base/text/count.js';
-import { AppliedState } from '../../store/kv/applied-state.js';
-import { addLibrary } from '../../store/kv/commands/scripting/function-libraries.js';
-import { Crc64 } from '../../store/kv/rdb/crc64.js';
-import { AnyFormReader } from '../../store/kv/rdb/rdb-reader.js';
-import { DATABASE_COUNT } from '../../store/kv/store/databases.js';
-import { markUnix } from '../../store/kv/store/unix-deadline.js';
-import type { Value } from '../../store/kv/values/value-types.js';
-import { BackupFileError, damaged } from './backup-error.js';
-import type { BackupDescription } from './backup-file.js';
-import type { InputFile } from './input-file.js';
-import { BadValue, type RdbRecord, readRecord } from './rdb-records.js';
+import { DataMissing } from '../../base/console/missing-data.ts';
+import { shownKey } from '../../base/stored-text.ts';
+import { plainCount } from '../../base/text/count.ts';
+import { AppliedState } from '../../store/kv/applied-state.ts';
+import { addLibrary } from '../../store/kv/commands/scripting/function-libraries.ts';
+import { Crc64 } from '../../store/kv/rdb/crc64.ts';
+import { AnyFormReader } from '../../store/kv/rdb/rdb-reader.ts';
+import { DATABASE_COUNT } from '../../store/kv/store/databases.ts';
+import { markUnix } from '../../store/kv/store/unix-deadline.ts';
+import type { Value } from '../../store/kv/values/value-types.ts';
+import { BackupFileError, damaged } from './backup-error.ts';
+import type { BackupDescription } from './backup-file.ts';
+import type { InputFile } from './input-file.ts';
+import { BadValue, type RdbRecord, readRecord } from './rdb-records.ts';
 
 export interface RdbDescription {
   /** Program that wrote the file, such as `Redis 7.0.15`. */

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { InvalidValue } from '../../base/text/invalid-value.js';
-import { readLittleEndian } from '../../store/kv/bytes/listpack.js';
-import { resultOf } from '../../store/kv/pausing.js';
-import type { RdbReader } from '../../store/kv/rdb/rdb-reader.js';
-import { isRefused, readValue } from '../../store/kv/rdb/restore.js';
-import { isKnownKind, KIND, LIBRARY, OPCODE } from '../../store/kv/rdb/value-kinds.js';
-import { markUnix } from '../../store/kv/store/unix-deadline.js';
-import type { Value } from '../../store/kv/values/value-types.js';
+import { InvalidValue } from '../../base/text/invalid-value.ts';
+import { readLittleEndian } from '../../store/kv/bytes/listpack.ts';
+import { resultOf } from '../../store/kv/pausing.ts';
+import type { RdbReader } from '../../store/kv/rdb/rdb-reader.ts';
+import { isRefused, readValue } from '../../store/kv/rdb/restore.ts';
+import { isKnownKind, KIND, LIBRARY, OPCODE } from '../../store/kv/rdb/value-kinds.ts';
+import { markUnix } from '../../store/kv/store/unix-deadline.ts';
+import type { Value } from '../../store/kv/values/value-types.ts';
 
 export type RdbRecord =
   | { readonly kind: 'key'; readonly key: string; readonly value: Value }

@@ -1,6 +1,6 @@
 /** @module Tells what an RDB file contains, or lacks, besides the data that this store loads from it. */
-import { plainCount } from '../../base/text/count.js';
-import type { RdbDescription } from './rdb-file.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { RdbDescription } from './rdb-file.ts';
 
 export function rdbWarnings({
   expired = 0,

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type FormerCluster, START_EMPTY } from '../../cluster/data/empty-directory.js';
-import { namesOf } from '../../store/kv/host-list.js';
-import { BackupFileError } from './backup-error.js';
-import type { BackupFacts } from './backup-thread.js';
-import type { RestoredHost } from './found-cluster.js';
+import { type FormerCluster, START_EMPTY } from '../../cluster/data/empty-directory.ts';
+import { namesOf } from '../../store/kv/host-list.ts';
+import { BackupFileError } from './backup-error.ts';
+import type { BackupFacts } from './backup-thread.ts';
+import type { RestoredHost } from './found-cluster.ts';
 
 export interface RestoredHosts {
   readonly hosts: readonly string[];

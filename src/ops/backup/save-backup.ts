@@ -4,9 +4,9 @@
  * @module
  */
 
-import { exportRdb, type SnapshotChunks } from '../../cluster/common/rdb-export.js';
-import { EXPIRING_RDB_VERSION, RDB_VERSION } from '../../store/kv/rdb/value-kinds.js';
-import { type BackupDescription, BackupFileWriter, NewFile } from './backup-file.js';
+import { exportRdb, type SnapshotChunks } from '../../cluster/common/rdb-export.ts';
+import { EXPIRING_RDB_VERSION, RDB_VERSION } from '../../store/kv/rdb/value-kinds.ts';
+import { type BackupDescription, BackupFileWriter, NewFile } from './backup-file.ts';
 
 export interface Saved {
   /** Present if the file is an RDB file. */

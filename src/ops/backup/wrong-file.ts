@@ -5,10 +5,10 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { FILE_KIND_NAMES, type FileKind } from '../../base/text/file-kind.js';
-import { isStandardInput } from '../../base/text/read-text.js';
-import { shellCommand } from '../../base/text/shell.js';
-import { CLUSTER_FILE } from '../../cluster/data/cluster-file.js';
+import { FILE_KIND_NAMES, type FileKind } from '../../base/text/file-kind.ts';
+import { isStandardInput } from '../../base/text/read-text.ts';
+import { shellCommand } from '../../base/text/shell.ts';
+import { CLUSTER_FILE } from '../../cluster/data/cluster-file.ts';
 
 const piped =
   (program: string) =>

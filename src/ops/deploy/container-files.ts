@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { CONFIG_NAME } from './config-files.js';
-import { PROGRAM_ARCHIVE } from './pack.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { CONFIG_NAME } from './config-files.ts';
+import { PROGRAM_ARCHIVE } from './pack.ts';
 
 /** Has the mode 700, which a copy keeps. The folder inside it must be readable for any user of a container. */
 export const PRIVATE_FOLDER = 'private';

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { DeployError } from './deploy-error.js';
-import { type Answers, RemoteHost, type SshAccess } from './remote-host.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { DeployError } from './deploy-error.ts';
+import { type Answers, RemoteHost, type SshAccess } from './remote-host.ts';
 
 export interface DeployTarget {
   readonly config: ClusterConfig;

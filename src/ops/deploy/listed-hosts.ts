@@ -5,13 +5,13 @@
  * @module
  */
 
-import { hostNameProblem } from '../../base/config/host-name.js';
-import { type ClusterFile, currentListOf, parseClusterFile } from '../../cluster/data/cluster-file.js';
-import { type HostNames, withNames } from '../../cluster/data/host-moves.js';
-import { editedNames } from '../../cluster/data/host-names.js';
-import { type HostList, namesOf } from '../../store/kv/host-list.js';
-import { type DeployTarget, type HostResult, type Installation, onEachHost, runOn } from './deployment.js';
-import { CLUSTER_FILE_SCRIPT } from './scripts.js';
+import { hostNameProblem } from '../../base/config/host-name.ts';
+import { type ClusterFile, currentListOf, parseClusterFile } from '../../cluster/data/cluster-file.ts';
+import { type HostNames, withNames } from '../../cluster/data/host-moves.ts';
+import { editedNames } from '../../cluster/data/host-names.ts';
+import { type HostList, namesOf } from '../../store/kv/host-list.ts';
+import { type DeployTarget, type HostResult, type Installation, onEachHost, runOn } from './deployment.ts';
+import { CLUSTER_FILE_SCRIPT } from './scripts.ts';
 
 export interface ListedHosts {
   /** The hosts in the newest list. Null: the config still decides, or no member answers. */

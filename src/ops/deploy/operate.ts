@@ -4,9 +4,9 @@
  * @module
  */
 
-import { checkHosts, type DeployTarget, type HostResult, onEachHost, runOn } from './deployment.js';
-import { askServer, healthIn, problemOfHost } from './host-health.js';
-import { LOGS_SCRIPT, STOP_SCRIPT } from './scripts.js';
+import { checkHosts, type DeployTarget, type HostResult, onEachHost, runOn } from './deployment.ts';
+import { askServer, healthIn, problemOfHost } from './host-health.ts';
+import { LOGS_SCRIPT, STOP_SCRIPT } from './scripts.ts';
 
 /** `absent`: nothing was ever deployed to the host. */
 export type Stopped = 'stopped' | 'was-stopped' | 'absent';

@@ -6,9 +6,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { DeployError } from './deploy-error.js';
-import type { ProgramFiles } from './program-files.js';
-import { runProgram } from './run-program.js';
+import { DeployError } from './deploy-error.ts';
+import type { ProgramFiles } from './program-files.ts';
+import { runProgram } from './run-program.ts';
 
 export const PROGRAM_ARCHIVE = 'program.tar.gz';
 

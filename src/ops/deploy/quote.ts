@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { InvalidValue } from '../../base/text/invalid-value.js';
+import { InvalidValue } from '../../base/text/invalid-value.ts';
 
 /** Quotes a path as an option of ssh, which expands `%` and `~` and splits at spaces. @throws RangeError for a double quote */
 export const sshPath = (path: string): string => {

@@ -9,10 +9,10 @@
  */
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { shellWord } from '../../base/text/shell.js';
-import { DeployError } from './deploy-error.js';
-import { sshPath } from './quote.js';
-import { runProgram } from './run-program.js';
+import { shellWord } from '../../base/text/shell.ts';
+import { DeployError } from './deploy-error.ts';
+import { sshPath } from './quote.ts';
+import { runProgram } from './run-program.ts';
 
 export interface SshAccess {
   readonly user: string | null;

@@ -4,8 +4,8 @@
  * @module
  */
 import type { Readable } from 'node:stream';
-import { type CommandResult, runToEnd } from '../../base/system/run-to-end.js';
-import { DeployError } from './deploy-error.js';
+import { type CommandResult, runToEnd } from '../../base/system/run-to-end.ts';
+import { DeployError } from './deploy-error.ts';
 
 /** @throws DeployError `local` if the program is not installed on this machine */
 export async function runProgram(

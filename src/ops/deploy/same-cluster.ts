@@ -9,13 +9,13 @@
  */
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { ConfigError } from '../../base/config/config-error.js';
-import type { FILE_FIELDS } from '../../base/config/load-config.js';
-import { CONFIG_NAME, configForHosts, configIn, isOnHost } from './config-files.js';
-import { DeployError } from './deploy-error.js';
-import { type DeployTarget, runOn } from './deployment.js';
-import { DEPLOYED_FILE_SCRIPT } from './scripts.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { ConfigError } from '../../base/config/config-error.ts';
+import type { FILE_FIELDS } from '../../base/config/load-config.ts';
+import { CONFIG_NAME, configForHosts, configIn, isOnHost } from './config-files.ts';
+import { DeployError } from './deploy-error.ts';
+import { type DeployTarget, runOn } from './deployment.ts';
+import { DEPLOYED_FILE_SCRIPT } from './scripts.ts';
 
 export interface ConfigSource {
   readonly config: ClusterConfig;

@@ -15,33 +15,33 @@ import {
   listenAddresses,
   listenAdvice,
   listenHost,
-} from '../../base/addresses/listen-addresses.js';
-import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.js';
-import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../base/config/link-secret.js';
-import { loadConfig } from '../../base/config/load-config.js';
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { readProc } from '../../base/system/proc-files.js';
-import { codeOf } from '../../base/text/errors.js';
+} from '../../base/addresses/listen-addresses.ts';
+import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.ts';
+import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../base/config/link-secret.ts';
+import { loadConfig } from '../../base/config/load-config.ts';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { readProc } from '../../base/system/proc-files.ts';
+import { codeOf } from '../../base/text/errors.ts';
 import {
   type CertificateUse,
   certificateProblem,
   gatewayUse,
   linkUse,
   trustingItself,
-} from '../../cluster/common/certificates/certificate-uses.js';
-import { handshakeProblem } from '../../cluster/common/certificates/trial-handshake.js';
-import { demandRoom } from '../../cluster/common/threads/memory-plan.js';
-import { DataDirectory } from '../../cluster/data/data-directory.js';
-import { RealFiles } from '../../cluster/data/directory-files.js';
-import { foundersOf } from '../../cluster/data/host-names.js';
-import { clusterFileFault } from '../../cluster/data/rebuild-cluster-file.js';
-import { storedBytes } from '../../cluster/data/stored-size.js';
-import { type LinkSecurity, linkEnds, linkSecurity } from '../../cluster/hosts/link-security.js';
-import { type ClusterOptions, resolveOptions } from '../../cluster/library/cluster-options.js';
-import { type HostsSpec, linkTlsOf } from '../../cluster/runtime/hosts-spec.js';
-import { newestLevelOf } from '../../cluster/runtime/placement.js';
-import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
-import type { CheckReply, CheckRequest } from './server-protocol.js';
+} from '../../cluster/common/certificates/certificate-uses.ts';
+import { handshakeProblem } from '../../cluster/common/certificates/trial-handshake.ts';
+import { demandRoom } from '../../cluster/common/threads/memory-plan.ts';
+import { DataDirectory } from '../../cluster/data/data-directory.ts';
+import { RealFiles } from '../../cluster/data/directory-files.ts';
+import { foundersOf } from '../../cluster/data/host-names.ts';
+import { clusterFileFault } from '../../cluster/data/rebuild-cluster-file.ts';
+import { storedBytes } from '../../cluster/data/stored-size.ts';
+import { type LinkSecurity, linkEnds, linkSecurity } from '../../cluster/hosts/link-security.ts';
+import { type ClusterOptions, resolveOptions } from '../../cluster/library/cluster-options.ts';
+import { type HostsSpec, linkTlsOf } from '../../cluster/runtime/hosts-spec.ts';
+import { newestLevelOf } from '../../cluster/runtime/placement.ts';
+import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.ts';
+import type { CheckReply, CheckRequest } from './server-protocol.ts';
 
 /** Whether the host had the same certificates at its last start. */
 type IsDeployed = (useOf: (config: ClusterConfig) => CertificateUse | null) => boolean;

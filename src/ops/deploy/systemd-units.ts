@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { found } from '../../base/text/found.js';
-import { DeployError } from './deploy-error.js';
-import { systemdItem, systemdPath, systemdWord } from './quote.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { found } from '../../base/text/found.ts';
+import { DeployError } from './deploy-error.ts';
+import { systemdItem, systemdPath, systemdWord } from './quote.ts';
 
 export interface UnitOptions {
   readonly config: ClusterConfig;

@@ -6,9 +6,9 @@
  * @module
  */
 import { Counter, Gauge, Registry } from 'prom-client';
-import { hasLeftWithHost } from '../../cluster/control/status/host-states.js';
-import type { ClusterStatus, LinkStatus, NodeStatus } from '../../contract/status/status.js';
-import { histogramsOf } from './histograms.js';
+import { hasLeftWithHost } from '../../cluster/control/status/host-states.ts';
+import type { ClusterStatus, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
+import { histogramsOf } from './histograms.ts';
 
 /** `total`: a counter that only grows, until a reset. */
 type Kind = 'gauge' | 'total';

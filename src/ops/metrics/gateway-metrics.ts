@@ -5,9 +5,9 @@
  * @module
  */
 import { Counter, Gauge, Registry } from 'prom-client';
-import type { CallDurations } from '../../contract/status/durations.js';
-import type { GatewayCounters } from '../../contract/status/status.js';
-import { histogramsOf } from './histograms.js';
+import type { CallDurations } from '../../contract/status/durations.ts';
+import type { GatewayCounters } from '../../contract/status/status.ts';
+import { histogramsOf } from './histograms.ts';
 
 /** Totals since the gateway started. */
 export interface GatewayFacts extends GatewayCounters {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { DURATION_BOUNDS_MS, type Durations, type NodeDurations } from '../../contract/status/durations.js';
+import { DURATION_BOUNDS_MS, type Durations, type NodeDurations } from '../../contract/status/durations.ts';
 
 const HISTOGRAMS = [
   { kind: 'write', name: 'raftkv_write_duration_seconds', help: 'Latency of executed writes' },

@@ -8,10 +8,10 @@
 
 import { statfs } from 'node:fs/promises';
 import { Counter, Gauge, Registry } from 'prom-client';
-import { listProc } from '../../base/system/proc-files.js';
-import { memoryUsage, openFilesLimit } from '../../base/system/this-process.js';
-import { bugCount } from '../../base/text/bug-log.js';
-import { freeBytesOf } from '../../cluster/data/disk-space.js';
+import { listProc } from '../../base/system/proc-files.ts';
+import { memoryUsage, openFilesLimit } from '../../base/system/this-process.ts';
+import { bugCount } from '../../base/text/bug-log.ts';
+import { freeBytesOf } from '../../cluster/data/disk-space.ts';
 
 /** Returns the version, the number of bugs, and the process metrics that Prometheus's client libraries have in common. */
 export function processMetrics(version: string): Promise<string> {

@@ -11,21 +11,21 @@
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { programVersion } from '../../base/config/program-version.js';
-import { noteBug } from '../../base/text/bug-log.js';
-import { NodeGone, RpcTimeout } from '../../cluster/common/rpc/rpc.js';
-import { canServe } from '../../cluster/control/status/can-serve.js';
-import { isDisputed } from '../../cluster/control/status/other-clusters.js';
+import { programVersion } from '../../base/config/program-version.ts';
+import { noteBug } from '../../base/text/bug-log.ts';
+import { NodeGone, RpcTimeout } from '../../cluster/common/rpc/rpc.ts';
+import { canServe } from '../../cluster/control/status/can-serve.ts';
+import { isDisputed } from '../../cluster/control/status/other-clusters.ts';
 import {
   canStore,
   hasProblem,
   isDiskProblem,
   healthOf as nodeHealthOf,
-} from '../../contract/status/node-health.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
-import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.js';
-import { diskMetrics, processMetrics } from './host-metrics.js';
-import { RecentAnswer } from './recent-answer.js';
+} from '../../contract/status/node-health.ts';
+import type { ClusterStatus } from '../../contract/status/status.ts';
+import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.ts';
+import { diskMetrics, processMetrics } from './host-metrics.ts';
+import { RecentAnswer } from './recent-answer.ts';
 
 export interface MetricsServerOptions {
   readonly host: string;

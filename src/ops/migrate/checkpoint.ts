@@ -29,14 +29,14 @@ import {
 } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { InvalidOperation } from '../../base/console/cli-error.js';
-import { processStart } from '../../base/system/process-table.js';
-import { bootId, pidNamespace } from '../../base/system/this-process.js';
-import { codeOf, messageOf } from '../../base/text/errors.js';
-import { isRunning } from '../../cluster/data/lock-owner.js';
-import { syncDirectory } from '../../store/storage/disk/make-directory.js';
-import { type Fingerprint, Fingerprints } from './fingerprints.js';
-import { MigrationStopped } from './migration-stopped.js';
+import { InvalidOperation } from '../../base/console/cli-error.ts';
+import { processStart } from '../../base/system/process-table.ts';
+import { bootId, pidNamespace } from '../../base/system/this-process.ts';
+import { codeOf, messageOf } from '../../base/text/errors.ts';
+import { isRunning } from '../../cluster/data/lock-owner.ts';
+import { syncDirectory } from '../../store/storage/disk/make-directory.ts';
+import { type Fingerprint, Fingerprints } from './fingerprints.ts';
+import { MigrationStopped } from './migration-stopped.ts';
 
 interface Header {
   readonly raftkvMigration: 1 | 2;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.js';
-import { select } from './databases.js';
-import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.ts';
+import { select } from './databases.ts';
+import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.ts';
 
 export interface SlotRange {
   readonly first: number;

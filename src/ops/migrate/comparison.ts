@@ -4,15 +4,15 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { plainCount } from '../../base/text/count.js';
-import { VALUE_TYPES, type ValueType } from '../../store/kv/values/value-types.js';
-import { endingFields, withoutEndingFields } from './field-deadlines.js';
-import type { Fingerprints } from './fingerprints.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { isFarDeadline, type StoredRecord, shown } from './moving-key.js';
-import { listKeys, pagesOf, readPage } from './pages.js';
-import type { StoreEnd } from './store-end.js';
-import { canonicalOf, isSameRecord } from './stored-record.js';
+import { plainCount } from '../../base/text/count.ts';
+import { VALUE_TYPES, type ValueType } from '../../store/kv/values/value-types.ts';
+import { endingFields, withoutEndingFields } from './field-deadlines.ts';
+import type { Fingerprints } from './fingerprints.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { isFarDeadline, type StoredRecord, shown } from './moving-key.ts';
+import { listKeys, pagesOf, readPage } from './pages.ts';
+import type { StoreEnd } from './store-end.ts';
+import { canonicalOf, isSameRecord } from './stored-record.ts';
 
 export interface Stores {
   readonly from: StoreEnd;

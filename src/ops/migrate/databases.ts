@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { DataMissing } from '../../base/console/missing-data.js';
-import type { Stores } from './comparison.js';
-import type { StoreEnd } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { DataMissing } from '../../base/console/missing-data.ts';
+import type { Stores } from './comparison.ts';
+import type { StoreEnd } from './store-end.ts';
 
 /** Returns database 0, the databases of the source that have keys, and `others`, in order. @throws DataMissing */
 export async function databasesOf(from: StoreEnd, others: Iterable<number> = []): Promise<number[]> {

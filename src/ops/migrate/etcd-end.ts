@@ -4,18 +4,18 @@
  * @module
  */
 
-import { OperationFailed } from '../../base/console/cli-error.js';
-import type { BatchId, Engine, Outcome } from '../../store/engine/engine.js';
-import { MAX_DEADLINE_MS } from '../../store/engine/etcd/deadline-lease.js';
-import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.js';
-import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.js';
-import type { EtcdOptions } from '../../store/engine/etcd/options.js';
-import { failureReply } from '../../store/engine/outcome-replies.js';
-import { appendCommand } from '../../store/kv/admission.js';
-import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { plainReply } from './plain-reply.js';
-import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import type { BatchId, Engine, Outcome } from '../../store/engine/engine.ts';
+import { MAX_DEADLINE_MS } from '../../store/engine/etcd/deadline-lease.ts';
+import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.ts';
+import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.ts';
+import type { EtcdOptions } from '../../store/engine/etcd/options.ts';
+import { failureReply } from '../../store/engine/outcome-replies.ts';
+import { appendCommand } from '../../store/kv/admission.ts';
+import { BatchBuilder } from '../../store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../store/kv/commands/all-commands.ts';
+import { plainReply } from './plain-reply.ts';
+import type { CommandWords, PlainReply, StoreEnd } from './store-end.ts';
 
 const WAIT_MS = 10_000;
 /** Timeout of one transaction. A page of a migration is far larger than the request of a client, and nobody waits for its reply. */

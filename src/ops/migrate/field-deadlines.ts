@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { MigrationStopped } from './migration-stopped.js';
-import { type StoredRecord, shown } from './moving-key.js';
-import type { CommandWords, StoreEnd } from './store-end.js';
+import { MigrationStopped } from './migration-stopped.ts';
+import { type StoredRecord, shown } from './moving-key.ts';
+import type { CommandWords, StoreEnd } from './store-end.ts';
 
 /** A command ends at this number of fields, or when their names reach this size. */
 const MAX_FIELDS = 512;

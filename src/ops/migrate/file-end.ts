@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { nameOfFile } from '../../base/text/read-text.js';
-import { withLoadedBackup } from '../backup/backup-thread.js';
-import { rdbWarnings } from '../backup/rdb-warnings.js';
-import { plainReply } from './plain-reply.js';
-import type { StoreEnd } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { nameOfFile } from '../../base/text/read-text.ts';
+import { withLoadedBackup } from '../backup/backup-thread.ts';
+import { rdbWarnings } from '../backup/rdb-warnings.ts';
+import { plainReply } from './plain-reply.ts';
+import type { StoreEnd } from './store-end.ts';
 
 /** @param say receives what the file has besides the data that `use` can read */
 export const withFileEnd = <Result>(

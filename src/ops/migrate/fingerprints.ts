@@ -5,9 +5,9 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { isFarDeadline, type StoredRecord } from './moving-key.js';
-import { comparedTexts, partsOf } from './stored-record.js';
-import { streamPieces } from './stream-parts.js';
+import { isFarDeadline, type StoredRecord } from './moving-key.ts';
+import { comparedTexts, partsOf } from './stored-record.ts';
+import { streamPieces } from './stream-parts.ts';
 
 export type Fingerprint = Buffer;
 

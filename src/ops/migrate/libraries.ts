@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { DataMissing } from '../../base/console/missing-data.js';
-import type { EarlierCopy, MigrationCheckpoint } from './checkpoint.js';
-import type { Stores } from './comparison.js';
-import { fingerprintOf } from './fingerprints.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { type Libraries, LibrariesHidden, type StoreEnd } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { DataMissing } from '../../base/console/missing-data.ts';
+import type { EarlierCopy, MigrationCheckpoint } from './checkpoint.ts';
+import type { Stores } from './comparison.ts';
+import { fingerprintOf } from './fingerprints.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { type Libraries, LibrariesHidden, type StoreEnd } from './store-end.ts';
 
 export interface CopiedLibraries {
   /** Names of the libraries that both stores now have. */

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { EarlierRuns } from './checkpoint.js';
-import type { Stores } from './comparison.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { isInSource, someKeys } from './own-keys.js';
-import { pagesOf, readPage } from './pages.js';
+import type { EarlierRuns } from './checkpoint.ts';
+import type { Stores } from './comparison.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { isInSource, someKeys } from './own-keys.ts';
+import { pagesOf, readPage } from './pages.ts';
 
 /** Data whose only copy may be in the target. */
 export interface Loss {

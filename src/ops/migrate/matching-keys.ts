@@ -5,20 +5,20 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { bytesOfText } from '../../base/stored-text.js';
-import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.js';
-import { globMatcher } from '../../store/kv/glob.js';
-import { type Compared, commonRecord, differenceAt, EqualKeys } from './comparison.js';
-import { databasesOf, inDatabase, mustHoldDatabases } from './databases.js';
-import { Fingerprints, fingerprintsOf } from './fingerprints.js';
-import type { MigrationOptions } from './migration.js';
-import { adviseRerun, MigrationStopped } from './migration-stopped.js';
-import type { StoredRecord } from './moving-key.js';
-import { pagesOf, readPage } from './pages.js';
-import { countOf, listSource, mustBeComplete } from './source-keys.js';
-import { commandsFor } from './stored-record.js';
-import { mustKeepDeadlines, write } from './target-writes.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { bytesOfText } from '../../base/stored-text.ts';
+import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.ts';
+import { globMatcher } from '../../store/kv/glob.ts';
+import { type Compared, commonRecord, differenceAt, EqualKeys } from './comparison.ts';
+import { databasesOf, inDatabase, mustHoldDatabases } from './databases.ts';
+import { Fingerprints, fingerprintsOf } from './fingerprints.ts';
+import type { MigrationOptions } from './migration.ts';
+import { adviseRerun, MigrationStopped } from './migration-stopped.ts';
+import type { StoredRecord } from './moving-key.ts';
+import { pagesOf, readPage } from './pages.ts';
+import { countOf, listSource, mustBeComplete } from './source-keys.ts';
+import { commandsFor } from './stored-record.ts';
+import { mustKeepDeadlines, write } from './target-writes.ts';
 
 type MatchOptions = Pick<MigrationOptions, 'from' | 'to' | 'checkpoint' | 'progress' | 'overwrite'>;
 

@@ -1,6 +1,6 @@
 /** @module The error of a migration whose message has both the cause and the remedy. */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { DataMissing } from '../../base/console/missing-data.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { DataMissing } from '../../base/console/missing-data.ts';
 
 export class MigrationStopped extends OperationFailed {}
 

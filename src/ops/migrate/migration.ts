@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { ProgressLine } from '../../base/console/progress-line.js';
-import { plainCount } from '../../base/text/count.js';
-import type { EarlierCopy, EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
-import { type Compared, compareStores, EqualKeys, type Stores } from './comparison.js';
-import { databasesOf, inDatabase, mustHoldDatabases } from './databases.js';
-import { fingerprintsOf } from './fingerprints.js';
-import { type CopiedLibraries, copyLibraries, mustKeepLibraries, staleLibraries } from './libraries.js';
+import type { ProgressLine } from '../../base/console/progress-line.ts';
+import { plainCount } from '../../base/text/count.ts';
+import type { EarlierCopy, EarlierRuns, MigrationCheckpoint } from './checkpoint.ts';
+import { type Compared, compareStores, EqualKeys, type Stores } from './comparison.ts';
+import { databasesOf, inDatabase, mustHoldDatabases } from './databases.ts';
+import { fingerprintsOf } from './fingerprints.ts';
+import { type CopiedLibraries, copyLibraries, mustKeepLibraries, staleLibraries } from './libraries.ts';
 import {
   type Consent,
   changedKeys,
@@ -18,15 +18,15 @@ import {
   type Loss,
   lostText,
   mustKeepNothing,
-} from './lost-keys.js';
-import { adviseRerun, MigrationStopped } from './migration-stopped.js';
-import { shown } from './moving-key.js';
-import { examineTarget, foreignKeys, isOwn, OVERWRITE_ADVICE, type TargetKeys } from './own-keys.js';
-import { listKeys, pagesOf, readPage } from './pages.js';
-import { countOf, listSource, mustBeComplete } from './source-keys.js';
-import type { StoreEnd } from './store-end.js';
-import { commandsFor, isSameRecord } from './stored-record.js';
-import { mustKeepDeadlines, write } from './target-writes.js';
+} from './lost-keys.ts';
+import { adviseRerun, MigrationStopped } from './migration-stopped.ts';
+import { shown } from './moving-key.ts';
+import { examineTarget, foreignKeys, isOwn, OVERWRITE_ADVICE, type TargetKeys } from './own-keys.ts';
+import { listKeys, pagesOf, readPage } from './pages.ts';
+import { countOf, listSource, mustBeComplete } from './source-keys.ts';
+import type { StoreEnd } from './store-end.ts';
+import { commandsFor, isSameRecord } from './stored-record.ts';
+import { mustKeepDeadlines, write } from './target-writes.ts';
 
 export interface MigrationOptions extends Stores, Consent {
   readonly checkpoint: MigrationCheckpoint;

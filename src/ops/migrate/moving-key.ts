@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { printBytes, textOfBytes } from '../../base/stored-text.js';
-import type { ValueType } from '../../store/kv/values/value-types.js';
+import { printBytes, textOfBytes } from '../../base/stored-text.ts';
+import type { ValueType } from '../../store/kv/values/value-types.ts';
 
 /** Expiry times by field, in milliseconds since 1970. Fields that do not expire are absent. */
 export type FieldDeadlines = ReadonlyMap<string, number>;

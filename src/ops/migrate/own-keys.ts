@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { plainCount } from '../../base/text/count.js';
-import type { EarlierCopy } from './checkpoint.js';
-import { commonRecord, type Stores } from './comparison.js';
-import { Fingerprints, fingerprintsOf } from './fingerprints.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { type StoredRecord, shown } from './moving-key.js';
-import { listKeys, pagesOf, readPage } from './pages.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { EarlierCopy } from './checkpoint.ts';
+import { commonRecord, type Stores } from './comparison.ts';
+import { Fingerprints, fingerprintsOf } from './fingerprints.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { type StoredRecord, shown } from './moving-key.ts';
+import { listKeys, pagesOf, readPage } from './pages.ts';
 
 /** @param read the key in the source @param written the key in the target */
 export function isOwn(

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import type { StoredRecord } from './moving-key.js';
-import type { StoreEnd } from './store-end.js';
-import { byBytes, readRecords } from './stored-record.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import type { StoredRecord } from './moving-key.ts';
+import type { StoreEnd } from './store-end.ts';
+import { byBytes, readRecords } from './stored-record.ts';
 
 const SCAN_COUNT = '1000';
 const MAX_KEYS = 512;

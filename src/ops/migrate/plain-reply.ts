@@ -1,7 +1,7 @@
 /** @module Converts a reply of the state machine, for the stores that a migration reads without a gateway. */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.js';
-import { type PlainReply, ValueTooLarge } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.ts';
+import { type PlainReply, ValueTooLarge } from './store-end.ts';
 
 /** Matches the replies of the etcd engine, of etcd and of gRPC to a request above their limit. */
 const TOO_LARGE = /etcd takes up to|request is too large|message larger than max/;

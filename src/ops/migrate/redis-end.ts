@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { ConnectOptions } from '../../base/client/connection.js';
-import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
-import { lackOf, ServerSurvey } from '../../base/client/server-survey.js';
-import { clientAccess } from '../../base/config/client-access.js';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { DataMissing } from '../../base/console/missing-data.js';
-import { credentialsFor, credentialsIn } from '../../base/console/store-credentials.js';
-import { withoutPassword } from '../../base/console/without-password.js';
-import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
+import type { ConnectOptions } from '../../base/client/connection.ts';
+import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.ts';
+import { lackOf, ServerSurvey } from '../../base/client/server-survey.ts';
+import { clientAccess } from '../../base/config/client-access.ts';
+import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { DataMissing } from '../../base/console/missing-data.ts';
+import { credentialsFor, credentialsIn } from '../../base/console/store-credentials.ts';
+import { withoutPassword } from '../../base/console/without-password.ts';
+import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.ts';
 import {
   type Census,
   type CommandWords,
@@ -22,7 +22,7 @@ import {
   type PlainReply,
   type StoreEnd,
   ValueTooLarge,
-} from './store-end.js';
+} from './store-end.ts';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Timeout of a reply, because a large store may be slow. */

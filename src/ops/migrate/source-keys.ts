@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { DataMissing } from '../../base/console/missing-data.js';
-import { newInSource, type Stores } from './comparison.js';
-import { databasesOf, inDatabase, mustHoldDatabases } from './databases.js';
-import { listKeys } from './pages.js';
-import type { StoreEnd } from './store-end.js';
+import { DataMissing } from '../../base/console/missing-data.ts';
+import { newInSource, type Stores } from './comparison.ts';
+import { databasesOf, inDatabase, mustHoldDatabases } from './databases.ts';
+import { listKeys } from './pages.ts';
+import type { StoreEnd } from './store-end.ts';
 
 /** The sorted keys by database. */
 export type SourceKeys = ReadonlyMap<number, readonly string[]>;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
 
 /** A reply without protocol types. Text has one character per byte, and arrays may be nested. */
 export type PlainReply = string | number | bigint | null | readonly PlainReply[];

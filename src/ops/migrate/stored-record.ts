@@ -4,14 +4,14 @@
  * @module
  */
 
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { formatDouble, parseDouble } from '../../store/kv/numbers/double.js';
-import { collectionTypeNamed, type ValueType } from '../../store/kv/values/value-types.js';
-import { fieldDeadlineCommands, withFieldDeadlines } from './field-deadlines.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { deadlineIn, NO_FIELD_DEADLINES, type StoredRecord, shown } from './moving-key.js';
-import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
-import { streamCommands, streamTexts } from './stream-parts.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { formatDouble, parseDouble } from '../../store/kv/numbers/double.ts';
+import { collectionTypeNamed, type ValueType } from '../../store/kv/values/value-types.ts';
+import { fieldDeadlineCommands, withFieldDeadlines } from './field-deadlines.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { deadlineIn, NO_FIELD_DEADLINES, type StoredRecord, shown } from './moving-key.ts';
+import type { CommandWords, PlainReply, StoreEnd } from './store-end.ts';
+import { streamCommands, streamTexts } from './stream-parts.ts';
 
 /** Maximum number of texts in one command that writes a collection. */
 const MAX_TEXTS = 512;

@@ -10,14 +10,14 @@
  *
  * @module
  */
-import { dump } from '../../store/kv/rdb/dump.js';
-import { portableStream } from '../../store/kv/rdb/portable.js';
-import { isDump, isRefused, RELEASED_ENTRIES, restore } from '../../store/kv/rdb/restore.js';
-import { FIRST_ID, formatId, type StreamId } from '../../store/kv/values/stream/stream-id.js';
-import { StreamValue } from '../../store/kv/values/stream/stream-value.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { shown } from './moving-key.js';
-import type { CommandWords } from './store-end.js';
+import { dump } from '../../store/kv/rdb/dump.ts';
+import { portableStream } from '../../store/kv/rdb/portable.ts';
+import { isDump, isRefused, RELEASED_ENTRIES, restore } from '../../store/kv/rdb/restore.ts';
+import { FIRST_ID, formatId, type StreamId } from '../../store/kv/values/stream/stream-id.ts';
+import { StreamValue } from '../../store/kv/values/stream/stream-value.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { shown } from './moving-key.ts';
+import type { CommandWords } from './store-end.ts';
 
 /** A stream up to this size is written with one `RESTORE`. */
 const WHOLE_BYTES_MAX = 1024 * 1024;

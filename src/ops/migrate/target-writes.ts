@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { mustKeepFieldDeadlines } from './field-deadlines.js';
-import { MigrationStopped } from './migration-stopped.js';
-import { type StoredRecord, shown } from './moving-key.js';
-import { type CommandWords, ConnectionClosed, type StoreEnd, ValueTooLarge } from './store-end.js';
+import { OperationFailed } from '../../base/console/cli-error.ts';
+import { mustKeepFieldDeadlines } from './field-deadlines.ts';
+import { MigrationStopped } from './migration-stopped.ts';
+import { type StoredRecord, shown } from './moving-key.ts';
+import { type CommandWords, ConnectionClosed, type StoreEnd, ValueTooLarge } from './store-end.ts';
 
 /** From this size on, a value is a likely cause of a closed connection. */
 const LARGE_BYTES = 1024 * 1024;

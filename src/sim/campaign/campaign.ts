@@ -8,11 +8,11 @@
  */
 
 import type { Piscina } from 'piscina';
-import { openThreadPool } from '../../harness/thread-pool.js';
-import { drawPlan, type PlanOptions } from '../plan/draw-plan.js';
-import { FAULT_NAMES } from '../plan/plan.js';
-import type { SeedReport, SeedTask } from './seed-report.js';
-import { type Summary, Tally } from './tally.js';
+import { openThreadPool } from '../../harness/thread-pool.ts';
+import { drawPlan, type PlanOptions } from '../plan/draw-plan.ts';
+import { FAULT_NAMES } from '../plan/plan.ts';
+import type { SeedReport, SeedTask } from './seed-report.ts';
+import { type Summary, Tally } from './tally.ts';
 
 /** Timeout for runs that never end. A normal run takes a few seconds. */
 const SEED_TIMEOUT_MS = 300_000;
@@ -61,7 +61,7 @@ export async function withThreads<Result>(
 
 function openPool(threads: number): Piscina {
   const pool = openThreadPool({
-    filename: new URL('../../../workers/simulate.js', import.meta.url).href,
+    filename: new URL('../../../workers/simulate.ts', import.meta.url).href,
     name: 'runSeed',
     minThreads: threads,
     maxThreads: threads,

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { ViolationKind } from '../checks/violation.js';
-import { isExpected } from '../mutants/expected-kinds.js';
-import type { Mutant } from '../mutants/mutant.js';
-import type { PlanOptions } from '../plan/draw-plan.js';
-import type { SeedReport, SeedTask } from './seed-report.js';
+import type { ViolationKind } from '../checks/violation.ts';
+import { isExpected } from '../mutants/expected-kinds.ts';
+import type { Mutant } from '../mutants/mutant.ts';
+import type { PlanOptions } from '../plan/draw-plan.ts';
+import type { SeedReport, SeedTask } from './seed-report.ts';
 
 export interface Hunt {
   readonly mutant: Mutant;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { plainCount } from '../../base/text/count.js';
-import type { PlanOptions } from '../plan/draw-plan.js';
-import type { SeedReport } from './seed-report.js';
-import type { Occurrence, Summary } from './tally.js';
+import { plainCount } from '../../base/text/count.ts';
+import type { PlanOptions } from '../plan/draw-plan.ts';
+import type { SeedReport } from './seed-report.ts';
+import type { Occurrence, Summary } from './tally.ts';
 
 /** Number of last events that are shown for a failed run. */
 const LAST_EVENTS = 20;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { mutantNamed } from '../mutants/mutants.js';
-import { drawPlan, type PlanOptions } from '../plan/draw-plan.js';
-import type { Plan } from '../plan/plan.js';
-import { simulateWith } from '../simulate-with.js';
-import type { SimulationResult } from '../simulation.js';
+import { mutantNamed } from '../mutants/mutants.ts';
+import { drawPlan, type PlanOptions } from '../plan/draw-plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import { simulateWith } from '../simulate-with.ts';
+import type { SimulationResult } from '../simulation.ts';
 
 export interface SeedTask {
   readonly seed: number;

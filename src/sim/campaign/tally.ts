@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { COVERED } from '../coverage.js';
-import type { FaultName } from '../plan/plan.js';
-import type { SeedReport } from './seed-report.js';
+import { COVERED } from '../coverage.ts';
+import type { FaultName } from '../plan/plan.ts';
+import type { SeedReport } from './seed-report.ts';
 
 /** Number of times that an event happened, and number of runs in which it happened. */
 export interface Occurrence {

@@ -5,11 +5,11 @@
  * @module
  */
 
-import type { ClockFault } from '../../cluster/control/node-protocol.js';
-import { type NodeIndex, nodeOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import { trueUnixMs } from '../event-queue.js';
-import { Violation } from './violation.js';
+import type { ClockFault } from '../../cluster/control/node-protocol.ts';
+import { type NodeIndex, nodeOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import { trueUnixMs } from '../event-queue.ts';
+import { Violation } from './violation.ts';
 
 /**
  * Tolerances. Clocks count as right if they differ by at most half a second, and the leader's clock may run up to 20 % too fast between two

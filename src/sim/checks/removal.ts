@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { nodeOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
 
 interface WatchedNode {
   readonly index: number;

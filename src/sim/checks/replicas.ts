@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { TraceEvent } from '../../store/node/trace/trace.js';
-import { type EntryId, Violation } from './violation.js';
+import type { TraceEvent } from '../../store/node/trace/trace.ts';
+import { type EntryId, Violation } from './violation.ts';
 
 export class Replicas {
   readonly #applied = new Map<number, number>();

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { noteBug } from '../../base/text/bug-log.js';
-import { bugTextWithStack } from '../../base/text/bug-text.js';
-import type { Harm } from '../spec/protocol.js';
-import type { RuleName } from '../spec/rules.js';
+import { noteBug } from '../../base/text/bug-log.ts';
+import { bugTextWithStack } from '../../base/text/bug-text.ts';
+import type { Harm } from '../spec/protocol.ts';
+import type { RuleName } from '../spec/rules.ts';
 
 /** What the lab shows after it has turned a rule off. */
 type Damage =

@@ -1,7 +1,7 @@
-import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import type { Plan } from '../plan/plan.js';
-import { faultlessPlan } from '../scenarios/scenario.js';
-import { LINK_MS, ROUTER_MS } from './series-model.js';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import type { Plan } from '../plan/plan.ts';
+import { faultlessPlan } from '../scenarios/scenario.ts';
+import { LINK_MS, ROUTER_MS } from './series-model.ts';
 
 /** The nodes have the ticks of real ones. Each message takes a random time, so that another seed gives another order of events. */
 export function scriptPlan({ nodes, config }: Pick<ScriptFile, 'nodes' | 'config'>, seed: number): Plan {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
 
 /** Time of a message between two nodes without a delay. */
 export const LINK_MS = 0.2;

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { connect } from '../../base/client/connection.js';
-import { controlsOf } from '../../cluster/chaos/harness-controls.js';
-import { createInterpreter } from '../../cluster/chaos/interpreter.js';
-import type { ScriptCluster } from '../../cluster/chaos/script/run-on-cluster.js';
-import { seriesRunnerOf } from '../../cluster/chaos/script/series-runner.js';
-import type { ConnectInThread } from '../../harness/cluster-under-test.js';
-import { ScriptWorkload } from '../../harness/script-workload.js';
-import type { CellCluster } from '../../harness/series/cell-run.js';
-import { Machine, type MachineOptions } from '../machine/machine.js';
-import type { Plan } from '../plan/plan.js';
-import { electFirstLeader } from './simulated-script.js';
+import { connect } from '../../base/client/connection.ts';
+import { controlsOf } from '../../cluster/chaos/harness-controls.ts';
+import { createInterpreter } from '../../cluster/chaos/interpreter.ts';
+import type { ScriptCluster } from '../../cluster/chaos/script/run-on-cluster.ts';
+import { seriesRunnerOf } from '../../cluster/chaos/script/series-runner.ts';
+import type { ConnectInThread } from '../../harness/cluster-under-test.ts';
+import { ScriptWorkload } from '../../harness/script-workload.ts';
+import type { CellCluster } from '../../harness/series/cell-run.ts';
+import { Machine, type MachineOptions } from '../machine/machine.ts';
+import type { Plan } from '../plan/plan.ts';
+import { electFirstLeader } from './simulated-script.ts';
 
 export interface SimulatedSpec extends Pick<MachineOptions, 'traceFile' | 'checksEntries'> {
   readonly plan: Plan;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { withoutStackTrace } from '../../base/text/bug-text.js';
-import { exactTiming, tickLimits } from '../../cluster/node-worker/driver-settings.js';
-import { type RunResult, type RunTask, runCell } from '../../harness/series/cell-run.js';
-import type { Plan } from '../plan/plan.js';
-import { faultlessPlan } from '../scenarios/scenario.js';
-import { LINK_MS, ROUTER_MS } from './series-model.js';
-import { withSimulatedCluster } from './simulated-cluster.js';
+import { withoutStackTrace } from '../../base/text/bug-text.ts';
+import { exactTiming, tickLimits } from '../../cluster/node-worker/driver-settings.ts';
+import { type RunResult, type RunTask, runCell } from '../../harness/series/cell-run.ts';
+import type { Plan } from '../plan/plan.ts';
+import { faultlessPlan } from '../scenarios/scenario.ts';
+import { LINK_MS, ROUTER_MS } from './series-model.ts';
+import { withSimulatedCluster } from './simulated-cluster.ts';
 
 function planOf({ settings, seed }: RunTask): Plan {
   const { nodes, config, preVote, checkQuorum, concedes, diskWriteMs } = settings;

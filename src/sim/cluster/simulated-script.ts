@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.js';
-import type { ScriptCluster, ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.js';
-import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
-import type { ViolationKind } from '../checks/violation.js';
-import type { Machine } from '../machine/machine.js';
-import { SIMULATED_FIELDS } from './series-model.js';
+import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.ts';
+import type { ScriptCluster, ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import type { ViolationKind } from '../checks/violation.ts';
+import type { Machine } from '../machine/machine.ts';
+import { SIMULATED_FIELDS } from './series-model.ts';
 
 /** A verdict that replaces the script's own, and its reason. */
 export interface Overruling {

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { nodeOf } from '../../store/node/peer-id.js';
-import { pick, type Random } from '../random.js';
-import { DAMAGES, type Damage, type DiskImage, damaged, type FileKind, filesOf } from './disk-damage.js';
-import type { Machine, MachineRoom } from './machine-room.js';
-import type { Operator } from './operator.js';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import { pick, type Random } from '../random.ts';
+import { DAMAGES, type Damage, type DiskImage, damaged, type FileKind, filesOf } from './disk-damage.ts';
+import type { Machine, MachineRoom } from './machine-room.ts';
+import type { Operator } from './operator.ts';
 
 /** The kinds of files that a simulated host has beside `cluster.json`. */
 export const SIMULATED_FILES = [

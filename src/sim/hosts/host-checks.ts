@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { LinkError } from '../../cluster/hosts/link-error.js';
-import { type HostList, listedNode } from '../../store/kv/host-list.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import { hostListProblem } from '../../store/node/membership/host-list-check.js';
-import { incarnationOf, membersOf, nodeOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { ConfState } from '../../store/raft/types/snapshot.js';
-import type { ViolationKind } from '../checks/violation.js';
-import { crashText } from '../checks/violation.js';
-import { JudgedDrivers } from '../judge/judged-drivers.js';
+import type { LinkError } from '../../cluster/hosts/link-error.ts';
+import { type HostList, listedNode } from '../../store/kv/host-list.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import { hostListProblem } from '../../store/node/membership/host-list-check.ts';
+import { incarnationOf, membersOf, nodeOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { ConfState } from '../../store/raft/types/snapshot.ts';
+import type { ViolationKind } from '../checks/violation.ts';
+import { crashText } from '../checks/violation.ts';
+import { JudgedDrivers } from '../judge/judged-drivers.ts';
 
 export type HostViolationKind =
   | ViolationKind

@@ -9,14 +9,14 @@ import {
   type ClusterFile,
   encodeClusterFile,
   parseClusterFile,
-} from '../../cluster/data/cluster-file.js';
-import { type DirectoryFiles, readableMeta } from '../../cluster/data/directory-files.js';
-import type { HostSurroundings } from '../../cluster/hosts/host-surroundings.js';
-import { type Disk, readWholeFile } from '../../store/storage/disk/disk.js';
-import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
-import type { Meta } from '../../store/storage/meta-file.js';
-import type { Random } from '../random.js';
-import type { DiskImage } from './disk-damage.js';
+} from '../../cluster/data/cluster-file.ts';
+import { type DirectoryFiles, readableMeta } from '../../cluster/data/directory-files.ts';
+import type { HostSurroundings } from '../../cluster/hosts/host-surroundings.ts';
+import { type Disk, readWholeFile } from '../../store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../store/storage/disk/memory-disk.ts';
+import type { Meta } from '../../store/storage/meta-file.ts';
+import type { Random } from '../random.ts';
+import type { DiskImage } from './disk-damage.ts';
 
 export class HostDisk implements DirectoryFiles {
   readonly path = 'data';

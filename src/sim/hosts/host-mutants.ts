@@ -4,18 +4,18 @@
  * @module
  */
 
-import { DiskWitness } from '../../cluster/data/disk-witness.js';
-import { EmptyHost } from '../../cluster/hosts/empty-host.js';
-import { HostCluster } from '../../cluster/hosts/host-cluster.js';
-import { HostLinks } from '../../cluster/hosts/host-links.js';
-import { LANES } from '../../cluster/hosts/wire.js';
-import { DiskWatch } from '../../cluster/runtime/disk-watch.js';
-import { hostNamed } from '../../store/kv/host-list.js';
-import { Membership } from '../../store/node/membership/membership.js';
-import { Raft } from '../../store/raft/raft.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { SyncedFile } from '../../store/storage/synced-file.js';
-import type { Mutant } from '../mutants/mutant.js';
+import { DiskWitness } from '../../cluster/data/disk-witness.ts';
+import { EmptyHost } from '../../cluster/hosts/empty-host.ts';
+import { HostCluster } from '../../cluster/hosts/host-cluster.ts';
+import { HostLinks } from '../../cluster/hosts/host-links.ts';
+import { LANES } from '../../cluster/hosts/wire.ts';
+import { DiskWatch } from '../../cluster/runtime/disk-watch.ts';
+import { hostNamed } from '../../store/kv/host-list.ts';
+import { Membership } from '../../store/node/membership/membership.ts';
+import { Raft } from '../../store/raft/raft.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import { SyncedFile } from '../../store/storage/synced-file.ts';
+import type { Mutant } from '../mutants/mutant.ts';
 
 export const HOST_MUTANTS: readonly Mutant[] = [
   {

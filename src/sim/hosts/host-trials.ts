@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { DataDirectory } from '../../cluster/data/data-directory.js';
-import { START_EMPTY } from '../../cluster/data/empty-directory.js';
-import { listedNode } from '../../store/kv/host-list.js';
-import { incarnationOf, nodeOf } from '../../store/node/peer-id.js';
-import { pick } from '../random.js';
-import { awaitWrites } from './disk-trial.js';
-import { HostDisk } from './host-disk.js';
-import type { Machine, MachineRoom } from './machine-room.js';
-import type { Operator } from './operator.js';
+import { DataDirectory } from '../../cluster/data/data-directory.ts';
+import { START_EMPTY } from '../../cluster/data/empty-directory.ts';
+import { listedNode } from '../../store/kv/host-list.ts';
+import { incarnationOf, nodeOf } from '../../store/node/peer-id.ts';
+import { pick } from '../random.ts';
+import { awaitWrites } from './disk-trial.ts';
+import { HostDisk } from './host-disk.ts';
+import type { Machine, MachineRoom } from './machine-room.ts';
+import type { Operator } from './operator.ts';
 
 /** Long enough for an election, and for all that a host then does by itself. */
 const REACTION_MS = 8_000;

@@ -5,15 +5,15 @@
  */
 
 import zlib from 'node:zlib';
-import { type CommandOutcome, connect } from '../../base/client/connection.js';
-import { plain } from '../../base/client/index.js';
-import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { BugWatch, bugError } from '../../base/text/bug-log.js';
-import { afterMicrotasks, VirtualTime } from '../machine/virtual-time.js';
-import { pick, type Random, randomFor } from '../random.js';
-import { HostChecks } from './host-checks.js';
-import { HostDisk } from './host-disk.js';
-import { Server, type ServerStart, type WatchedNode } from './server.js';
+import { type CommandOutcome, connect } from '../../base/client/connection.ts';
+import { plain } from '../../base/client/index.ts';
+import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
+import { BugWatch, bugError } from '../../base/text/bug-log.ts';
+import { afterMicrotasks, VirtualTime } from '../machine/virtual-time.ts';
+import { pick, type Random, randomFor } from '../random.ts';
+import { HostChecks } from './host-checks.ts';
+import { HostDisk } from './host-disk.ts';
+import { Server, type ServerStart, type WatchedNode } from './server.ts';
 
 const WRITE_EVERY_MS = 300;
 const FAULT_EVERY_MS = 2_000;

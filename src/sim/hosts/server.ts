@@ -3,41 +3,41 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import { createInterpreter, type Interpreter } from '../../cluster/chaos/interpreter.js';
-import type { CommandResult } from '../../cluster/control/handle.js';
-import { DataDirectoryError } from '../../cluster/data/data-directory-error.js';
-import { openGateway } from '../../cluster/gateway/open-gateway.js';
-import { DirectSockets } from '../../cluster/hosts/direct-sockets.js';
-import { grow } from '../../cluster/hosts/grow.js';
-import { GrowingControl } from '../../cluster/hosts/growing-control.js';
-import type { NotifyHost } from '../../cluster/hosts/host-group.js';
-import type { HostSurroundings } from '../../cluster/hosts/host-surroundings.js';
-import { openHost } from '../../cluster/library/open-host.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import { createInterpreter, type Interpreter } from '../../cluster/chaos/interpreter.ts';
+import type { CommandResult } from '../../cluster/control/handle.ts';
+import { DataDirectoryError } from '../../cluster/data/data-directory-error.ts';
+import { openGateway } from '../../cluster/gateway/open-gateway.ts';
+import { DirectSockets } from '../../cluster/hosts/direct-sockets.ts';
+import { grow } from '../../cluster/hosts/grow.ts';
+import { GrowingControl } from '../../cluster/hosts/growing-control.ts';
+import type { NotifyHost } from '../../cluster/hosts/host-group.ts';
+import type { HostSurroundings } from '../../cluster/hosts/host-surroundings.ts';
+import { openHost } from '../../cluster/library/open-host.ts';
 import {
   drainRuntime,
   type OpenRuntime,
   startRuntime,
   stopRuntime,
-} from '../../cluster/library/open-runtime.js';
-import type { NodeRig } from '../../cluster/node-worker/node-place.js';
-import { InThreadNode } from '../../cluster/node-worker/one-thread/in-thread-node.js';
-import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.js';
-import { openPlacement } from '../../cluster/runtime/placement.js';
-import { RuntimeControl } from '../../cluster/runtime/runtime-control.js';
-import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
-import type { NodeExit } from '../../cluster/supervisor/node-worker.js';
-import type { LaunchNode } from '../../cluster/supervisor/running-node.js';
-import { hostNamed } from '../../store/kv/host-list.js';
-import { sharedProgress } from '../../store/kv/progress.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import type { VirtualProcess } from '../event-queue.js';
-import { SIMULATED_SPEC } from '../machine/node-settings.js';
-import type { VirtualTime } from '../machine/virtual-time.js';
-import type { HostChecks, Member } from './host-checks.js';
-import type { HostDisk } from './host-disk.js';
+} from '../../cluster/library/open-runtime.ts';
+import type { NodeRig } from '../../cluster/node-worker/node-place.ts';
+import { InThreadNode } from '../../cluster/node-worker/one-thread/in-thread-node.ts';
+import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.ts';
+import { openPlacement } from '../../cluster/runtime/placement.ts';
+import { RuntimeControl } from '../../cluster/runtime/runtime-control.ts';
+import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.ts';
+import type { NodeExit } from '../../cluster/supervisor/node-worker.ts';
+import type { LaunchNode } from '../../cluster/supervisor/running-node.ts';
+import { hostNamed } from '../../store/kv/host-list.ts';
+import { sharedProgress } from '../../store/kv/progress.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import type { VirtualProcess } from '../event-queue.ts';
+import { SIMULATED_SPEC } from '../machine/node-settings.ts';
+import type { VirtualTime } from '../machine/virtual-time.ts';
+import type { HostChecks, Member } from './host-checks.ts';
+import type { HostDisk } from './host-disk.ts';
 
 /** Small enough that a log often has several segments. */
 const SEGMENT_BYTES = 1024;

@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { entryHash } from '../../store/node/trace/trace.js';
-import { type ConfChange, decodeConfChange } from '../../store/raft/types/conf-change.js';
-import type { Entry } from '../../store/raft/types/entry.js';
-import type { Snapshot } from '../../store/raft/types/snapshot.js';
-import type { ViolationKind } from '../checks/violation.js';
-import { difference, type Log, type Members } from '../spec/log.js';
-import { HARMS, newWorld, type Read, type Step, take, type World } from '../spec/protocol.js';
-import { checkerOf, RULE_NAMES, RULES, type RuleName } from '../spec/rules.js';
-import { membersText, type NameOf, stepText } from '../spec/step-text.js';
+import { entryHash } from '../../store/node/trace/trace.ts';
+import { type ConfChange, decodeConfChange } from '../../store/raft/types/conf-change.ts';
+import type { Entry } from '../../store/raft/types/entry.ts';
+import type { Snapshot } from '../../store/raft/types/snapshot.ts';
+import type { ViolationKind } from '../checks/violation.ts';
+import { difference, type Log, type Members } from '../spec/log.ts';
+import { HARMS, newWorld, type Read, type Step, take, type World } from '../spec/protocol.ts';
+import { checkerOf, RULE_NAMES, RULES, type RuleName } from '../spec/rules.ts';
+import { membersText, type NameOf, stepText } from '../spec/step-text.ts';
 
 export interface JudgeOptions {
   /** The committed log with which the cluster begins. */

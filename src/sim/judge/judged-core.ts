@@ -4,16 +4,16 @@
  *
  * @module
  */
-import type { Raft } from '../../store/raft/raft.js';
-import type { RaftState } from '../../store/raft/state.js';
-import type { Message } from '../../store/raft/types/message.js';
-import type { ReadState } from '../../store/raft/types/ready.js';
-import type { Snapshot } from '../../store/raft/types/snapshot.js';
-import type { Log } from '../spec/log.js';
-import { membersText } from '../spec/step-text.js';
-import { intercept } from './intercept.js';
-import { areSameMembers, type Judge, type OpenRead, withEntries } from './judge.js';
-import type { JudgedMember, Persistent } from './judged-member.js';
+import type { Raft } from '../../store/raft/raft.ts';
+import type { RaftState } from '../../store/raft/state.ts';
+import type { Message } from '../../store/raft/types/message.ts';
+import type { ReadState } from '../../store/raft/types/ready.ts';
+import type { Snapshot } from '../../store/raft/types/snapshot.ts';
+import type { Log } from '../spec/log.ts';
+import { membersText } from '../spec/step-text.ts';
+import { intercept } from './intercept.ts';
+import { areSameMembers, type Judge, type OpenRead, withEntries } from './judge.ts';
+import type { JudgedMember, Persistent } from './judged-member.ts';
 
 export class JudgedCore {
   /** Called when the core passes a confirmed read to its driver. */

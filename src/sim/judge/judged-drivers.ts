@@ -3,20 +3,20 @@
  *
  * @module
  */
-import type { NodeDriver } from '../../store/node/driver.js';
-import type { NodeParts } from '../../store/node/loop/node-parts.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import type { BatchId } from '../../store/node/requests/outcome.js';
-import { raftId } from '../../store/raft/types/ids.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import type { StoreDone } from '../../store/storage/segment-writer.js';
-import { Log } from '../spec/log.js';
-import type { Step } from '../spec/protocol.js';
-import { RULES, type RuleName } from '../spec/rules.js';
-import { intercept } from './intercept.js';
-import { Judge, type JudgeOptions, type OpenRead, withEntries } from './judge.js';
-import { JudgedCore } from './judged-core.js';
-import { JudgedMember } from './judged-member.js';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import type { NodeParts } from '../../store/node/loop/node-parts.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import type { BatchId } from '../../store/node/requests/outcome.ts';
+import { raftId } from '../../store/raft/types/ids.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import type { StoreDone } from '../../store/storage/segment-writer.ts';
+import { Log } from '../spec/log.ts';
+import type { Step } from '../spec/protocol.ts';
+import { RULES, type RuleName } from '../spec/rules.ts';
+import { intercept } from './intercept.ts';
+import { Judge, type JudgeOptions, type OpenRead, withEntries } from './judge.ts';
+import { JudgedCore } from './judged-core.ts';
+import { JudgedMember } from './judged-member.ts';
 
 interface ClientRead extends OpenRead {
   /** The rule that an answer without a confirmation would break. */

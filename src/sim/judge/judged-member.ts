@@ -6,14 +6,14 @@
  *
  * @module
  */
-import type { NodeMessage } from '../../store/node/wire/messages.js';
-import type { LogReader } from '../../store/raft/log/log-reader.js';
-import { NONE } from '../../store/raft/types/ids.js';
-import type { RequestVote, StorageAppend } from '../../store/raft/types/message.js';
-import type { Log } from '../spec/log.js';
-import { nodeIn } from '../spec/protocol.js';
-import { RULES } from '../spec/rules.js';
-import { type Judge, withEntries } from './judge.js';
+import type { NodeMessage } from '../../store/node/wire/messages.ts';
+import type { LogReader } from '../../store/raft/log/log-reader.ts';
+import { NONE } from '../../store/raft/types/ids.ts';
+import type { RequestVote, StorageAppend } from '../../store/raft/types/message.ts';
+import type { Log } from '../spec/log.ts';
+import { nodeIn } from '../spec/protocol.ts';
+import { RULES } from '../spec/rules.ts';
+import { type Judge, withEntries } from './judge.ts';
 
 /** The persistent state of Figure 2 in the Raft paper. */
 export interface Persistent {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { NodeDriver } from '../../store/node/driver.js';
-import { nodeIndex, nodeOf, raftIdOf } from '../../store/node/peer-id.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { ConfState } from '../../store/raft/types/snapshot.js';
-import { watchRemoval } from '../checks/removal.js';
-import type { SimulationCoverage } from '../coverage.js';
-import type { SimulatedNode } from './simulated-node.js';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import { nodeIndex, nodeOf, raftIdOf } from '../../store/node/peer-id.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { ConfState } from '../../store/raft/types/snapshot.ts';
+import { watchRemoval } from '../checks/removal.ts';
+import type { SimulationCoverage } from '../coverage.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 
 interface OpenChange {
   /** Node that the change removes. Null if it adds one. */

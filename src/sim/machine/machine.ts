@@ -6,32 +6,32 @@
  */
 
 import type { Socket } from 'node:net';
-import { type ClientConnection, connect } from '../../base/client/connection.js';
-import { BugWatch } from '../../base/text/bug-log.js';
-import { bugTextWithStack } from '../../base/text/bug-text.js';
-import { eventOf } from '../../cluster/common/events/event-text.js';
-import type { CommandResult } from '../../cluster/control/handle.js';
-import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.js';
-import { openPlacement } from '../../cluster/runtime/placement.js';
-import { RuntimeControl } from '../../cluster/runtime/runtime-control.js';
-import type { LaunchNode } from '../../cluster/supervisor/running-node.js';
-import type { EventDetail } from '../../contract/status/event-detail.js';
-import { NodeError } from '../../store/node/node-error.js';
-import type { Frame } from '../../store/node/wire/frame.js';
-import { DiskError } from '../../store/storage/disk/disk.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import { LogTimes } from '../checks/log-times.js';
-import { Replicas } from '../checks/replicas.js';
-import { asViolation, Violation, type ViolationKind } from '../checks/violation.js';
-import { SimulationCoverage } from '../coverage.js';
-import { JudgedDrivers } from '../judge/judged-drivers.js';
-import type { Plan } from '../plan/plan.js';
-import { randomFor } from '../random.js';
-import { Group } from './group.js';
-import { Network } from './network.js';
-import { runtimeSpecOf } from './node-settings.js';
-import { type NodeListener, SimulatedNode } from './simulated-node.js';
-import { type NextRound, VirtualTime } from './virtual-time.js';
+import { type ClientConnection, connect } from '../../base/client/connection.ts';
+import { BugWatch } from '../../base/text/bug-log.ts';
+import { bugTextWithStack } from '../../base/text/bug-text.ts';
+import { eventOf } from '../../cluster/common/events/event-text.ts';
+import type { CommandResult } from '../../cluster/control/handle.ts';
+import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.ts';
+import { openPlacement } from '../../cluster/runtime/placement.ts';
+import { RuntimeControl } from '../../cluster/runtime/runtime-control.ts';
+import type { LaunchNode } from '../../cluster/supervisor/running-node.ts';
+import type { EventDetail } from '../../contract/status/event-detail.ts';
+import { NodeError } from '../../store/node/node-error.ts';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import { DiskError } from '../../store/storage/disk/disk.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import { LogTimes } from '../checks/log-times.ts';
+import { Replicas } from '../checks/replicas.ts';
+import { asViolation, Violation, type ViolationKind } from '../checks/violation.ts';
+import { SimulationCoverage } from '../coverage.ts';
+import { JudgedDrivers } from '../judge/judged-drivers.ts';
+import type { Plan } from '../plan/plan.ts';
+import { randomFor } from '../random.ts';
+import { Group } from './group.ts';
+import { Network } from './network.ts';
+import { runtimeSpecOf } from './node-settings.ts';
+import { type NodeListener, SimulatedNode } from './simulated-node.ts';
+import { type NextRound, VirtualTime } from './virtual-time.ts';
 
 export interface MachineOptions {
   readonly nextRound?: NextRound;

@@ -6,9 +6,9 @@
 
 import { EventEmitter } from 'node:events';
 import type { AddressInfo, ListenOptions, ServerOpts, TcpNetConnectOpts } from 'node:net';
-import { MemorySocket, type SocketSettings } from '../../cluster/common/memory-socket.js';
-import type { EventQueue, VirtualProcess } from '../event-queue.js';
-import { logUniform, type Random } from '../random.js';
+import { MemorySocket, type SocketSettings } from '../../cluster/common/memory-socket.ts';
+import type { EventQueue, VirtualProcess } from '../event-queue.ts';
+import { logUniform, type Random } from '../random.ts';
 
 /** Slightly shorter than on a real local connection. It is the same for all bytes, so they arrive in the order in which they were sent. */
 export const TRAVEL_MS = 0.05;

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { messageAt, packFrame } from '../../cluster/router/frame-pack.js';
-import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
-import type { Covered, SimulationCoverage } from '../coverage.js';
-import type { EventQueue } from '../event-queue.js';
-import type { NetworkPlan } from '../plan/plan.js';
-import { exponential, type Random } from '../random.js';
+import { messageAt, packFrame } from '../../cluster/router/frame-pack.ts';
+import { bodyBytes, type Frame } from '../../store/node/wire/frame.ts';
+import type { Covered, SimulationCoverage } from '../coverage.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { NetworkPlan } from '../plan/plan.ts';
+import { exponential, type Random } from '../random.ts';
 
 /** A frame with one message on its way. */
 export interface Flight {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
-import { tickLimits } from '../../cluster/node-worker/driver-settings.js';
-import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
-import { DEFAULT_RESTART_POLICY } from '../../cluster/supervisor/restart-policy.js';
-import type { DriverLimits, DriverOptions } from '../../store/node/driver-options.js';
-import { type Plan, workloadsOf } from '../plan/plan.js';
-import { LOOPBACK } from './memory-network.js';
+import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
+import { tickLimits } from '../../cluster/node-worker/driver-settings.ts';
+import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.ts';
+import { DEFAULT_RESTART_POLICY } from '../../cluster/supervisor/restart-policy.ts';
+import type { DriverLimits, DriverOptions } from '../../store/node/driver-options.ts';
+import { type Plan, workloadsOf } from '../plan/plan.ts';
+import { LOOPBACK } from './memory-network.ts';
 
 const FIRST_PORT = 5_001;
 /** Timeout of a request, in election timeouts. */

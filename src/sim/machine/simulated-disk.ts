@@ -4,15 +4,15 @@
  * @module
  */
 
-import { type Disk, DiskError, readWholeFile } from '../../store/storage/disk/disk.js';
-import { FaultyDisk } from '../../store/storage/disk/faulty-disk.js';
-import { type CrashPolicy, MemoryDisk } from '../../store/storage/disk/memory-disk.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import type { SimulationCoverage } from '../coverage.js';
-import type { EventQueue } from '../event-queue.js';
-import type { Plan } from '../plan/plan.js';
-import { exponential, type Random } from '../random.js';
+import { type Disk, DiskError, readWholeFile } from '../../store/storage/disk/disk.ts';
+import { FaultyDisk } from '../../store/storage/disk/faulty-disk.ts';
+import { type CrashPolicy, MemoryDisk } from '../../store/storage/disk/memory-disk.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import type { SimulationCoverage } from '../coverage.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { Plan } from '../plan/plan.ts';
+import { exponential, type Random } from '../random.ts';
 
 /** Number of positions that are tried for a bit flip. */
 const FLIP_TRIES = 8;

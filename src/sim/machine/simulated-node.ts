@@ -4,33 +4,33 @@
  * @module
  */
 
-import type { ClusterTime } from '../../cluster/common/time/cluster-time.js';
-import type { NodeSpec } from '../../cluster/control/node-protocol.js';
-import { openGateway } from '../../cluster/gateway/open-gateway.js';
-import { openNodeStorage } from '../../cluster/node-worker/node-disk.js';
-import type { NodeGateway, OpenNodeGateway } from '../../cluster/node-worker/node-gateway.js';
-import type { NodeLoop } from '../../cluster/node-worker/node-loop.js';
-import type { NodeRig } from '../../cluster/node-worker/node-place.js';
-import { InThreadNode } from '../../cluster/node-worker/one-thread/in-thread-node.js';
-import type { NodeExit } from '../../cluster/supervisor/node-worker.js';
-import type { LaunchNode } from '../../cluster/supervisor/running-node.js';
-import { sharedProgress } from '../../store/kv/progress.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { NodeDriver } from '../../store/node/driver.js';
-import { type NodeIndex, nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
-import type { RaftReport } from '../../store/node/trace/reporter.js';
-import type { TraceEvent } from '../../store/node/trace/trace.js';
-import type { Frame } from '../../store/node/wire/frame.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { Disk } from '../../store/storage/disk/disk.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import type { SimulationCoverage } from '../coverage.js';
-import type { Plan } from '../plan/plan.js';
-import { exponential, type Random, randomFor } from '../random.js';
-import { driverOptionsOf, isBusyAt } from './node-settings.js';
-import { SEGMENT_BYTES, SimulatedDisk } from './simulated-disk.js';
-import type { VirtualTime } from './virtual-time.js';
+import type { ClusterTime } from '../../cluster/common/time/cluster-time.ts';
+import type { NodeSpec } from '../../cluster/control/node-protocol.ts';
+import { openGateway } from '../../cluster/gateway/open-gateway.ts';
+import { openNodeStorage } from '../../cluster/node-worker/node-disk.ts';
+import type { NodeGateway, OpenNodeGateway } from '../../cluster/node-worker/node-gateway.ts';
+import type { NodeLoop } from '../../cluster/node-worker/node-loop.ts';
+import type { NodeRig } from '../../cluster/node-worker/node-place.ts';
+import { InThreadNode } from '../../cluster/node-worker/one-thread/in-thread-node.ts';
+import type { NodeExit } from '../../cluster/supervisor/node-worker.ts';
+import type { LaunchNode } from '../../cluster/supervisor/running-node.ts';
+import { sharedProgress } from '../../store/kv/progress.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { NodeDriver } from '../../store/node/driver.ts';
+import { type NodeIndex, nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
+import type { RaftReport } from '../../store/node/trace/reporter.ts';
+import type { TraceEvent } from '../../store/node/trace/trace.ts';
+import type { Frame } from '../../store/node/wire/frame.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { Disk } from '../../store/storage/disk/disk.ts';
+import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import type { SimulationCoverage } from '../coverage.ts';
+import type { Plan } from '../plan/plan.ts';
+import { exponential, type Random, randomFor } from '../random.ts';
+import { driverOptionsOf, isBusyAt } from './node-settings.ts';
+import { SEGMENT_BYTES, SimulatedDisk } from './simulated-disk.ts';
+import type { VirtualTime } from './virtual-time.ts';
 
 /** `lost`: the node has rejected its files. `idle`: the node was never started. */
 export type Lifecycle = 'idle' | 'up' | 'paused' | 'down' | 'lost' | 'removed';

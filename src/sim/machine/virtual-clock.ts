@@ -6,8 +6,8 @@
 
 import { syncBuiltinESMExports } from 'node:module';
 import promisedTimers from 'node:timers/promises';
-import { type EventQueue, type ScheduledEvent, trueUnixMs } from '../event-queue.js';
-import { PROMISED_TIMERS } from './promised-timers.js';
+import { type EventQueue, type ScheduledEvent, trueUnixMs } from '../event-queue.ts';
+import { PROMISED_TIMERS } from './promised-timers.ts';
 
 /** Time of one round of the event loop. Commands that reach a gateway within it form one batch. */
 const EVENT_LOOP_MS = 0.2;

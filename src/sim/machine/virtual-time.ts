@@ -5,11 +5,11 @@
  * @module
  */
 import net from 'node:net';
-import type { ClusterTime } from '../../cluster/common/time/cluster-time.js';
-import { EventQueue, trueUnixMs } from '../event-queue.js';
-import { type Random, randomFor } from '../random.js';
-import { MemoryNetwork } from './memory-network.js';
-import { overflowed, type Replacement, VirtualClock } from './virtual-clock.js';
+import type { ClusterTime } from '../../cluster/common/time/cluster-time.ts';
+import { EventQueue, trueUnixMs } from '../event-queue.ts';
+import { type Random, randomFor } from '../random.ts';
+import { MemoryNetwork } from './memory-network.ts';
+import { overflowed, type Replacement, VirtualClock } from './virtual-clock.ts';
 
 /** Resolves after all code that waited for resolved promises has continued. */
 export type NextRound = () => Promise<void>;

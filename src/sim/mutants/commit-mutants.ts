@@ -4,11 +4,11 @@
  * @module
  */
 
-import { RaftLog } from '../../store/raft/log/log.js';
-import { RaftState } from '../../store/raft/state.js';
-import { Tracker } from '../../store/raft/tracker/tracker.js';
-import { leavesBeforeSync } from './core-patches.js';
-import type { Mutant } from './mutant.js';
+import { RaftLog } from '../../store/raft/log/log.ts';
+import { RaftState } from '../../store/raft/state.ts';
+import { Tracker } from '../../store/raft/tracker/tracker.ts';
+import { leavesBeforeSync } from './core-patches.ts';
+import type { Mutant } from './mutant.ts';
 
 export const COMMIT_MUTANTS: readonly Mutant[] = [
   {

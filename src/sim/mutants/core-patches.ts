@@ -4,11 +4,11 @@
  * @module
  */
 
-import { Raft } from '../../store/raft/raft.js';
-import { RaftState } from '../../store/raft/state.js';
-import type { RaftId } from '../../store/raft/types/ids.js';
-import type { Message } from '../../store/raft/types/message.js';
-import type { Patches } from './mutant.js';
+import { Raft } from '../../store/raft/raft.ts';
+import { RaftState } from '../../store/raft/state.ts';
+import type { RaftId } from '../../store/raft/types/ids.ts';
+import type { Message } from '../../store/raft/types/message.ts';
+import type { Patches } from './mutant.ts';
 
 /**
  * Returns a function that finds the state of any core created from now on. A core reveals its state when it is created. If several cores had the same

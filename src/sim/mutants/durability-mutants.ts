@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Disk, ForwardingFile, type SyncDone } from '../../store/storage/disk/disk.js';
-import { FaultyDisk } from '../../store/storage/disk/faulty-disk.js';
-import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { segmentSequence } from '../../store/storage/segment-header.js';
-import { StorageError } from '../../store/storage/storage-error.js';
-import type { Mutant } from './mutant.js';
+import { type Disk, ForwardingFile, type SyncDone } from '../../store/storage/disk/disk.ts';
+import { FaultyDisk } from '../../store/storage/disk/faulty-disk.ts';
+import { MemoryDisk } from '../../store/storage/disk/memory-disk.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import { segmentSequence } from '../../store/storage/segment-header.ts';
+import { StorageError } from '../../store/storage/storage-error.ts';
+import type { Mutant } from './mutant.ts';
 
 /** A file that reports a sync without syncing. */
 class UnsyncedFile extends ForwardingFile {

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { RaftLog } from '../../store/raft/log/log.js';
-import { Raft } from '../../store/raft/raft.js';
-import { RaftState } from '../../store/raft/state.js';
-import { Tracker } from '../../store/raft/tracker/tracker.js';
-import { NONE } from '../../store/raft/types/ids.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { leavesBeforeSync, watchCores } from './core-patches.js';
-import type { Mutant } from './mutant.js';
+import { RaftLog } from '../../store/raft/log/log.ts';
+import { Raft } from '../../store/raft/raft.ts';
+import { RaftState } from '../../store/raft/state.ts';
+import { Tracker } from '../../store/raft/tracker/tracker.ts';
+import { NONE } from '../../store/raft/types/ids.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import { leavesBeforeSync, watchCores } from './core-patches.ts';
+import type { Mutant } from './mutant.ts';
 
 export const ELECTION_MUTANTS: readonly Mutant[] = [
   {

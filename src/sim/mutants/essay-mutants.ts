@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { NodeDriver } from '../../store/node/driver.js';
-import { nodeOf } from '../../store/node/peer-id.js';
-import { ElectionWatch } from '../../store/raft/election-watch.js';
-import { applyConfChange } from '../../store/raft/membership.js';
-import { proposeAsLeader } from '../../store/raft/proposal.js';
-import { type ConfChange, encodeConfChange } from '../../store/raft/types/conf-change.js';
-import { watchCores } from './core-patches.js';
-import type { Mutant, Patches } from './mutant.js';
+import { NodeDriver } from '../../store/node/driver.ts';
+import { nodeOf } from '../../store/node/peer-id.ts';
+import { ElectionWatch } from '../../store/raft/election-watch.ts';
+import { applyConfChange } from '../../store/raft/membership.ts';
+import { proposeAsLeader } from '../../store/raft/proposal.ts';
+import { type ConfChange, encodeConfChange } from '../../store/raft/types/conf-change.ts';
+import { watchCores } from './core-patches.ts';
+import type { Mutant, Patches } from './mutant.ts';
 
 function fixTimeouts(patches: Patches): void {
   const shortest = new WeakMap<ElectionWatch, number>();

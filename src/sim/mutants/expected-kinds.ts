@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Mutant } from './mutant.js';
+import type { Mutant } from './mutant.ts';
 
 /** A mutant that only a directed script catches needs no row. A pattern stands for the message of one check in the store itself. */
 export const EXPECTED_KINDS: Readonly<Record<string, readonly (string | RegExp)[]>> = {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { Segment } from '../../cluster/gateway/batching/segment.js';
-import { ClientState } from '../../cluster/gateway/client-state.js';
-import { WithheldOutput } from '../../cluster/gateway/connection/withheld-output.js';
-import type { Mutant } from './mutant.js';
+import { Segment } from '../../cluster/gateway/batching/segment.ts';
+import { ClientState } from '../../cluster/gateway/client-state.ts';
+import { WithheldOutput } from '../../cluster/gateway/connection/withheld-output.ts';
+import type { Mutant } from './mutant.ts';
 
 export const GATEWAY_MUTANTS: readonly Mutant[] = [
   {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { ConsumerGroup } from '../../store/kv/values/stream/consumer-group.js';
-import { FIRST_ID, type StreamId } from '../../store/kv/values/stream/stream-id.js';
-import { StreamValue } from '../../store/kv/values/stream/stream-value.js';
-import type { Mutant } from './mutant.js';
+import { ConsumerGroup } from '../../store/kv/values/stream/consumer-group.ts';
+import { FIRST_ID, type StreamId } from '../../store/kv/values/stream/stream-id.ts';
+import { StreamValue } from '../../store/kv/values/stream/stream-value.ts';
+import type { Mutant } from './mutant.ts';
 
 /** Position of the last byte of the milliseconds in a stream id. */
 const LAST_OF_TIME = 7;

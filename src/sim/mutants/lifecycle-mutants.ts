@@ -4,16 +4,16 @@
  * @module
  */
 
-import { BlockedClients } from '../../store/engine/waiting/blocked-clients.js';
-import { StreamReaders } from '../../store/engine/waiting/stream-readers.js';
-import { EntryBudget } from '../../store/kv/execution/entry-budget.js';
-import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../store/kv/state-machine.js';
-import { Applier } from '../../store/node/apply/applier.js';
-import { LogClock } from '../../store/node/clock/log-clock.js';
-import { LeaderHealth } from '../../store/node/leadership/leader-health.js';
-import { Phases } from '../../store/node/phase.js';
-import type { Mutant } from './mutant.js';
+import { BlockedClients } from '../../store/engine/waiting/blocked-clients.ts';
+import { StreamReaders } from '../../store/engine/waiting/stream-readers.ts';
+import { EntryBudget } from '../../store/kv/execution/entry-budget.ts';
+import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../store/kv/state-machine.ts';
+import { Applier } from '../../store/node/apply/applier.ts';
+import { LogClock } from '../../store/node/clock/log-clock.ts';
+import { LeaderHealth } from '../../store/node/leadership/leader-health.ts';
+import { Phases } from '../../store/node/phase.ts';
+import type { Mutant } from './mutant.ts';
 
 export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
   {

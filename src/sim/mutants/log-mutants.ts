@@ -4,10 +4,10 @@
  * @module
  */
 
-import { RaftLog } from '../../store/raft/log/log.js';
-import { Raft } from '../../store/raft/raft.js';
-import { Progress } from '../../store/raft/tracker/progress.js';
-import type { Mutant } from './mutant.js';
+import { RaftLog } from '../../store/raft/log/log.ts';
+import { Raft } from '../../store/raft/raft.ts';
+import { Progress } from '../../store/raft/tracker/progress.ts';
+import type { Mutant } from './mutant.ts';
 
 export const LOG_MUTANTS: readonly Mutant[] = [
   {

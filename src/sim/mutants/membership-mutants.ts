@@ -4,13 +4,13 @@
  * @module
  */
 
-import { NodeDriver } from '../../store/node/driver.js';
-import { RaftLog } from '../../store/raft/log/log.js';
-import { jointCommitted } from '../../store/raft/tracker/quorum.js';
-import { Tracker } from '../../store/raft/tracker/tracker.js';
-import type { ConfState } from '../../store/raft/types/snapshot.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import type { Mutant, Patches } from './mutant.js';
+import { NodeDriver } from '../../store/node/driver.ts';
+import { RaftLog } from '../../store/raft/log/log.ts';
+import { jointCommitted } from '../../store/raft/tracker/quorum.ts';
+import { Tracker } from '../../store/raft/tracker/tracker.ts';
+import type { ConfState } from '../../store/raft/types/snapshot.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
+import type { Mutant, Patches } from './mutant.ts';
 
 function staleMembershipInSnapshots(patches: Patches): void {
   const atStart = new WeakMap<NodeStorage, ConfState>();

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { ignoreBugs } from '../../base/text/bug-log.js';
+import { ignoreBugs } from '../../base/text/bug-log.ts';
 
 export interface Mutant {
   readonly name: string;

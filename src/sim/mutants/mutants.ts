@@ -4,26 +4,26 @@
  * @module
  */
 
-import { Duplicates } from '../../store/kv/duplicates.js';
-import type { Context } from '../../store/kv/execution/command.js';
-import { CommandContext } from '../../store/kv/execution/context.js';
-import { ScriptRunner } from '../../store/kv/scripts/script-runner.js';
-import { Sessions } from '../../store/kv/sessions.js';
-import { LuaTable } from '../../store/lua/value.js';
-import { LogClock } from '../../store/node/clock/log-clock.js';
-import { AppendedBatches } from '../../store/node/writes/appended-batches.js';
-import { COMMIT_MUTANTS } from './commit-mutants.js';
-import { DURABILITY_MUTANTS } from './durability-mutants.js';
-import { ELECTION_MUTANTS } from './election-mutants.js';
-import { GATEWAY_MUTANTS } from './gateway-mutants.js';
-import { GROUP_MUTANTS } from './group-mutants.js';
-import { LIFECYCLE_MUTANTS } from './lifecycle-mutants.js';
-import { LOG_MUTANTS } from './log-mutants.js';
-import { MEMBERSHIP_MUTANTS } from './membership-mutants.js';
-import type { Mutant, Patches } from './mutant.js';
-import { PIPELINE_MUTANTS } from './pipeline-mutants.js';
-import { READ_MUTANTS } from './read-mutants.js';
-import { WAITING_MUTANTS } from './waiting-mutants.js';
+import { Duplicates } from '../../store/kv/duplicates.ts';
+import type { Context } from '../../store/kv/execution/command.ts';
+import { CommandContext } from '../../store/kv/execution/context.ts';
+import { ScriptRunner } from '../../store/kv/scripts/script-runner.ts';
+import { Sessions } from '../../store/kv/sessions.ts';
+import { LuaTable } from '../../store/lua/value.ts';
+import { LogClock } from '../../store/node/clock/log-clock.ts';
+import { AppendedBatches } from '../../store/node/writes/appended-batches.ts';
+import { COMMIT_MUTANTS } from './commit-mutants.ts';
+import { DURABILITY_MUTANTS } from './durability-mutants.ts';
+import { ELECTION_MUTANTS } from './election-mutants.ts';
+import { GATEWAY_MUTANTS } from './gateway-mutants.ts';
+import { GROUP_MUTANTS } from './group-mutants.ts';
+import { LIFECYCLE_MUTANTS } from './lifecycle-mutants.ts';
+import { LOG_MUTANTS } from './log-mutants.ts';
+import { MEMBERSHIP_MUTANTS } from './membership-mutants.ts';
+import type { Mutant, Patches } from './mutant.ts';
+import { PIPELINE_MUTANTS } from './pipeline-mutants.ts';
+import { READ_MUTANTS } from './read-mutants.ts';
+import { WAITING_MUTANTS } from './waiting-mutants.ts';
 
 /** Lets a leader append every copy of a forwarded batch. Otherwise only a change of the leader puts a batch into the log twice. */
 function appendEveryCopy(patches: Patches): void {

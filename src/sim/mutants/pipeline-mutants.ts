@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { Pipeline } from '../../cluster/gateway/connection/pipeline.js';
-import { Duplicates } from '../../store/kv/duplicates.js';
-import { NodeDriver } from '../../store/node/driver.js';
-import type { Mutant } from './mutant.js';
+import { Pipeline } from '../../cluster/gateway/connection/pipeline.ts';
+import { Duplicates } from '../../store/kv/duplicates.ts';
+import { NodeDriver } from '../../store/node/driver.ts';
+import type { Mutant } from './mutant.ts';
 
 const SOURCE = 'Redis executes the commands of a connection in order';
 

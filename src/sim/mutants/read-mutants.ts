@@ -1,10 +1,10 @@
-import { EmbeddedEngines } from '../../store/engine/embedded.js';
-import { Raft } from '../../store/raft/raft.js';
-import { ReadOnly } from '../../store/raft/read-only.js';
-import { RaftState } from '../../store/raft/state.js';
-import { NONE } from '../../store/raft/types/ids.js';
-import { watchCores } from './core-patches.js';
-import type { Mutant, Patches } from './mutant.js';
+import { EmbeddedEngines } from '../../store/engine/embedded.ts';
+import { Raft } from '../../store/raft/raft.ts';
+import { ReadOnly } from '../../store/raft/read-only.ts';
+import { RaftState } from '../../store/raft/state.ts';
+import { NONE } from '../../store/raft/types/ids.ts';
+import { watchCores } from './core-patches.ts';
+import type { Mutant, Patches } from './mutant.ts';
 
 function readWithoutQuorum(patches: Patches): void {
   const stateOf = watchCores(patches);

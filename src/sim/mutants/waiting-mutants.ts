@@ -4,15 +4,15 @@
  * @module
  */
 
-import { LogFeed } from '../../cluster/gateway/channels/log-feed.js';
-import { LoggedRoom } from '../../store/engine/waiting/logged-room.js';
-import { WAIT_OPCODES } from '../../store/kv/commands/log-commands.js';
-import { isArrayReply } from '../../store/kv/replies/reply.js';
-import { Dispatcher } from '../../store/kv/waiters/dispatcher.js';
-import { Gaps } from '../../store/kv/waiters/gaps.js';
-import { Reservations } from '../../store/kv/waiters/reservations.js';
-import { Waiters } from '../../store/kv/waiters/waiters.js';
-import type { Mutant } from './mutant.js';
+import { LogFeed } from '../../cluster/gateway/channels/log-feed.ts';
+import { LoggedRoom } from '../../store/engine/waiting/logged-room.ts';
+import { WAIT_OPCODES } from '../../store/kv/commands/log-commands.ts';
+import { isArrayReply } from '../../store/kv/replies/reply.ts';
+import { Dispatcher } from '../../store/kv/waiters/dispatcher.ts';
+import { Gaps } from '../../store/kv/waiters/gaps.ts';
+import { Reservations } from '../../store/kv/waiters/reservations.ts';
+import { Waiters } from '../../store/kv/waiters/waiters.ts';
+import type { Mutant } from './mutant.ts';
 
 const DECISION = 'decisions/0009-waiting.md';
 

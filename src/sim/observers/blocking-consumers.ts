@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { ClientConnection, plain } from '../../base/client/index.js';
-import { isArrayReply } from '../../store/kv/replies/reply.js';
-import { Violation } from '../checks/violation.js';
-import type { SimulatedNode } from '../machine/simulated-node.js';
-import type { ObservedCluster } from './observed-cluster.js';
+import { ClientConnection, plain } from '../../base/client/index.ts';
+import { isArrayReply } from '../../store/kv/replies/reply.ts';
+import { Violation } from '../checks/violation.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { ObservedCluster } from './observed-cluster.ts';
 
 const LIST = 'jobs';
 /** Mean time between two pushes, and between two pops, of one client. */

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { CommandOutcome } from '../../base/client/connection.js';
-import { plain } from '../../base/client/index.js';
-import { nodeIndex } from '../../store/node/peer-id.js';
-import type { FaultRunner } from '../fault-runner.js';
-import type { Machine } from '../machine/machine.js';
-import type { SimulatedNode } from '../machine/simulated-node.js';
-import type { FaultName, SimulatedFaultKind } from '../plan/plan.js';
-import { pick, type Random, randomFor, sample } from '../random.js';
+import type { CommandOutcome } from '../../base/client/connection.ts';
+import { plain } from '../../base/client/index.ts';
+import { nodeIndex } from '../../store/node/peer-id.ts';
+import type { FaultRunner } from '../fault-runner.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { FaultName, SimulatedFaultKind } from '../plan/plan.ts';
+import { pick, type Random, randomFor, sample } from '../random.ts';
 
 const CUTS = ['partition', 'one-way', 'clog'] as const;
 const KEY = 'leader-change';

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.js';
-import type { Machine } from '../machine/machine.js';
-import type { SimulatedNode } from '../machine/simulated-node.js';
-import type { FaultName } from '../plan/plan.js';
-import { exponential, pick, type Random, randomFor } from '../random.js';
+import { plain } from '../../base/client/index.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { FaultName } from '../plan/plan.ts';
+import { exponential, pick, type Random, randomFor } from '../random.ts';
 
 /** Undefined: the command was refused, or its outcome is unknown. */
 type Answer = ReturnType<typeof plain> | undefined;

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { Restorer } from '../../store/kv/snapshot/snapshot-restorer.js';
-import type { StateMachine } from '../../store/kv/state-machine.js';
-import type { Machine } from '../machine/machine.js';
-import type { SimulatedNode } from '../machine/simulated-node.js';
-import { randomFor } from '../random.js';
-import { BlockingConsumers } from './blocking-consumers.js';
-import { ObservedCluster } from './observed-cluster.js';
-import { observeClocks, observeLocks, observeLongWork } from './time-observers.js';
-import { scriptCommand, typeCommand } from './type-commands.js';
-import { observeSignals, observeSubscribers } from './waiting-observers.js';
+import { Restorer } from '../../store/kv/snapshot/snapshot-restorer.ts';
+import type { StateMachine } from '../../store/kv/state-machine.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import { randomFor } from '../random.ts';
+import { BlockingConsumers } from './blocking-consumers.ts';
+import { ObservedCluster } from './observed-cluster.ts';
+import { observeClocks, observeLocks, observeLongWork } from './time-observers.ts';
+import { scriptCommand, typeCommand } from './type-commands.ts';
+import { observeSignals, observeSubscribers } from './waiting-observers.ts';
 
 const BALANCE = '1000';
 /** Time for which a stopped node stays down, and until an operator restarts a node whose data is damaged. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { removeNode } from '../../cluster/runtime/membership.js';
-import type { Machine } from '../machine/machine.js';
-import type { SimulatedNode } from '../machine/simulated-node.js';
+import { removeNode } from '../../cluster/runtime/membership.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
 
 const COUNTER = 'writes-during-removal';
 const TIMEOUT_MS = 30_000;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { trueUnixMs } from '../event-queue.js';
-import type { SimulatedNode } from '../machine/simulated-node.js';
-import type { ObservedCluster } from './observed-cluster.js';
+import { trueUnixMs } from '../event-queue.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { ObservedCluster } from './observed-cluster.ts';
 
 const LOCKS = 8;
 const LOCK_MS = 1000;

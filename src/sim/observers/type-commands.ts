@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { pick, type Random } from '../random.js';
+import { pick, type Random } from '../random.ts';
 
 /** Only a few keys, so that commands often find values that others have written. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {

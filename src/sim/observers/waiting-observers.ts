@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.js';
-import type { ObservedCluster } from './observed-cluster.js';
+import { plain } from '../../base/client/index.ts';
+import type { ObservedCluster } from './observed-cluster.ts';
 
 /** Time that a client gets to enter the log before its element is pushed. */
 const ENTER_MS = 100;

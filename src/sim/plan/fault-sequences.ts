@@ -7,8 +7,8 @@
  * @module
  */
 
-import { pick, type Random, sample } from '../random.js';
-import type { Fault } from './plan.js';
+import { pick, type Random, sample } from '../random.ts';
+import type { Fault } from './plan.ts';
 
 export interface SequenceContext {
   readonly nodes: number;

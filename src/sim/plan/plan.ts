@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { ClusterConfig } from '../../base/config/cluster-config.js';
-import type { AnyWorkloadName } from '../../harness/workloads/workload-names.js';
-import type { DriverOptions } from '../../store/node/driver-options.js';
+import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { AnyWorkloadName } from '../../harness/workloads/workload-names.ts';
+import type { DriverOptions } from '../../store/node/driver-options.ts';
 
 /** A fault is active from `atMs` for `forMs` milliseconds. Node numbers start at 0. */
 export type Fault = { readonly atMs: number; readonly forMs: number } & SimulatedFaultKind;

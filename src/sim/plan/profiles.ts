@@ -8,8 +8,8 @@ import {
   type AnyWorkloadName,
   DEFAULT_WORKLOADS,
   isProbeWorkload,
-} from '../../harness/workloads/workload-names.js';
-import { FAULT_NAMES, type FaultName } from './plan.js';
+} from '../../harness/workloads/workload-names.ts';
+import { FAULT_NAMES, type FaultName } from './plan.ts';
 
 /** Each chance is from 0 to 1. */
 export interface Profile {

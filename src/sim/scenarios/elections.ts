@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { fault, faultlessPlan, repeated, type Scenario } from './scenario.js';
+import { fault, faultlessPlan, repeated, type Scenario } from './scenario.ts';
 
 const ALL = [0, 1, 2, 3, 4];
 const REST = [1, 2, 3, 4];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { fault, faultlessPlan, repeated, type Scenario } from './scenario.js';
+import { fault, faultlessPlan, repeated, type Scenario } from './scenario.ts';
 
 export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
   {

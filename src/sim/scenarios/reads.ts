@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Fault } from '../plan/plan.js';
-import { fault, faultlessPlan, repeated, type Scenario } from './scenario.js';
+import type { Fault } from '../plan/plan.ts';
+import { fault, faultlessPlan, repeated, type Scenario } from './scenario.ts';
 
 /** Many clients, so that some still read at the old leader while others wait there for their writes. */
 const LEASE_LOAD = {

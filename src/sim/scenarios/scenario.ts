@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { Covered } from '../coverage.js';
-import type { Fault, Plan, SimulatedFaultKind } from '../plan/plan.js';
-import type { SimulationResult } from '../simulation.js';
+import type { Covered } from '../coverage.ts';
+import type { Fault, Plan, SimulatedFaultKind } from '../plan/plan.ts';
+import type { SimulationResult } from '../simulation.ts';
 
 export interface Scenario {
   readonly name: string;

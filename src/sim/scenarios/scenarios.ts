@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { ELECTION_SCENARIOS } from './elections.js';
-import { LOG_SCENARIOS } from './logs.js';
-import { MEMBERSHIP_SCENARIOS } from './memberships.js';
-import { READ_SCENARIOS } from './reads.js';
-import type { Scenario } from './scenario.js';
-import { SNAPSHOT_SCENARIOS } from './snapshots.js';
+import { ELECTION_SCENARIOS } from './elections.ts';
+import { LOG_SCENARIOS } from './logs.ts';
+import { MEMBERSHIP_SCENARIOS } from './memberships.ts';
+import { READ_SCENARIOS } from './reads.ts';
+import type { Scenario } from './scenario.ts';
+import { SNAPSHOT_SCENARIOS } from './snapshots.ts';
 
 /** Seeds with which the situation of a scenario arises. The default is 1. `npm run seeds` updates them. */
 const SCENARIO_SEEDS: Readonly<Record<string, number>> = {

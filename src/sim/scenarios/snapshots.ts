@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { fault, faultlessPlan, repeated, type Scenario } from './scenario.js';
+import { fault, faultlessPlan, repeated, type Scenario } from './scenario.ts';
 
 /** Takes snapshots often, and keeps almost no log entries before them. */
 const eager = { snapshotEntries: 25, tailEntries: 1 };

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Log } from './log.js';
+import type { Log } from './log.ts';
 
 export interface Node {
   /** The term and the log on the disk. */

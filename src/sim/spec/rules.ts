@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { difference, isQuorum, type Log, type Members } from './log.js';
-import { type Leader, nodeIn, type Step, type StepKind, type World } from './protocol.js';
+import { difference, isQuorum, type Log, type Members } from './log.ts';
+import { type Leader, nodeIn, type Step, type StepKind, type World } from './protocol.ts';
 
 /** A rule has a condition for each kind of step that it restricts. */
 type Rule = { readonly says: string } & {

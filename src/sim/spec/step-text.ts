@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Log, Members } from './log.js';
-import type { Step } from './protocol.js';
+import type { Log, Members } from './log.ts';
+import type { Step } from './protocol.ts';
 
 export type NameOf = (node: number) => string;
 

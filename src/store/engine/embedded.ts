@@ -6,15 +6,15 @@
  * @module
  */
 
-import type { BatchBuilder } from '../kv/batch/batch-builder.js';
-import type { ChannelListener } from '../kv/execution/channel-listener.js';
-import type { Reply } from '../kv/replies/reply.js';
-import type { Keyspace, RecordPlace, Supply } from '../kv/state-machine.js';
-import type { ChangeObserver } from '../kv/store/change-observer.js';
-import { DATABASE_COUNT } from '../kv/store/databases.js';
-import type { Tally } from '../kv/store/tally.js';
-import type { WaitListener } from '../kv/waiters/wait-records.js';
-import type { Activity } from '../node/phase.js';
+import type { BatchBuilder } from '../kv/batch/batch-builder.ts';
+import type { ChannelListener } from '../kv/execution/channel-listener.ts';
+import type { Reply } from '../kv/replies/reply.ts';
+import type { Keyspace, RecordPlace, Supply } from '../kv/state-machine.ts';
+import type { ChangeObserver } from '../kv/store/change-observer.ts';
+import { DATABASE_COUNT } from '../kv/store/databases.ts';
+import type { Tally } from '../kv/store/tally.ts';
+import type { WaitListener } from '../kv/waiters/wait-records.ts';
+import type { Activity } from '../node/phase.ts';
 import type {
   BatchId,
   CommandArguments,
@@ -24,9 +24,9 @@ import type {
   Outcome,
   ReadConsistency,
   WriteCopies,
-} from './engine.js';
+} from './engine.ts';
 
-import { LatencyHistogram } from './latency-histogram.js';
+import { LatencyHistogram } from './latency-histogram.ts';
 
 /** Interface that the engines need from a node. Each submitted batch gets exactly one outcome later, with the same id. */
 export interface EmbeddedNode {

@@ -7,21 +7,21 @@
  * @module
  */
 
-import type { BatchBuilder } from '../kv/batch/batch-builder.js';
-import type { ChannelListener } from '../kv/execution/channel-listener.js';
-import type { Reply } from '../kv/replies/reply.js';
-import type { Keyspace, RecordPlace, Supply } from '../kv/state-machine.js';
-import type { ChangeObserver } from '../kv/store/change-observer.js';
-import type { Tally } from '../kv/store/tally.js';
-import type { WaitListener } from '../kv/waiters/wait-records.js';
-import type { Activity } from '../node/phase.js';
+import type { BatchBuilder } from '../kv/batch/batch-builder.ts';
+import type { ChannelListener } from '../kv/execution/channel-listener.ts';
+import type { Reply } from '../kv/replies/reply.ts';
+import type { Keyspace, RecordPlace, Supply } from '../kv/state-machine.ts';
+import type { ChangeObserver } from '../kv/store/change-observer.ts';
+import type { Tally } from '../kv/store/tally.ts';
+import type { WaitListener } from '../kv/waiters/wait-records.ts';
+import type { Activity } from '../node/phase.ts';
 import type {
   BatchId,
   CommandArguments,
   Outcome,
   ReadConsistency,
   RefusalCode,
-} from '../node/requests/outcome.js';
+} from '../node/requests/outcome.ts';
 
 export type { BatchId, CommandArguments, Keyspace, Outcome, ReadConsistency, RecordPlace, RefusalCode };
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { StoreLimit } from '../kv/limits.js';
-import { DATA_FULL } from '../kv/replies/error-replies.js';
-import type { Outcome } from '../node/requests/outcome.js';
+import type { StoreLimit } from '../kv/limits.ts';
+import { DATA_FULL } from '../kv/replies/error-replies.ts';
+import type { Outcome } from '../node/requests/outcome.ts';
 
 export function withNamedLimit(outcome: Outcome, limit: StoreLimit): Outcome {
   if (outcome.kind !== 'done' || !outcome.replies.includes(DATA_FULL)) return outcome;

@@ -6,8 +6,8 @@
  * @module
  */
 
-import { type ErrorReply, error } from '../kv/replies/reply.js';
-import type { Outcome, RefusalCode } from './engine.js';
+import { type ErrorReply, error } from '../kv/replies/reply.ts';
+import type { Outcome, RefusalCode } from './engine.ts';
 
 const REFUSAL_WORDS: Readonly<Record<RefusalCode, string>> = {
   'no-leader': 'CLUSTERDOWN',

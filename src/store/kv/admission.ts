@@ -4,16 +4,16 @@
  * @module
  */
 
-import { OPCODE_ONCE } from './batch/batch.js';
-import type { Argument, BatchBuilder } from './batch/batch-builder.js';
-import { commandNamed } from './commands/all-commands.js';
-import { SELECT } from './commands/databases.js';
-import { type Command, hasRightArity } from './execution/command.js';
-import { keyPlaces } from './execution/key-places.js';
-import { DEFAULT_LIMITS, keyTooLong, type Limits, valueTooLong } from './limits.js';
-import { parseInteger } from './numbers/integer.js';
-import { NOT_AN_INTEGER, unknownCommand, wrongArity } from './replies/error-replies.js';
-import { type ErrorReply, error } from './replies/reply.js';
+import { OPCODE_ONCE } from './batch/batch.ts';
+import type { Argument, BatchBuilder } from './batch/batch-builder.ts';
+import { commandNamed } from './commands/all-commands.ts';
+import { SELECT } from './commands/databases.ts';
+import { type Command, hasRightArity } from './execution/command.ts';
+import { keyPlaces } from './execution/key-places.ts';
+import { DEFAULT_LIMITS, keyTooLong, type Limits, valueTooLong } from './limits.ts';
+import { parseInteger } from './numbers/integer.ts';
+import { NOT_AN_INTEGER, unknownCommand, wrongArity } from './replies/error-replies.ts';
+import { type ErrorReply, error } from './replies/reply.ts';
 
 const NESTED_ONCE = error('ERR RAFT.ONCE cannot be nested');
 const ONCE_ARGUMENTS = 3;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { BatchHeader } from './batch/batch.js';
-import type { Reply } from './replies/reply.js';
+import type { BatchHeader } from './batch/batch.ts';
+import type { Reply } from './replies/reply.ts';
 
 /**
  * - `applied`: the batch was executed; `replies[i]` answers record i. If the entry became full, the replies of its last records are `DEFERRED`.

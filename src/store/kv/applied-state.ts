@@ -4,19 +4,19 @@
  * @module
  */
 
-import { BatchParts } from './batch/batch-parts.js';
-import { commandNamed } from './commands/all-commands.js';
-import { Duplicates } from './duplicates.js';
-import type { Context } from './execution/command.js';
-import { CommandContext } from './execution/context.js';
-import type { Parity } from './fresh-stamps.js';
-import type { HostList } from './host-list.js';
-import { NEWEST_LEVEL } from './level.js';
-import { Lookahead } from './lookahead.js';
-import { Sessions } from './sessions.js';
-import { Databases, type KeysHash } from './store/databases.js';
-import { formatHash, mix, mixNumber } from './values/content-hash.js';
-import { Waiters } from './waiters/waiters.js';
+import { BatchParts } from './batch/batch-parts.ts';
+import { commandNamed } from './commands/all-commands.ts';
+import { Duplicates } from './duplicates.ts';
+import type { Context } from './execution/command.ts';
+import { CommandContext } from './execution/context.ts';
+import type { Parity } from './fresh-stamps.ts';
+import type { HostList } from './host-list.ts';
+import { NEWEST_LEVEL } from './level.ts';
+import { Lookahead } from './lookahead.ts';
+import { Sessions } from './sessions.ts';
+import { Databases, type KeysHash } from './store/databases.ts';
+import { formatHash, mix, mixNumber } from './values/content-hash.ts';
+import { Waiters } from './waiters/waiters.ts';
 
 export class AppliedState {
   readonly databases: Databases;

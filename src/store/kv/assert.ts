@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { KvError } from './kv-error.js';
+import { KvError } from './kv-error.ts';
 
 /**
  * @param message the expected condition, as a constant string, so that a passing assertion formats nothing

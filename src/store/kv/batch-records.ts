@@ -12,10 +12,10 @@ import {
   readHeader,
   stampTime,
   viewOf,
-} from './batch/batch.js';
-import { ByteReader } from './bytes/byte-reader.js';
-import { commandOfOpcode } from './commands/all-commands.js';
-import { type Command, keysOf } from './execution/command.js';
+} from './batch/batch.ts';
+import { ByteReader } from './bytes/byte-reader.ts';
+import { commandOfOpcode } from './commands/all-commands.ts';
+import { type Command, keysOf } from './execution/command.ts';
 
 export interface RecordedCommand {
   /** Command with the opcode of the record, or undefined if this version does not know the opcode. */

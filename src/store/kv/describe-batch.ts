@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { BATCH_HEADER_BYTES, isGroup, OPCODE_GROUP_ACROSS, OPCODE_ONCE, readHeader } from './batch/batch.js';
-import { isWellFormed } from './batch/batch-check.js';
-import { PART, partOf } from './batch/batch-parts.js';
-import { ByteReader } from './bytes/byte-reader.js';
-import { commandOfOpcode } from './commands/all-commands.js';
+import { BATCH_HEADER_BYTES, isGroup, OPCODE_GROUP_ACROSS, OPCODE_ONCE, readHeader } from './batch/batch.ts';
+import { isWellFormed } from './batch/batch-check.ts';
+import { PART, partOf } from './batch/batch-parts.ts';
+import { ByteReader } from './bytes/byte-reader.ts';
+import { commandOfOpcode } from './commands/all-commands.ts';
 
 export interface DescribedBatch {
   /** Raft id of the node whose clients sent the batch. */

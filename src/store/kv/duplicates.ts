@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { mix, mixNumber } from './values/content-hash.js';
+import { mix, mixNumber } from './values/content-hash.ts';
 
 export const WINDOW_BATCHES = 1024;
 /** Maximum number of origins. Beyond it, the origin that was silent longest is forgotten. */

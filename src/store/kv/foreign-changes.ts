@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { readHeader } from './batch/batch.js';
-import { isWellFormed } from './batch/batch-check.js';
-import { commandOfOpcode } from './commands/all-commands.js';
-import { visitCommands, wordsOf } from './describe-batch.js';
+import { readHeader } from './batch/batch.ts';
+import { isWellFormed } from './batch/batch-check.ts';
+import { commandOfOpcode } from './commands/all-commands.ts';
+import { visitCommands, wordsOf } from './describe-batch.ts';
 
 export interface ChangedKey {
   readonly database: number;

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { flagBitsOf, PART_AT, STAMP_BITS } from './batch/batch.js';
+import { flagBitsOf, PART_AT, STAMP_BITS } from './batch/batch.ts';
 
 /** Steps from which the work of an entry is long: about 20 ms of Lua. */
 export const LONG_WORK_STEPS = 2_000_000;

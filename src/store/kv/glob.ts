@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { limitError } from './replies/limit-errors.js';
-import type { ErrorReply } from './replies/reply.js';
+import { limitError } from './replies/limit-errors.ts';
+import type { ErrorReply } from './replies/reply.ts';
 
 const STAR = 42;
 const DASH = 45;

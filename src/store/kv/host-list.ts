@@ -5,7 +5,7 @@
  * @module
  */
 
-import { assert } from './assert.js';
+import { assert } from './assert.ts';
 
 export interface ListedHost {
   /** Never used again in this cluster. It tells a removed host from a new host at the same address. */

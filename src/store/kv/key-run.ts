@@ -4,18 +4,18 @@
  *
  * @module
  */
-import type { TakenLock } from './applied-batch.js';
-import { AppliedState } from './applied-state.js';
-import { KvError } from './kv-error.js';
-import type { ScriptLimits } from './limits.js';
-import type { Reply } from './replies/reply.js';
-import type { ScriptHome } from './scripts/script-home.js';
-import { StateMachine } from './state-machine.js';
-import { Databases } from './store/databases.js';
-import type { Entry } from './store/entry.js';
-import { beginLoad, loadEntry } from './store/loading.js';
-import { wholeDeadline } from './store/unix-deadline.js';
-import type { Value } from './values/value-types.js';
+import type { TakenLock } from './applied-batch.ts';
+import { AppliedState } from './applied-state.ts';
+import { KvError } from './kv-error.ts';
+import type { ScriptLimits } from './limits.ts';
+import type { Reply } from './replies/reply.ts';
+import type { ScriptHome } from './scripts/script-home.ts';
+import { StateMachine } from './state-machine.ts';
+import { Databases } from './store/databases.ts';
+import type { Entry } from './store/entry.ts';
+import { beginLoad, loadEntry } from './store/loading.ts';
+import { wholeDeadline } from './store/unix-deadline.ts';
+import type { Value } from './values/value-types.ts';
 
 /** An existing key as it was fetched. */
 export interface FetchedKey {

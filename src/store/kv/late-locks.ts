@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { AppliedBatch } from './applied-batch.js';
-import { error, type Reply } from './replies/reply.js';
+import type { AppliedBatch } from './applied-batch.ts';
+import { error, type Reply } from './replies/reply.ts';
 
 /** Shorter delays are within the accuracy of the clocks. */
 const LATE_MS = 500;

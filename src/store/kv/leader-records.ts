@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { BatchBuilder } from './batch/batch-builder.js';
-import { OPCODE_CLOCK, OPCODE_LIMITS } from './commands/log-commands.js';
+import { BatchBuilder } from './batch/batch-builder.ts';
+import { OPCODE_CLOCK, OPCODE_LIMITS } from './commands/log-commands.ts';
 
 function encodeRecord(opcode: number, argument: string, level: number): Uint8Array {
   const batch = new BatchBuilder();

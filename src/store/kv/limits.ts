@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { limitError } from './replies/limit-errors.js';
-import type { ErrorReply } from './replies/reply.js';
+import { limitError } from './replies/limit-errors.ts';
+import type { ErrorReply } from './replies/reply.ts';
 
 export interface Limits {
   readonly keyBytes: number;

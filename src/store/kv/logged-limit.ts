@@ -5,10 +5,10 @@
  *
  * @module
  */
-import type { ByteReader } from './bytes/byte-reader.js';
-import type { ByteWriter } from './bytes/byte-writer.js';
-import { DATA_COST_LEVEL, LOGGED_LIMIT_LEVEL } from './level.js';
-import type { DataLimit } from './limits.js';
+import type { ByteReader } from './bytes/byte-reader.ts';
+import type { ByteWriter } from './bytes/byte-writer.ts';
+import { DATA_COST_LEVEL, LOGGED_LIMIT_LEVEL } from './level.ts';
+import type { DataLimit } from './limits.ts';
 
 const UNBOUNDED = Number.POSITIVE_INFINITY;
 

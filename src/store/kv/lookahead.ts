@@ -8,12 +8,12 @@
  * @module
  */
 
-import { shrinkable } from '../thresholds.js';
-import { FIRST_COMMAND_OPCODE } from './batch/batch.js';
-import { commandOfOpcode } from './commands/all-commands.js';
-import { type EntryLog, NO_REF } from './store/entry-log.js';
-import type { KeyIndex } from './store/key-index.js';
-import type { KeyTable } from './store/key-table.js';
+import { shrinkable } from '../thresholds.ts';
+import { FIRST_COMMAND_OPCODE } from './batch/batch.ts';
+import { commandOfOpcode } from './commands/all-commands.ts';
+import { type EntryLog, NO_REF } from './store/entry-log.ts';
+import type { KeyIndex } from './store/key-index.ts';
+import type { KeyTable } from './store/key-table.ts';
 
 /** Maximum number of commands to look ahead. With more, the first entries would leave the processor cache before they are used. */
 export let LOOKAHEAD = 256;

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import type { TakenLock } from './applied-batch.js';
-import type { AppliedState } from './applied-state.js';
-import { BATCH_HEADER_BYTES, type BatchHeader } from './batch/batch.js';
-import { ByteReader } from './bytes/byte-reader.js';
-import type { PausingReply } from './execution/command.js';
-import { DEFERRED } from './execution/entry-budget.js';
-import { isSteps } from './execution/steps.js';
-import { ORDERED_LEVEL } from './level.js';
-import { LOOKAHEAD } from './lookahead.js';
-import type { Records } from './records.js';
-import type { Reply } from './replies/reply.js';
-import { mixNumber } from './values/content-hash.js';
+import type { TakenLock } from './applied-batch.ts';
+import type { AppliedState } from './applied-state.ts';
+import { BATCH_HEADER_BYTES, type BatchHeader } from './batch/batch.ts';
+import { ByteReader } from './bytes/byte-reader.ts';
+import type { PausingReply } from './execution/command.ts';
+import { DEFERRED } from './execution/entry-budget.ts';
+import { isSteps } from './execution/steps.ts';
+import { ORDERED_LEVEL } from './level.ts';
+import { LOOKAHEAD } from './lookahead.ts';
+import type { Records } from './records.ts';
+import type { Reply } from './replies/reply.ts';
+import { mixNumber } from './values/content-hash.ts';
 
 /** Work is measured in Lua steps. A long command is charged this many steps for each slice between two of its pauses. */
 const STEPS_OF_A_SLICE = 200_000;

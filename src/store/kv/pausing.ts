@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
+import { shrinkable } from '../thresholds.ts';
 
-export { CHANGED_IN_A_STEP, LONG_ELEMENTS, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../thresholds.js';
+export { CHANGED_IN_A_STEP, LONG_ELEMENTS, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../thresholds.ts';
 
 /** A generator that yields at each pause and returns the result. */
 export type Pausing<Result> = Generator<undefined, Result>;

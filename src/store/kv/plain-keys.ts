@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
-import type { Context, PausingReply } from './execution/command.js';
-import { Lookahead } from './lookahead.js';
-import { STEP_ELEMENTS } from './pausing.js';
-import { OK, type Reply } from './replies/reply.js';
-import type { Store } from './store/store.js';
+import { shrinkable } from '../thresholds.ts';
+import type { Context, PausingReply } from './execution/command.ts';
+import { Lookahead } from './lookahead.ts';
+import { STEP_ELEMENTS } from './pausing.ts';
+import { OK, type Reply } from './replies/reply.ts';
+import type { Store } from './store/store.ts';
 
 /** Number of keys handled in one step, which takes about a millisecond. */
 let KEYS_IN_A_STEP = 2 * STEP_ELEMENTS;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Command } from './execution/command.js';
+import type { Command } from './execution/command.ts';
 
 const INDEX = 0;
 const OPCODE = 1;

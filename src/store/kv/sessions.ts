@@ -11,8 +11,8 @@
  *
  * @module
  */
-import { isArrayReply, type Reply, replyOverhead, replySize } from './replies/reply.js';
-import { hashText, mix, mixNumber } from './values/content-hash.js';
+import { isArrayReply, type Reply, replyOverhead, replySize } from './replies/reply.ts';
+import { hashText, mix, mixNumber } from './values/content-hash.ts';
 
 /**
  * Hash of a reply. The results of sessions are part of the replicated state and of its hash.

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
-import { type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from './pausing.js';
+import { shrinkable } from '../thresholds.ts';
+import { type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from './pausing.ts';
 
 let COMPARED_IN_A_STEP = 8 * STEP_ELEMENTS;
 /** Number of neighbours up to which insertion sort is as fast as merging. */

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { numberText } from './number-text.js';
-import { type Operations, typeName } from './operations.js';
-import type { LuaError, Value } from './value.js';
-import { LuaTable } from './value.js';
+import { numberText } from './number-text.ts';
+import { type Operations, typeName } from './operations.ts';
+import type { LuaError, Value } from './value.ts';
+import { LuaTable } from './value.ts';
 
 export type Args = readonly Value[];
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Machine } from './machine.js';
-import { type Callee, listOf, NOTHING, type Result, type Running, type Value } from './value.js';
+import type { Machine } from './machine.ts';
+import { type Callee, listOf, NOTHING, type Result, type Running, type Value } from './value.ts';
 
 export class CallStack {
   readonly #machine: Machine;

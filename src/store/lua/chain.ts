@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { describe, type Expression } from './syntax.js';
+import { describe, type Expression } from './syntax.ts';
 
 /** Number of operations that stay nested. The compiler resolves `redis.call(…)` only if both operations are nested. */
 const NESTED_OPERATIONS = 2;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { LuaTable } from './value.js';
-import { isList, type Result, type Running, type Value } from './value.js';
+import type { LuaTable } from './value.ts';
+import { isList, type Result, type Running, type Value } from './value.ts';
 
 /** Holds a variable that several functions use. */
 export interface Box {

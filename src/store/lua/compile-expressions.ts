@@ -10,8 +10,8 @@ import {
   type Globals,
   joinArguments,
   type StackFrame,
-} from './closures.js';
-import type { Machine } from './machine.js';
+} from './closures.ts';
+import type { Machine } from './machine.ts';
 import {
   type ArithmeticOperator,
   isTrue,
@@ -20,8 +20,8 @@ import {
   SLOT_BYTES,
   TABLE_BYTES,
   TABLE_STEPS,
-} from './operations.js';
-import { isMultiple } from './parser.js';
+} from './operations.ts';
+import { isMultiple } from './parser.ts';
 import {
   type BinaryOperator,
   type CallExpression,
@@ -31,7 +31,7 @@ import {
   type IndexExpression,
   type MethodCall,
   type TableField,
-} from './syntax.js';
+} from './syntax.ts';
 import {
   type CallSite,
   first,
@@ -40,7 +40,7 @@ import {
   LuaTable,
   type Value,
   type VariableName,
-} from './value.js';
+} from './value.ts';
 
 /** Returns a maker for the function that `body` describes. The function uses the captured variables (boxes) of the given frame. */
 export type CompileFunction = (body: FunctionBody, outerFrames: number) => (frame: StackFrame) => LuaFunction;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { runOnHeap } from './call-stack.js';
-import type { Box, ExecuteBlock, Globals, RunYielding, StackFrame } from './closures.js';
-import { ExpressionCompiler } from './compile-expressions.js';
-import { StatementCompiler } from './compile-statements.js';
-import { YieldingCompiler } from './compile-yielding.js';
-import type { Machine } from './machine.js';
-import { type Operations, SLOT_BYTES, TABLE_BYTES } from './operations.js';
-import type { FunctionBody } from './syntax.js';
-import { type Callee, LuaFunction, LuaTable, NOTHING, type Running, type Value } from './value.js';
+import { runOnHeap } from './call-stack.ts';
+import type { Box, ExecuteBlock, Globals, RunYielding, StackFrame } from './closures.ts';
+import { ExpressionCompiler } from './compile-expressions.ts';
+import { StatementCompiler } from './compile-statements.ts';
+import { YieldingCompiler } from './compile-yielding.ts';
+import type { Machine } from './machine.ts';
+import { type Operations, SLOT_BYTES, TABLE_BYTES } from './operations.ts';
+import type { FunctionBody } from './syntax.ts';
+import { type Callee, LuaFunction, LuaTable, NOTHING, type Running, type Value } from './value.ts';
 
 const FUNCTION_BYTES = 40;
 /** Memory of the JavaScript closures behind a function. */

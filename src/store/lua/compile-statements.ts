@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { BREAK, boxAt, type Evaluate, type ExecuteBlock, type StackFrame } from './closures.js';
-import type { ExpressionCompiler } from './compile-expressions.js';
-import { isTrue } from './operations.js';
-import { isMultiple } from './parser.js';
+import { BREAK, boxAt, type Evaluate, type ExecuteBlock, type StackFrame } from './closures.ts';
+import type { ExpressionCompiler } from './compile-expressions.ts';
+import { isTrue } from './operations.ts';
+import { isMultiple } from './parser.ts';
 import {
   type Assignable,
   type Block,
@@ -14,7 +14,7 @@ import {
   type Expression,
   type Statement,
   type Variable,
-} from './syntax.js';
+} from './syntax.ts';
 import {
   type CallSite,
   first,
@@ -24,7 +24,7 @@ import {
   ONE_NIL,
   type Result,
   type Value,
-} from './value.js';
+} from './value.ts';
 
 /** Stores a value in the frame slot of a variable. */
 export type StoreVariable = (frame: StackFrame, value: Value) => void;

@@ -10,12 +10,12 @@ import {
   joinArguments,
   type RunYielding,
   type StackFrame,
-} from './closures.js';
-import type { ExpressionCompiler } from './compile-expressions.js';
-import { returned, type StatementCompiler, type StoreVariable } from './compile-statements.js';
-import { isTrue } from './operations.js';
-import type { Assignable, Block, CallExpression, Expression, MethodCall, Statement } from './syntax.js';
-import { first, isList, LuaFunction, NOTHING, type Running, type Value } from './value.js';
+} from './closures.ts';
+import type { ExpressionCompiler } from './compile-expressions.ts';
+import { returned, type StatementCompiler, type StoreVariable } from './compile-statements.ts';
+import { isTrue } from './operations.ts';
+import type { Assignable, Block, CallExpression, Expression, MethodCall, Statement } from './syntax.ts';
+import { first, isList, LuaFunction, NOTHING, type Running, type Value } from './value.ts';
 
 /** Number of steps charged for calls and loop iterations, because generators are slower than plain calls. */
 const CALL_STEPS = 20;

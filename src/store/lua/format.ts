@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Args, type ArgumentReader, toInteger } from './arguments.js';
-import { replaceCharged } from './long-texts.js';
-import type { Machine } from './machine.js';
-import { formatExponent, formatFixed, formatGeneral, untilZero } from './number-text.js';
+import { type Args, type ArgumentReader, toInteger } from './arguments.ts';
+import { replaceCharged } from './long-texts.ts';
+import type { Machine } from './machine.ts';
+import { formatExponent, formatFixed, formatGeneral, untilZero } from './number-text.ts';
 
 const CONVERSION = /%([-+ #0]*)(\d*)(?:(\.)(\d*))?([\s\S]?)/y;
 const TWO_64 = 2n ** 64n;

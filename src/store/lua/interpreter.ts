@@ -3,23 +3,23 @@
  *
  * @module
  */
-import { ArgumentReader } from './arguments.js';
-import type { Globals } from './closures.js';
-import { compileChunk } from './compile-function.js';
-import { addBase } from './libraries/base.js';
-import { bitLibrary } from './libraries/bits.js';
-import { coroutineLibrary } from './libraries/coroutines.js';
-import { type JsonLibrary, jsonLibrary } from './libraries/json.js';
-import { mathLibrary, RandomNumbers } from './libraries/mathematics.js';
-import { messagePackLibrary } from './libraries/message-pack.js';
-import { stringLibrary } from './libraries/strings.js';
-import { structLibrary } from './libraries/structures.js';
-import { tableLibrary } from './libraries/tables.js';
-import { type Edition, type Limits, Machine } from './machine.js';
-import { Operations } from './operations.js';
-import { MAX_TOKENS, parse } from './parser.js';
-import type { LuaFunction, Value } from './value.js';
-import { LuaTable } from './value.js';
+import { ArgumentReader } from './arguments.ts';
+import type { Globals } from './closures.ts';
+import { compileChunk } from './compile-function.ts';
+import { addBase } from './libraries/base.ts';
+import { bitLibrary } from './libraries/bits.ts';
+import { coroutineLibrary } from './libraries/coroutines.ts';
+import { type JsonLibrary, jsonLibrary } from './libraries/json.ts';
+import { mathLibrary, RandomNumbers } from './libraries/mathematics.ts';
+import { messagePackLibrary } from './libraries/message-pack.ts';
+import { stringLibrary } from './libraries/strings.ts';
+import { structLibrary } from './libraries/structures.ts';
+import { tableLibrary } from './libraries/tables.ts';
+import { type Edition, type Limits, Machine } from './machine.ts';
+import { Operations } from './operations.ts';
+import { MAX_TOKENS, parse } from './parser.ts';
+import type { LuaFunction, Value } from './value.ts';
+import { LuaTable } from './value.ts';
 
 export interface InterpreterOptions {
   /** Default: `revised`. */

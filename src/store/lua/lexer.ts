@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { parseNumber } from './number-text.js';
-import { LuaError } from './value.js';
+import { parseNumber } from './number-text.ts';
+import { LuaError } from './value.ts';
 
 /** The tokens `name`, `string` and `number` carry a value. For every other token, `kind` is its text. */
 export interface Token {

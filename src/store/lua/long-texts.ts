@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Machine } from './machine.js';
+import type { Machine } from './machine.ts';
 
 const PIECE_LENGTH = 64 * 1024;
 

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../math/math-functions.js';
-import { type CallSite, LuaError, type Value, type VariableName } from './value.js';
+import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../math/math-functions.ts';
+import { type CallSite, LuaError, type Value, type VariableName } from './value.ts';
 
 export interface Limits {
   /** Number of steps. One step is one iteration of an empty loop, about 10 ns. Longer operations count as several steps. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { powerOfTwo } from '../math/binary-exponent.js';
+import { powerOfTwo } from '../math/binary-exponent.ts';
 
 /** Number of digits that is always enough to tell a double from a tie. */
 const MAX_DIGITS = 100;

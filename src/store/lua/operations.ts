@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Machine, nameOf } from './machine.js';
-import { numberText, parseNumber, parsePlainNumber } from './number-text.js';
+import { type Machine, nameOf } from './machine.ts';
+import { numberText, parseNumber, parsePlainNumber } from './number-text.ts';
 import {
   Coroutine,
   first,
@@ -15,7 +15,7 @@ import {
   Userdata,
   type Value,
   type VariableName,
-} from './value.js';
+} from './value.ts';
 
 const MAX_META_LOOP = 100;
 const POWER_STEPS = 5;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { Chain } from './chain.js';
-import { END, Lexer, type Token } from './lexer.js';
-import { FunctionScope } from './scope.js';
+import { Chain } from './chain.ts';
+import { END, Lexer, type Token } from './lexer.ts';
+import { FunctionScope } from './scope.ts';
 import {
   type Assignable,
   type BinaryOperator,
@@ -19,8 +19,8 @@ import {
   type Statement,
   type TableField,
   type Variable,
-} from './syntax.js';
-import type { LuaError, VariableName } from './value.js';
+} from './syntax.ts';
+import type { LuaError, VariableName } from './value.ts';
 
 /** Maximum nesting depth of blocks and expressions. */
 const MAX_NESTING = 200;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Machine } from './machine.js';
-import type { Value } from './value.js';
+import type { Machine } from './machine.ts';
+import type { Value } from './value.ts';
 
 const MAX_CAPTURES = 32;
 const MAX_DEPTH = 200;

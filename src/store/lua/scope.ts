@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Block, Capture, FunctionBody, Variable } from './syntax.js';
+import type { Block, Capture, FunctionBody, Variable } from './syntax.ts';
 
 const MAX_VARIABLES = 200;
 const MAX_CAPTURES = 60;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CallSite, Value, VariableName } from './value.js';
+import type { CallSite, Value, VariableName } from './value.ts';
 
 /** A local variable, or a captured variable of an outer function. */
 export interface Variable {

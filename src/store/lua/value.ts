@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { KeyPlaces } from './key-places.js';
+import { KeyPlaces } from './key-places.ts';
 
 export type Value = undefined | boolean | number | string | LuaTable | LuaFunction | Coroutine | Userdata;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { exponentOf, powerOfTwo, scale } from './binary-exponent.js';
+import { exponentOf, powerOfTwo, scale } from './binary-exponent.ts';
 import {
   add,
   divide,
@@ -14,7 +14,7 @@ import {
   sumOfSeries,
   type Wide,
   wide,
-} from './double-double.js';
+} from './double-double.ts';
 
 const LN_2 = wide(Math.LN2, 2.3190468138462996e-17);
 /** log10(2) in two parts. The first has 40 bits, so that its product with an exponent is exact. */

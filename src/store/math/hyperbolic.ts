@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { powerOfTwo } from './binary-exponent.js';
-import { exp, halfExp } from './exponential.js';
+import { powerOfTwo } from './binary-exponent.ts';
+import { exp, halfExp } from './exponential.ts';
 
 /** log 2 in two parts. The first has 32 bits, so that its product with a small integer is exact. */
 const LN_2 = 0.6931471803691238;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { exp, log, log10, pow } from './exponential.js';
-import { cosh, sinh, tanh } from './hyperbolic.js';
-import { acos, asin, atan, atan2, cos, sin, tan } from './trigonometric.js';
+import { exp, log, log10, pow } from './exponential.ts';
+import { cosh, sinh, tanh } from './hyperbolic.ts';
+import { acos, asin, atan, atan2, cos, sin, tan } from './trigonometric.ts';
 
 /**
  * These use only operations that IEEE 754 defines exactly, so all versions of Node.js and all processors get the same bits. Nearly every result

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { exponentOf, scale } from './binary-exponent.js';
+import { exponentOf, scale } from './binary-exponent.ts';
 import {
   add,
   divide,
@@ -19,7 +19,7 @@ import {
   sumOfSeries,
   type Wide,
   wide,
-} from './double-double.js';
+} from './double-double.ts';
 
 const PI = wide(Math.PI, 1.2246467991473532e-16);
 const HALF_PI = wide(PI.high / 2, PI.low / 2);

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { RaftId } from '../raft/types/ids.js';
-import { NodeError } from './node-error.js';
-import type { NodeIndex } from './peer-id.js';
-import type { NodePhase } from './phase.js';
+import type { RaftId } from '../raft/types/ids.ts';
+import { NodeError } from './node-error.ts';
+import type { NodeIndex } from './peer-id.ts';
+import type { NodePhase } from './phase.ts';
 
 export interface DriverOptions {
   readonly node: NodeIndex;

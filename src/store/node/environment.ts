@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { StepDownReason } from '../raft/types/decision.js';
-import type { RaftId } from '../raft/types/ids.js';
-import type { NodeIndex } from './peer-id.js';
-import type { Outcome } from './requests/outcome.js';
-import type { RaftReport } from './trace/reporter.js';
-import type { Trace } from './trace/trace.js';
-import type { Frame } from './wire/frame.js';
+import type { StepDownReason } from '../raft/types/decision.ts';
+import type { RaftId } from '../raft/types/ids.ts';
+import type { NodeIndex } from './peer-id.ts';
+import type { Outcome } from './requests/outcome.ts';
+import type { RaftReport } from './trace/reporter.ts';
+import type { Trace } from './trace/trace.ts';
+import type { Frame } from './wire/frame.ts';
 
 /** What a node writes to the event log. All numbers of nodes are indexes, not Raft ids. */
 export type DriverEvent =

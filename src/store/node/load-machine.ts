@@ -4,12 +4,12 @@
  * @module
  */
 
-import { AppliedState } from '../kv/applied-state.js';
-import { NEWEST_LEVEL } from '../kv/level.js';
-import { Restorer } from '../kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../kv/state-machine.js';
-import type { NodeStorage } from '../storage/node-storage.js';
-import { shrinkable } from '../thresholds.js';
+import { AppliedState } from '../kv/applied-state.ts';
+import { NEWEST_LEVEL } from '../kv/level.ts';
+import { Restorer } from '../kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../kv/state-machine.ts';
+import type { NodeStorage } from '../storage/node-storage.ts';
+import { shrinkable } from '../thresholds.ts';
 
 let READ_BYTES = 1024 * 1024;
 

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { type RaftId, raftId } from '../raft/types/ids.js';
-import type { ConfState } from '../raft/types/snapshot.js';
+import { type RaftId, raftId } from '../raft/types/ids.ts';
+import type { ConfState } from '../raft/types/snapshot.ts';
 
 /** 0-based number of a node, below 255. It is the node's row and column in the matrix, and the node's port is `port_start` + node. */
 export type NodeIndex = number & { readonly __brand: 'NodeIndex' };

@@ -8,8 +8,8 @@
  *
  * @module
  */
-import type { Raft } from '../raft/raft.js';
-import type { Environment } from './environment.js';
+import type { Raft } from '../raft/raft.ts';
+import type { Environment } from './environment.ts';
 
 export const NODE_PHASES = ['loading', 'serving', 'draining', 'differs'] as const;
 export type NodePhase = (typeof NODE_PHASES)[number];

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { becomeFollower } from './roles.js';
-import type { RaftState } from './state.js';
-import { NONE } from './types/ids.js';
+import { becomeFollower } from './roles.ts';
+import type { RaftState } from './state.ts';
+import { NONE } from './types/ids.ts';
 
 /** A node in `term` knows that the entry with this `index` and `logTerm` is committed. */
 export interface CommittedEntry {

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { sendAppend } from './replication.js';
-import type { RaftState } from './state.js';
-import { sendAwaited } from './thrift.js';
-import type { Progress } from './tracker/progress.js';
-import { NONE, type RaftId } from './types/ids.js';
+import { sendAppend } from './replication.ts';
+import type { RaftState } from './state.ts';
+import { sendAwaited } from './thrift.ts';
+import type { Progress } from './tracker/progress.ts';
+import { NONE, type RaftId } from './types/ids.ts';
 
 /** Returns whether the leader must send messages only to announce the commit index. A follower whose clients wait is told at once. */
 export function mustNotifyCommit(state: RaftState): boolean {

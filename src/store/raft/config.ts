@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { RaftError } from './types/errors.js';
-import type { RaftId } from './types/ids.js';
+import { RaftError } from './types/errors.ts';
+import type { RaftId } from './types/ids.ts';
 
 /** Settings that the caller passes. Every setting except the first four has a default. */
 export interface RaftConfig {

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { broadcastAppend } from './replication.js';
-import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.js';
-import type { RaftState } from './state.js';
-import type { RefusalReason } from './types/decision.js';
-import { NONE } from './types/ids.js';
-import type { RequestVote, RequestVoteReply } from './types/message.js';
+import { broadcastAppend } from './replication.ts';
+import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
+import type { RaftState } from './state.ts';
+import type { RefusalReason } from './types/decision.ts';
+import { NONE } from './types/ids.ts';
+import type { RequestVote, RequestVoteReply } from './types/message.ts';
 
 /** Returns whether a committed membership change is not applied yet. This node may then not know all voters. */
 const hasUnappliedConfChange = ({ log }: RaftState): boolean =>

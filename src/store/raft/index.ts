@@ -4,12 +4,12 @@
  * @module
  */
 
-export type { RaftConfig } from './config.js';
-export { entriesBytes, entryBytes, payloadBytes, prefixWithin } from './log/entry-size.js';
-export type { LogReader } from './log/log-reader.js';
-export { Raft } from './raft.js';
-export type { ProgressStatus, RaftStatus } from './status.js';
-export type { ProgressState } from './tracker/progress.js';
+export type { RaftConfig } from './config.ts';
+export { entriesBytes, entryBytes, payloadBytes, prefixWithin } from './log/entry-size.ts';
+export type { LogReader } from './log/log-reader.ts';
+export { Raft } from './raft.ts';
+export type { ProgressStatus, RaftStatus } from './status.ts';
+export type { ProgressState } from './tracker/progress.ts';
 export {
   type ConfChange,
   type ConfChangeKind,
@@ -19,10 +19,10 @@ export {
   encodeSimpleConfChange,
   LEAVE_JOINT,
   type Transition,
-} from './types/conf-change.js';
-export { EMPTY_DATA, type Entry, type EntryType } from './types/entry.js';
-export { RaftError, type RaftErrorCode } from './types/errors.js';
-export { APPEND_THREAD, APPLY_THREAD, NONE, type RaftId, raftId } from './types/ids.js';
-export type * from './types/message.js';
-export type { ReadState, Ready, Role, SoftState } from './types/ready.js';
-export type { ConfState, Snapshot } from './types/snapshot.js';
+} from './types/conf-change.ts';
+export { EMPTY_DATA, type Entry, type EntryType } from './types/entry.ts';
+export { RaftError, type RaftErrorCode } from './types/errors.ts';
+export { APPEND_THREAD, APPLY_THREAD, NONE, type RaftId, raftId } from './types/ids.ts';
+export type * from './types/message.ts';
+export type { ReadState, Ready, Role, SoftState } from './types/ready.ts';
+export type { ConfState, Snapshot } from './types/snapshot.ts';

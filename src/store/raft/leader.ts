@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { notifyCommitOnTick } from './commit-notice.js';
-import { proposeAsLeader } from './proposal.js';
-import { askMore, confirmReads, readIndex, releaseDeferredReads } from './reads.js';
+import { notifyCommitOnTick } from './commit-notice.ts';
+import { proposeAsLeader } from './proposal.ts';
+import { askMore, confirmReads, readIndex, releaseDeferredReads } from './reads.ts';
 import {
   broadcastAppend,
   broadcastHeartbeat,
@@ -13,15 +13,15 @@ import {
   sendAppend,
   sendMissing,
   stepBack,
-} from './replication.js';
-import { stepDown } from './roles.js';
-import type { RaftState } from './state.js';
-import { countInRace, endThrift, renewThrift, sendDeferred } from './thrift.js';
-import type { Progress } from './tracker/progress.js';
-import { majorityOf } from './tracker/quorum.js';
-import { continueTransfer, startTransfer } from './transfer.js';
-import { NONE } from './types/ids.js';
-import type { AppendEntriesReply, HeartbeatReply, Message } from './types/message.js';
+} from './replication.ts';
+import { stepDown } from './roles.ts';
+import type { RaftState } from './state.ts';
+import { countInRace, endThrift, renewThrift, sendDeferred } from './thrift.ts';
+import type { Progress } from './tracker/progress.ts';
+import { majorityOf } from './tracker/quorum.ts';
+import { continueTransfer, startTransfer } from './transfer.ts';
+import { NONE } from './types/ids.ts';
+import type { AppendEntriesReply, HeartbeatReply, Message } from './types/message.ts';
 
 /** Minimum number of heartbeats between two checks for `spareAnswers`. With fewer, the leader could not ask all members in the second half. */
 const HEARTBEATS_IN_WINDOW = 4;

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { advanceCommit } from './leader.js';
-import { proposeAsLeader } from './proposal.js';
-import { broadcastMissing } from './replication.js';
-import { stepDown } from './roles.js';
-import type { RaftState } from './state.js';
-import { endThrift } from './thrift.js';
-import { applyChange, type Membership, restoreMembership } from './tracker/changer.js';
-import type { ConfChange } from './types/conf-change.js';
-import { EMPTY_DATA } from './types/entry.js';
-import { RaftError } from './types/errors.js';
-import { NONE } from './types/ids.js';
-import type { ConfState } from './types/snapshot.js';
+import { advanceCommit } from './leader.ts';
+import { proposeAsLeader } from './proposal.ts';
+import { broadcastMissing } from './replication.ts';
+import { stepDown } from './roles.ts';
+import type { RaftState } from './state.ts';
+import { endThrift } from './thrift.ts';
+import { applyChange, type Membership, restoreMembership } from './tracker/changer.ts';
+import type { ConfChange } from './types/conf-change.ts';
+import { EMPTY_DATA } from './types/entry.ts';
+import { RaftError } from './types/errors.ts';
+import { NONE } from './types/ids.ts';
+import type { ConfState } from './types/snapshot.ts';
 
 function switchTo(state: RaftState, membership: Membership): void {
   const { tracker, config } = state;

@@ -5,15 +5,15 @@
  * @module
  */
 
-import { payloadBytes, REFUSED_CHANGE_DATA } from './log/entry-size.js';
-import { replicate } from './replication.js';
-import type { RaftState } from './state.js';
-import { startRaceIfDue } from './thrift.js';
-import { applyChange, isJoint } from './tracker/changer.js';
-import { decodeConfChange } from './types/conf-change.js';
-import type { Entry } from './types/entry.js';
-import { RaftError } from './types/errors.js';
-import { NONE } from './types/ids.js';
+import { payloadBytes, REFUSED_CHANGE_DATA } from './log/entry-size.ts';
+import { replicate } from './replication.ts';
+import type { RaftState } from './state.ts';
+import { startRaceIfDue } from './thrift.ts';
+import { applyChange, isJoint } from './tracker/changer.ts';
+import { decodeConfChange } from './types/conf-change.ts';
+import type { Entry } from './types/entry.ts';
+import { RaftError } from './types/errors.ts';
+import { NONE } from './types/ids.ts';
 
 /** An entry that has no index and term yet. */
 type EntryDraft = Pick<Entry, 'type' | 'data'>;

@@ -5,34 +5,34 @@
  * @module
  */
 
-import { type CommittedEntry, learnCommit } from './commit-hint.js';
-import { awaitCommit, notifiesCommitOnTick } from './commit-notice.js';
-import { type RaftConfig, resolveConfig } from './config.js';
-import { endElectionTimeout, sendVoteRequests } from './election.js';
-import { tickElection } from './follower.js';
-import { tickLeader } from './leader.js';
-import { RaftLog } from './log/log.js';
-import type { LogReader } from './log/log-reader.js';
-import { applyConfChange, restoreConfiguration } from './membership.js';
-import { ReadyBuilder } from './ready-builder.js';
-import { broadcastCommitted, resend, resendOnRequest } from './replication.js';
-import { becomeFollower } from './roles.js';
-import { RaftState } from './state.js';
-import { type RaftStatus, statusOf } from './status.js';
-import { checkOrigin, stepMessage } from './step.js';
-import { endThrift, hasDeferredEntries } from './thrift.js';
+import { type CommittedEntry, learnCommit } from './commit-hint.ts';
+import { awaitCommit, notifiesCommitOnTick } from './commit-notice.ts';
+import { type RaftConfig, resolveConfig } from './config.ts';
+import { endElectionTimeout, sendVoteRequests } from './election.ts';
+import { tickElection } from './follower.ts';
+import { tickLeader } from './leader.ts';
+import { RaftLog } from './log/log.ts';
+import type { LogReader } from './log/log-reader.ts';
+import { applyConfChange, restoreConfiguration } from './membership.ts';
+import { ReadyBuilder } from './ready-builder.ts';
+import { broadcastCommitted, resend, resendOnRequest } from './replication.ts';
+import { becomeFollower } from './roles.ts';
+import { RaftState } from './state.ts';
+import { type RaftStatus, statusOf } from './status.ts';
+import { checkOrigin, stepMessage } from './step.ts';
+import { endThrift, hasDeferredEntries } from './thrift.ts';
 import {
   type ConfChange,
   type ConfChangeOperation,
   encodeConfChange,
   encodeSimpleConfChange,
-} from './types/conf-change.js';
-import type { DecisionListener } from './types/decision.js';
-import { RaftError } from './types/errors.js';
-import { NONE, type RaftId } from './types/ids.js';
-import type { AppendEntries, Message } from './types/message.js';
-import type { Ready, Role } from './types/ready.js';
-import type { ConfState } from './types/snapshot.js';
+} from './types/conf-change.ts';
+import type { DecisionListener } from './types/decision.ts';
+import { RaftError } from './types/errors.ts';
+import { NONE, type RaftId } from './types/ids.ts';
+import type { AppendEntries, Message } from './types/message.ts';
+import type { Ready, Role } from './types/ready.ts';
+import type { ConfState } from './types/snapshot.ts';
 
 export class Raft {
   readonly #state: RaftState;

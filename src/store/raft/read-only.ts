@@ -8,8 +8,8 @@
  * @module
  */
 
-import { type AckedIndexes, jointCommitted, type VoterHalves } from './tracker/quorum.js';
-import type { RaftId } from './types/ids.js';
+import { type AckedIndexes, jointCommitted, type VoterHalves } from './tracker/quorum.ts';
+import type { RaftId } from './types/ids.ts';
 
 export interface ReadRequest {
   /** Node that sent the request and gets the reply. */

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { awaitCommit } from './commit-notice.js';
-import type { ReadRequest } from './read-only.js';
-import { broadcastHeartbeat } from './replication.js';
-import type { RaftState } from './state.js';
-import { startRaceIfDue } from './thrift.js';
-import { NONE, type RaftId } from './types/ids.js';
-import type { HeartbeatReply } from './types/message.js';
+import { awaitCommit } from './commit-notice.ts';
+import type { ReadRequest } from './read-only.ts';
+import { broadcastHeartbeat } from './replication.ts';
+import type { RaftState } from './state.ts';
+import { startRaceIfDue } from './thrift.ts';
+import { NONE, type RaftId } from './types/ids.ts';
+import type { HeartbeatReply } from './types/message.ts';
 
 function answer(state: RaftState, to: RaftId, index: number, context: string): void {
   if (to === NONE || to === state.id) {

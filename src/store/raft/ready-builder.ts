@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { mustNotifyCommit, notifyCommit } from './commit-notice.js';
-import type { RaftState } from './state.js';
-import { APPEND_THREAD, APPLY_THREAD, type RaftId } from './types/ids.js';
+import { mustNotifyCommit, notifyCommit } from './commit-notice.ts';
+import type { RaftState } from './state.ts';
+import { APPEND_THREAD, APPLY_THREAD, type RaftId } from './types/ids.ts';
 import type {
   HardState,
   Message,
@@ -14,8 +14,8 @@ import type {
   StorageAppendReply,
   StorageApply,
   StorageApplyReply,
-} from './types/message.js';
-import type { ReadState, Ready, Role, SoftState } from './types/ready.js';
+} from './types/message.ts';
+import type { ReadState, Ready, Role, SoftState } from './types/ready.ts';
 
 const NO_READ_STATES: readonly ReadState[] = [];
 

@@ -8,12 +8,12 @@
  * @module
  */
 
-import { payloadBytes } from './log/entry-size.js';
-import type { RaftState } from './state.js';
-import type { Progress } from './tracker/progress.js';
-import type { Entry } from './types/entry.js';
-import { NONE, type RaftId } from './types/ids.js';
-import type { AppendEntriesReply } from './types/message.js';
+import { payloadBytes } from './log/entry-size.ts';
+import type { RaftState } from './state.ts';
+import type { Progress } from './tracker/progress.ts';
+import type { Entry } from './types/entry.ts';
+import { NONE, type RaftId } from './types/ids.ts';
+import type { AppendEntriesReply } from './types/message.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 /**

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { RaftState } from './state.js';
-import type { Progress, ProgressState } from './tracker/progress.js';
-import type { RaftId } from './types/ids.js';
-import type { Role } from './types/ready.js';
-import type { ConfState } from './types/snapshot.js';
+import type { RaftState } from './state.ts';
+import type { Progress, ProgressState } from './tracker/progress.ts';
+import type { RaftId } from './types/ids.ts';
+import type { Role } from './types/ready.ts';
+import type { ConfState } from './types/snapshot.ts';
 
 export interface ProgressStatus {
   readonly id: RaftId;

@@ -11,17 +11,17 @@ import {
   noteLateVote,
   refuseVote,
   startElection,
-} from './election.js';
-import { handleFromLeader, stepFollower } from './follower.js';
-import { stepLeader } from './leader.js';
-import { entriesBytes } from './log/entry-size.js';
-import { leaveJointIfDue } from './membership.js';
-import { releaseUncommitted } from './proposal.js';
-import { adoptTerm, becomeFollower } from './roles.js';
-import type { RaftState } from './state.js';
-import { RaftError } from './types/errors.js';
-import { APPEND_THREAD, APPLY_THREAD, NONE } from './types/ids.js';
-import type { Message, PeerMessage, StorageAppendReply, StorageApplyReply } from './types/message.js';
+} from './election.ts';
+import { handleFromLeader, stepFollower } from './follower.ts';
+import { stepLeader } from './leader.ts';
+import { entriesBytes } from './log/entry-size.ts';
+import { leaveJointIfDue } from './membership.ts';
+import { releaseUncommitted } from './proposal.ts';
+import { adoptTerm, becomeFollower } from './roles.ts';
+import type { RaftState } from './state.ts';
+import { RaftError } from './types/errors.ts';
+import { APPEND_THREAD, APPLY_THREAD, NONE } from './types/ids.ts';
+import type { Message, PeerMessage, StorageAppendReply, StorageApplyReply } from './types/message.ts';
 
 function appliedTo(state: RaftState, index: number, bytes: number): void {
   state.log.appliedTo(Math.max(index, state.log.applied), bytes);

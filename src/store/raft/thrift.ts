@@ -18,10 +18,10 @@
  * @module
  */
 
-import { sendMissing } from './replication.js';
-import type { Race, RaftState } from './state.js';
-import type { Progress } from './tracker/progress.js';
-import { majorityOf } from './tracker/quorum.js';
+import { sendMissing } from './replication.ts';
+import type { Race, RaftState } from './state.ts';
+import type { Progress } from './tracker/progress.ts';
+import { majorityOf } from './tracker/quorum.ts';
 
 /** Called at each quorum check: ends all deferrals, so that the followers race again. */
 export function renewThrift(state: RaftState): void {

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { sendAppend } from './replication.js';
-import type { RaftState } from './state.js';
-import { endDeferral } from './thrift.js';
-import type { Progress } from './tracker/progress.js';
-import { NONE } from './types/ids.js';
+import { sendAppend } from './replication.ts';
+import type { RaftState } from './state.ts';
+import { endDeferral } from './thrift.ts';
+import type { Progress } from './tracker/progress.ts';
+import { NONE } from './types/ids.ts';
 
 function sendTimeoutNow(state: RaftState, target: Progress): void {
   state.leaseGivenUp = true;

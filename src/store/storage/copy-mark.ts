@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Disk, DiskError } from './disk/disk.js';
+import { type Disk, DiskError } from './disk/disk.ts';
 
 export const COPY_MARK_FILE = 'unconfirmed';
 

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { Entry } from './model.js';
+import type { Entry } from './model.ts';
 
 /**
  * Overhead of an entry and its view. 60,000 entries, each received in its own message, grew the heap by 250 bytes each, including the buffer

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { StorageErrorCode } from './storage-error.js';
+import type { StorageErrorCode } from './storage-error.ts';
 
 export interface Explanation {
   readonly meaning: string;

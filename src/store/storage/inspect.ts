@@ -4,23 +4,23 @@
  * @module
  */
 
-import { type Disk, readWholeFile } from './disk/disk.js';
-import { isHistoryName } from './disk/history-names.js';
-import { decodeHardState, entryIndex, entryTerm, entryTypeOf } from './log-record.js';
-import { type Meta, MetaFile, startCountOf } from './meta-file.js';
-import type { HardState, Snapshot } from './model.js';
-import { RecordType, type RecordView } from './record.js';
+import { type Disk, readWholeFile } from './disk/disk.ts';
+import { isHistoryName } from './disk/history-names.ts';
+import { decodeHardState, entryIndex, entryTerm, entryTypeOf } from './log-record.ts';
+import { type Meta, MetaFile, startCountOf } from './meta-file.ts';
+import type { HardState, Snapshot } from './model.ts';
+import { RecordType, type RecordView } from './record.ts';
 import {
   decodeSegmentHeader,
   SEGMENT_HEADER_BYTES,
   type SegmentHeader,
   segmentSequence,
-} from './segment-header.js';
-import { scanRecords } from './segment-scan.js';
-import { snapshotIndex } from './snapshot-format.js';
-import { SnapshotReader } from './snapshot-reader.js';
-import { StorageError } from './storage-error.js';
-import { SYNCED_FILE } from './synced-file.js';
+} from './segment-header.ts';
+import { scanRecords } from './segment-scan.ts';
+import { snapshotIndex } from './snapshot-format.ts';
+import { SnapshotReader } from './snapshot-reader.ts';
+import { StorageError } from './storage-error.ts';
+import { SYNCED_FILE } from './synced-file.ts';
 
 /** Consecutive entries of one term in a segment. */
 export interface EntryRun {

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
+import { shrinkable } from '../thresholds.ts';
 export interface EntryPosition {
   readonly sequence: number;
   readonly offset: number;

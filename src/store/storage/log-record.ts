@@ -9,10 +9,10 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
-import type { Entry, EntryType, HardState, RaftId } from './model.js';
-import { getUint53, setUint53 } from './numbers.js';
-import { RECORD_HEAD_BYTES, RecordType, type RecordView, recordBytes, sealRecord } from './record.js';
+import { shrinkable } from '../thresholds.ts';
+import type { Entry, EntryType, HardState, RaftId } from './model.ts';
+import { getUint53, setUint53 } from './numbers.ts';
+import { RECORD_HEAD_BYTES, RecordType, type RecordView, recordBytes, sealRecord } from './record.ts';
 
 export const ENTRY_HEAD_BYTES = 16;
 const HARD_STATE_BYTES = 24;

@@ -10,11 +10,11 @@
  * @module
  */
 
-import { type Disk, readWholeFile } from './disk/disk.js';
-import type { SkippedRange } from './epochs.js';
-import type { ConfState, StorageIdentity } from './model.js';
-import { createSlots, decodeSlots, encodeSlot, overwriteSlots, PAGE_BYTES } from './slots.js';
-import { StorageError } from './storage-error.js';
+import { type Disk, readWholeFile } from './disk/disk.ts';
+import type { SkippedRange } from './epochs.ts';
+import type { ConfState, StorageIdentity } from './model.ts';
+import { createSlots, decodeSlots, encodeSlot, overwriteSlots, PAGE_BYTES } from './slots.ts';
+import { StorageError } from './storage-error.ts';
 
 export const META_FILE = 'meta';
 const META_VERSION = 1;

@@ -6,21 +6,21 @@
  *
  * @module
  */
-import { CACHE_BYTES, CACHED_ENTRIES } from '../thresholds.js';
-import { CopyMark } from './copy-mark.js';
-import { type Disk, DiskError } from './disk/disk.js';
-import type { LargeEntries } from './entry-cache.js';
-import type { ConfState, Entry, HardState, Snapshot, StorageIdentity } from './model.js';
-import { type OpenedDirectory, openDirectory, type StorageRecovery } from './open-directory.js';
-import { NEWEST_FORMAT } from './segment-header.js';
-import type { StoreDone } from './segment-writer.js';
-import type { SnapshotFileWriter } from './snapshot-file-writer.js';
-import type { SnapshotReader } from './snapshot-reader.js';
-import type { SnapshotOffer, SnapshotReceiver } from './snapshot-receiver.js';
-import type { SnapshotStore } from './snapshot-store.js';
-import { StorageError } from './storage-error.js';
-import type { UndeliveredFile } from './undelivered-file.js';
-import type { LogLimits, WriteAheadLog } from './write-ahead-log.js';
+import { CACHE_BYTES, CACHED_ENTRIES } from '../thresholds.ts';
+import { CopyMark } from './copy-mark.ts';
+import { type Disk, DiskError } from './disk/disk.ts';
+import type { LargeEntries } from './entry-cache.ts';
+import type { ConfState, Entry, HardState, Snapshot, StorageIdentity } from './model.ts';
+import { type OpenedDirectory, openDirectory, type StorageRecovery } from './open-directory.ts';
+import { NEWEST_FORMAT } from './segment-header.ts';
+import type { StoreDone } from './segment-writer.ts';
+import type { SnapshotFileWriter } from './snapshot-file-writer.ts';
+import type { SnapshotReader } from './snapshot-reader.ts';
+import type { SnapshotOffer, SnapshotReceiver } from './snapshot-receiver.ts';
+import type { SnapshotStore } from './snapshot-store.ts';
+import { StorageError } from './storage-error.ts';
+import type { UndeliveredFile } from './undelivered-file.ts';
+import type { LogLimits, WriteAheadLog } from './write-ahead-log.ts';
 
 export interface StorageOptions extends StorageIdentity {
   /** Members at the beginning of a new log. Empty for a node that joins a running group. Ignored if the log exists. */

@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { type Disk, DiskError } from './disk/disk.js';
-import { decodeEntry, decodeHardState, decodeMarker, entryTypeOf } from './log-record.js';
-import type { Entry } from './model.js';
-import { RecordType, type RecordView } from './record.js';
+import { type Disk, DiskError } from './disk/disk.ts';
+import { decodeEntry, decodeHardState, decodeMarker, entryTypeOf } from './log-record.ts';
+import type { Entry } from './model.ts';
+import { RecordType, type RecordView } from './record.ts';
 import {
   decodeSegmentHeader,
   SEGMENT_HEADER_BYTES,
   type SegmentHeader,
   segmentName,
   segmentSequence,
-} from './segment-header.js';
-import { scanRecords } from './segment-scan.js';
-import type { LogEnd } from './synced-file.js';
+} from './segment-header.ts';
+import { scanRecords } from './segment-scan.ts';
+import type { LogEnd } from './synced-file.ts';
 
 export interface LogRest {
   /** The entries after the last one that the node knows to be committed. */

@@ -17,7 +17,7 @@
  *
  * @module
  */
-import { checksumOfRange } from './checksum.js';
+import { checksumOfRange } from './checksum.ts';
 
 export const RECORD_HEAD_BYTES = 24;
 const MARK = 0xa7;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Disk, DiskFile } from './disk/disk.js';
-import { LogIndex } from './log-index.js';
+import type { Disk, DiskFile } from './disk/disk.ts';
+import { LogIndex } from './log-index.ts';
 import {
   decodeHardState,
   decodeMarker,
@@ -14,9 +14,9 @@ import {
   entryTerm,
   entryTypeOf,
   type SnapshotMarker,
-} from './log-record.js';
-import type { HardState, StorageIdentity } from './model.js';
-import { RecordType, type RecordView } from './record.js';
+} from './log-record.ts';
+import type { HardState, StorageIdentity } from './model.ts';
+import { RecordType, type RecordView } from './record.ts';
 import {
   checkOwner,
   decodeSegmentHeader,
@@ -24,12 +24,12 @@ import {
   type SegmentHeader,
   segmentName,
   segmentSequence,
-} from './segment-header.js';
-import { isZero, type ScanResult, scanRecords } from './segment-scan.js';
-import { SegmentWriter } from './segment-writer.js';
-import { type RecoveryReport, StorageError } from './storage-error.js';
-import type { LogEnd } from './synced-file.js';
-import { applyMarker, type LogStart } from './write-ahead-log.js';
+} from './segment-header.ts';
+import { isZero, type ScanResult, scanRecords } from './segment-scan.ts';
+import { SegmentWriter } from './segment-writer.ts';
+import { type RecoveryReport, StorageError } from './storage-error.ts';
+import type { LogEnd } from './synced-file.ts';
+import { applyMarker, type LogStart } from './write-ahead-log.ts';
 
 export interface RecoveredLog extends LogStart {
   /** Newest snapshot that is durable according to the log. */

@@ -1,5 +1,5 @@
 /** @module A line of text, followed by a line with its CRC-32 in hexadecimal. */
-import { checksum } from './checksum.js';
+import { checksum } from './checksum.ts';
 
 const sealOf = (line: string): string =>
   checksum(new TextEncoder().encode(line)).toString(16).padStart(8, '0');

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
-import type { Disk, DiskFile } from './disk/disk.js';
-import type { LogIndex } from './log-index.js';
-import { decodeEntry, ENTRY_HEAD_BYTES } from './log-record.js';
-import type { Entry } from './model.js';
-import { RecordCursor, recordBytes } from './record.js';
-import type { SegmentHeader } from './segment-header.js';
-import { segmentName } from './segment-header.js';
-import { StorageError } from './storage-error.js';
+import { shrinkable } from '../thresholds.ts';
+import type { Disk, DiskFile } from './disk/disk.ts';
+import type { LogIndex } from './log-index.ts';
+import { decodeEntry, ENTRY_HEAD_BYTES } from './log-record.ts';
+import type { Entry } from './model.ts';
+import { RecordCursor, recordBytes } from './record.ts';
+import type { SegmentHeader } from './segment-header.ts';
+import { segmentName } from './segment-header.ts';
+import { StorageError } from './storage-error.ts';
 
 /** Maximum size of one read from the disk, unless a single entry is larger. */
 let READ_BYTES_MAX = 1 << 20;

@@ -13,10 +13,10 @@
  *
  * @module
  */
-import { checksum } from './checksum.js';
-import type { StorageIdentity } from './model.js';
-import { getUint53, setUint53 } from './numbers.js';
-import { StorageError } from './storage-error.js';
+import { checksum } from './checksum.ts';
+import type { StorageIdentity } from './model.ts';
+import { getUint53, setUint53 } from './numbers.ts';
+import { StorageError } from './storage-error.ts';
 
 export const SEGMENT_HEADER_BYTES = 128;
 /** Newest supported format. A segment with a later format may contain entries that only a later program understands. */

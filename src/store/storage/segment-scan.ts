@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { RECORD_HEAD_BYTES, RecordCursor, type RecordView, recordBytes } from './record.js';
-import { SEGMENT_HEADER_BYTES } from './segment-header.js';
+import { RECORD_HEAD_BYTES, RecordCursor, type RecordView, recordBytes } from './record.ts';
+import { SEGMENT_HEADER_BYTES } from './segment-header.ts';
 
 /** Disks write whole sectors. A sector that was not written reads as zeros. */
 const SECTOR_BYTES = 512;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { shrinkable } from '../thresholds.js';
-import { DiskError, type DiskFile } from './disk/disk.js';
-import type { SegmentHeader } from './segment-header.js';
-import type { StorageError } from './storage-error.js';
-import type { SyncedFile } from './synced-file.js';
+import { shrinkable } from '../thresholds.ts';
+import { DiskError, type DiskFile } from './disk/disk.ts';
+import type { SegmentHeader } from './segment-header.ts';
+import type { StorageError } from './storage-error.ts';
+import type { SyncedFile } from './synced-file.ts';
 
 const ZEROS = new Uint8Array(256 << 10);
 /** Minimum size of a write for which the file is extended without zeros ahead, which would only be written twice. */

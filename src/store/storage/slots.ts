@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Disk, DiskFile } from './disk/disk.js';
-import { sealedLine, unsealedLine } from './sealed-line.js';
+import type { Disk, DiskFile } from './disk/disk.ts';
+import { sealedLine, unsealedLine } from './sealed-line.ts';
 
 /** A slot consists of whole pages, so that a write to one slot never touches a page of the other. */
 export const PAGE_BYTES = 4096;

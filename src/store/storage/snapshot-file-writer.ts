@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { shrinkable } from '../thresholds.js';
-import { checksum, reseeding } from './checksum.js';
-import { type Disk, DiskError, type DiskFile, type SyncDone } from './disk/disk.js';
-import type { Snapshot, StorageIdentity } from './model.js';
-import type { StoreDone } from './segment-writer.js';
+import { shrinkable } from '../thresholds.ts';
+import { checksum, reseeding } from './checksum.ts';
+import { type Disk, DiskError, type DiskFile, type SyncDone } from './disk/disk.ts';
+import type { Snapshot, StorageIdentity } from './model.ts';
+import type { StoreDone } from './segment-writer.ts';
 import {
   BLOCK_BYTES,
   BLOCK_CHECKSUM_BYTES,
   encodeSnapshotFooter,
   encodeSnapshotHeader,
-} from './snapshot-format.js';
-import { StorageError } from './storage-error.js';
+} from './snapshot-format.ts';
+import { StorageError } from './storage-error.ts';
 
 /**
  * Number of bytes after which the file is synced. Frequent small syncs keep the last sync short, and also the time for which syncs of the

@@ -14,11 +14,11 @@
  *
  * @module
  */
-import { checksum } from './checksum.js';
-import type { ConfState, Snapshot, StorageIdentity } from './model.js';
-import { getUint53, setUint53 } from './numbers.js';
-import { readAscii, writeAscii } from './segment-header.js';
-import { StorageError } from './storage-error.js';
+import { checksum } from './checksum.ts';
+import type { ConfState, Snapshot, StorageIdentity } from './model.ts';
+import { getUint53, setUint53 } from './numbers.ts';
+import { readAscii, writeAscii } from './segment-header.ts';
+import { StorageError } from './storage-error.ts';
 
 export const BLOCK_BYTES = 64 << 10;
 export const BLOCK_CHECKSUM_BYTES = 4;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { checksum } from './checksum.js';
-import type { Disk, DiskFile } from './disk/disk.js';
-import type { Snapshot, StorageIdentity } from './model.js';
-import { checkOwner } from './segment-header.js';
+import { checksum } from './checksum.ts';
+import type { Disk, DiskFile } from './disk/disk.ts';
+import type { Snapshot, StorageIdentity } from './model.ts';
+import { checkOwner } from './segment-header.ts';
 import {
   BLOCK_BYTES,
   BLOCK_CHECKSUM_BYTES,
@@ -16,8 +16,8 @@ import {
   SNAPSHOT_FOOTER_BYTES,
   type SnapshotFooter,
   type SnapshotHeader,
-} from './snapshot-format.js';
-import { StorageError } from './storage-error.js';
+} from './snapshot-format.ts';
+import { StorageError } from './storage-error.ts';
 
 const HEADER_READ_BYTES = 64 << 10;
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { DiskError } from './disk/disk.js';
-import type { Snapshot } from './model.js';
-import type { SnapshotFileWriter } from './snapshot-file-writer.js';
-import { StorageError } from './storage-error.js';
+import type { DiskError } from './disk/disk.ts';
+import type { Snapshot } from './model.ts';
+import type { SnapshotFileWriter } from './snapshot-file-writer.ts';
+import { StorageError } from './storage-error.ts';
 
 /** The sender's description of a snapshot, with the `dataBytes` and `dataChecksum` of its reader. */
 export interface SnapshotOffer {

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Disk, DiskError } from './disk/disk.js';
-import type { Snapshot, StorageIdentity } from './model.js';
-import { SnapshotFileWriter } from './snapshot-file-writer.js';
-import { snapshotIndex, snapshotName } from './snapshot-format.js';
-import { SnapshotReader } from './snapshot-reader.js';
-import { type SnapshotOffer, SnapshotReceiver } from './snapshot-receiver.js';
-import { type RecoveryReport, StorageError } from './storage-error.js';
+import { type Disk, DiskError } from './disk/disk.ts';
+import type { Snapshot, StorageIdentity } from './model.ts';
+import { SnapshotFileWriter } from './snapshot-file-writer.ts';
+import { snapshotIndex, snapshotName } from './snapshot-format.ts';
+import { SnapshotReader } from './snapshot-reader.ts';
+import { type SnapshotOffer, SnapshotReceiver } from './snapshot-receiver.ts';
+import { type RecoveryReport, StorageError } from './storage-error.ts';
 
 const OWN_TEMPORARY = 'snapshot-own.tmp';
 export const RECEIVED_TEMPORARY = 'snapshot-received.tmp';

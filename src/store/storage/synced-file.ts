@@ -10,8 +10,8 @@
  *
  * @module
  */
-import { checksumOfRange } from './checksum.js';
-import { type Disk, DiskError, type DiskFile, readWholeFile } from './disk/disk.js';
+import { checksumOfRange } from './checksum.ts';
+import { type Disk, DiskError, type DiskFile, readWholeFile } from './disk/disk.ts';
 
 export const SYNCED_FILE = 'synced';
 const OFFSET_AT = 8;

@@ -6,10 +6,10 @@
  *
  * @module
  */
-import { type Disk, readWholeFile } from './disk/disk.js';
-import type { StorageIdentity } from './model.js';
-import { sealedLine, unsealedLine } from './sealed-line.js';
-import type { RecoveryReport } from './storage-error.js';
+import { type Disk, readWholeFile } from './disk/disk.ts';
+import type { StorageIdentity } from './model.ts';
+import { sealedLine, unsealedLine } from './sealed-line.ts';
+import type { RecoveryReport } from './storage-error.ts';
 
 export const UNDELIVERED_FILE = 'undelivered';
 const TEMPORARY = `${UNDELIVERED_FILE}.tmp`;

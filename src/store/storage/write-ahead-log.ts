@@ -6,23 +6,23 @@
  * @module
  */
 
-import { type Disk, DiskError } from './disk/disk.js';
-import { EntryCache, type LargeEntries } from './entry-cache.js';
-import type { LogIndex } from './log-index.js';
-import { ENTRY_HEAD_BYTES, RecordEncoder, type SnapshotMarker } from './log-record.js';
-import type { Entry, HardState, StorageIdentity } from './model.js';
-import { recordBytes } from './record.js';
-import { SegmentFiles } from './segment-files.js';
+import { type Disk, DiskError } from './disk/disk.ts';
+import { EntryCache, type LargeEntries } from './entry-cache.ts';
+import type { LogIndex } from './log-index.ts';
+import { ENTRY_HEAD_BYTES, RecordEncoder, type SnapshotMarker } from './log-record.ts';
+import type { Entry, HardState, StorageIdentity } from './model.ts';
+import { recordBytes } from './record.ts';
+import { SegmentFiles } from './segment-files.ts';
 import {
   decodeSegmentHeader,
   encodeSegmentHeader,
   SEGMENT_HEADER_BYTES,
   type SegmentHeader,
   segmentName,
-} from './segment-header.js';
-import { GroupCommit, SegmentWriter, type StoreDone } from './segment-writer.js';
-import { StorageError } from './storage-error.js';
-import { SyncedFile } from './synced-file.js';
+} from './segment-header.ts';
+import { GroupCommit, SegmentWriter, type StoreDone } from './segment-writer.ts';
+import { StorageError } from './storage-error.ts';
+import { SyncedFile } from './synced-file.ts';
 
 export interface LogLimits {
   /** Size at which a new segment begins. */

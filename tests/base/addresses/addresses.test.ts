@@ -1,18 +1,18 @@
 /** Tests the parsing of addresses and the addresses that a host name has on this machine. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseHostPort } from '../../../src/base/addresses/host-port.js';
+import { parseHostPort } from '../../../src/base/addresses/host-port.ts';
 import {
   isLoopback,
   listenAddresses,
   unreachableName,
-} from '../../../src/base/addresses/listen-addresses.js';
+} from '../../../src/base/addresses/listen-addresses.ts';
 import {
   controlEndpointsOf,
   DEFAULT_CONFIG,
   linkPortOf,
   nodeAddress,
-} from '../../../src/base/config/cluster-config.js';
+} from '../../../src/base/config/cluster-config.ts';
 
 const test = suite('addresses');
 

@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterClient } from '../../../src/base/client/cluster-client.js';
-import { plain } from '../../../src/base/client/reply.js';
-import { DATA_FULL } from '../../../src/store/kv/replies/error-replies.js';
-import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { ClusterClient } from '../../../src/base/client/cluster-client.ts';
+import { plain } from '../../../src/base/client/reply.ts';
+import { DATA_FULL } from '../../../src/store/kv/replies/error-replies.ts';
+import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 const test = suite('cluster client');
 const servers: TestGateway[] = [];

@@ -6,12 +6,12 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientError } from '../../../src/base/client/client-error.js';
-import { type CommandOutcome, connect } from '../../../src/base/client/connection.js';
-import { plain } from '../../../src/base/client/reply.js';
-import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
-import { accountOf } from '../../helpers/accounts.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { ClientError } from '../../../src/base/client/client-error.ts';
+import { type CommandOutcome, connect } from '../../../src/base/client/connection.ts';
+import { plain } from '../../../src/base/client/reply.ts';
+import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.ts';
+import { accountOf } from '../../helpers/accounts.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 const test = suite('client connection');
 let server: TestGateway;

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ReplyParser } from '../../../src/base/client/reply-parser.js';
+import { ReplyParser } from '../../../src/base/client/reply-parser.ts';
 
 test('a reply that ends without a carriage return keeps its last character', () => {
   const replies: unknown[] = [];

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ClientReply, plain } from '../../../src/base/client/reply.js';
-import { ReplyParser } from '../../../src/base/client/reply-parser.js';
-import { replyText } from '../../../src/cluster/node-worker/reply-text.js';
-import { storeReplyOf } from '../../../src/contract/calls/store-reply.js';
+import { type ClientReply, plain } from '../../../src/base/client/reply.ts';
+import { ReplyParser } from '../../../src/base/client/reply-parser.ts';
+import { replyText } from '../../../src/cluster/node-worker/reply-text.ts';
+import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';
 
 const test = suite('reply parser');
 

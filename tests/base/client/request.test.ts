@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeRequest } from '../../../src/base/client/request.js';
+import { encodeRequest } from '../../../src/base/client/request.ts';
 
 const ARGUMENTS = ['', 'Zoë', '😀', '\ud83d', 'a\r\nb', 42, 'é'.repeat(5000), Uint8Array.of(0, 255)];
 

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasProgram } from '../../helpers/serve.js';
+import { hasProgram } from '../../helpers/serve.ts';
 
 const SHARING = `
 #define _GNU_SOURCE
@@ -47,7 +47,7 @@ process.exit(0);`;
       const library = join(folder, 'sharing.so');
       execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-', '-ldl'], { input: SHARING });
       const output = execFileSync(process.execPath, ['--input-type=module', '-e', PROGRAM], {
-        cwd: resolve(import.meta.dirname, '../../../..'),
+        cwd: resolve(import.meta.dirname, '../../..'),
         env: { ...process.env, LD_PRELOAD: library },
         encoding: 'utf8',
       });

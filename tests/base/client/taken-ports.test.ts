@@ -2,9 +2,9 @@
 import { createServer, type Server } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { choosePorts, startAtPorts } from '../../../src/base/client/index.js';
-import { startCluster } from '../../../src/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
+import { choosePorts, startAtPorts } from '../../../src/base/client/index.ts';
+import { startCluster } from '../../../src/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
 
 const test = suite('taken ports');
 

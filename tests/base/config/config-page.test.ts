@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { CONFIG_KEYS, parseConfig } from '../../../src/base/config/parse-config.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { CONFIG_KEYS, parseConfig } from '../../../src/base/config/parse-config.ts';
 
 const test = suite('the page about the config file');
 

@@ -6,10 +6,10 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseConfig } from '../../../src/base/config/parse-config.js';
-import { decodeText } from '../../../src/base/text/decode-text.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { fc } from '../../helpers/properties.js';
+import { parseConfig } from '../../../src/base/config/parse-config.ts';
+import { decodeText } from '../../../src/base/text/decode-text.ts';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('forms of text files');
 

@@ -6,8 +6,8 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseMatrix } from '../../../src/base/config/matrix-file.js';
-import { fc } from '../../helpers/properties.js';
+import { parseMatrix } from '../../../src/base/config/matrix-file.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('matrix file');
 

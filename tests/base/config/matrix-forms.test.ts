@@ -1,9 +1,9 @@
 /** Tests that a matrix has the same meaning in every accepted form. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type MatrixRows, parseMatrix } from '../../../src/base/config/matrix-file.js';
-import { decodeText } from '../../../src/base/text/decode-text.js';
-import { fc } from '../../helpers/properties.js';
+import { type MatrixRows, parseMatrix } from '../../../src/base/config/matrix-file.ts';
+import { decodeText } from '../../../src/base/text/decode-text.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('forms of a matrix');
 

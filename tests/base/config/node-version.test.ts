@@ -8,8 +8,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { MIN_NODE } from '../../../src/base/config/node-version.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { MIN_NODE } from '../../../src/base/config/node-version.ts';
 
 const built = (file: string): string => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseConfig } from '../../../src/base/config/parse-config.js';
+import { parseConfig } from '../../../src/base/config/parse-config.ts';
 
 function errorOf(text: string): string {
   try {

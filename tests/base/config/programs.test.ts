@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
 
 const programs = suite('programs');
 const clone = mkdtempSync(join(tmpdir(), 'raftkv-clone-'));

@@ -5,11 +5,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../../src/base/config/link-secret.js';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { loadUsers } from '../../../src/base/config/users.js';
-import { Users } from '../../../src/cluster/gateway/config/users.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../../src/base/config/link-secret.ts';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { loadUsers } from '../../../src/base/config/users.ts';
+import { Users } from '../../../src/cluster/gateway/config/users.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('the recipe that changes the secrets');
 

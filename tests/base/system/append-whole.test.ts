@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { appendWhole } from '../../../src/base/system/append-whole.js';
+import { appendWhole } from '../../../src/base/system/append-whole.ts';
 
 const THREADS = 3;
 const LINES = 5_000;
-const MODULE = new URL('../../../src/base/system/append-whole.js', import.meta.url).href;
+const MODULE = new URL('../../../src/base/system/append-whole.ts', import.meta.url).href;
 const WRITER = `import(${JSON.stringify(MODULE)}).then(({ appendWhole }) => {
   const { path, thread, ready } = require('node:worker_threads').workerData;
   const file = require('node:fs').openSync(path, 'a');

@@ -6,13 +6,13 @@
 import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Child } from '../../../src/base/system/child.js';
-import { processInfo } from '../../../src/base/system/process-table.js';
-import { isMissingProgram } from '../../../src/base/system/search-path.js';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import { until } from '../../cluster/echo-process.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { Child } from '../../../src/base/system/child.ts';
+import { processInfo } from '../../../src/base/system/process-table.ts';
+import { isMissingProgram } from '../../../src/base/system/search-path.ts';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { until } from '../../cluster/echo-process.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('child processes');
 

@@ -2,15 +2,15 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasProc } from '../../../src/base/system/proc-files.js';
-import { isWindows } from '../../../src/base/system/windows.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { skipFile } from '../../helpers/skip-file.js';
-import { hasPrograms } from '../../helpers/system-programs.js';
+import { hasProc } from '../../../src/base/system/proc-files.ts';
+import { isWindows } from '../../../src/base/system/windows.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { skipFile } from '../../helpers/skip-file.ts';
+import { hasPrograms } from '../../helpers/system-programs.ts';
 
 const test = suite('interrupts');
 
-const MODULE = JSON.stringify(new URL('../../../src/base/system/interrupts.js', import.meta.url).href);
+const MODULE = JSON.stringify(new URL('../../../src/base/system/interrupts.ts', import.meta.url).href);
 
 /** Sends itself SIGHUP twice, and prints how often it was asked to stop. SIGUSR2 arrives after them. */
 const PROGRAM = `const { honourNohup, onInterrupt } = await import(${MODULE});

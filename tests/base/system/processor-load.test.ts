@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ProcessorLoad } from '../../../src/base/system/processor-load.js';
+import { ProcessorLoad } from '../../../src/base/system/processor-load.ts';
 
 function usedMs(): number {
   const { user, system } = process.cpuUsage();

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('the search path');
-const MODULE = new URL('../../../src/base/system/search-path.js', import.meta.url);
+const MODULE = new URL('../../../src/base/system/search-path.ts', import.meta.url);
 
 /** Root may enter every folder, so the program becomes the user nobody first. */
 const PROGRAM = `

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeSocketFolder } from '../../../src/base/system/socket-folder.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { makeSocketFolder } from '../../../src/base/system/socket-folder.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('folder for sockets');
 

@@ -2,12 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 const test = suite('the switch for separate modules');
-const DEBUGGER = new URL('../../helpers/debugger.js', import.meta.url).href;
+const DEBUGGER = new URL('../../helpers/debugger.ts', import.meta.url).href;
 const BUNDLE = /loaded (program|threads)\//;
 
 /** Returns what the debugger has printed. */

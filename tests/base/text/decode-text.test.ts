@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodeText } from '../../../src/base/text/decode-text.js';
-import { found } from '../../../src/base/text/found.js';
-import { readLines } from '../../../src/base/text/read-lines.js';
-import { TextError } from '../../../src/base/text/text-error.js';
-import { fc } from '../../helpers/properties.js';
+import { decodeText } from '../../../src/base/text/decode-text.ts';
+import { found } from '../../../src/base/text/found.ts';
+import { readLines } from '../../../src/base/text/read-lines.ts';
+import { TextError } from '../../../src/base/text/text-error.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('text files');
 

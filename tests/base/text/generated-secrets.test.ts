@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../src/base/random.js';
+import { Random } from '../../../src/base/random.ts';
 import {
   addSecret,
   addSecretsOfVariables,
@@ -10,8 +10,8 @@ import {
   hideSecrets,
   jsonWithoutSecrets,
   StreamFilter,
-} from '../../../src/base/text/secrets.js';
-import { fc } from '../../helpers/properties.js';
+} from '../../../src/base/text/secrets.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('generated secrets');
 test.after.each(forgetSecrets);
@@ -105,7 +105,7 @@ test('a token of any length is recognised as the password of a URL', () => {
 });
 
 test('a crash prints its error without secrets', () => {
-  const output = JSON.stringify(new URL('../../../src/base/text/output.js', import.meta.url).href);
+  const output = JSON.stringify(new URL('../../../src/base/text/output.ts', import.meta.url).href);
   const program = `(await import(${output})).guardOutput('test');
     setImmediate(() => { throw new Error('rejected ' + process.env.RAFTKV_PASSWORD); });`;
   const env = { ...process.env, RAFTKV_PASSWORD: 'made-Up-7', RAFTKV_BUG_LOG: '' };

@@ -1,7 +1,7 @@
 /** @module Tests how moments are printed and read in a time zone. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { localTime, parseTime } from '../../../src/base/text/local-time.js';
+import { localTime, parseTime } from '../../../src/base/text/local-time.ts';
 
 process.env.TZ = 'America/St_Johns';
 const NOW_MS = Date.parse('2027-03-01T22:00:00-03:30');

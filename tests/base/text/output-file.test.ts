@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type OutputKind, outputFile, reportFolder } from '../../../src/base/text/output-file.js';
-import { raftkv } from '../../helpers/serve.js';
+import { type OutputKind, outputFile, reportFolder } from '../../../src/base/text/output-file.ts';
+import { raftkv } from '../../helpers/serve.ts';
 
 const test = suite('files to write');
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OutputFolder } from '../../../src/base/text/output-folder.js';
-import { freeScriptPath, writeScriptFile } from '../../../src/base/text/output-script.js';
+import { OutputFolder } from '../../../src/base/text/output-folder.ts';
+import { freeScriptPath, writeScriptFile } from '../../../src/base/text/output-script.ts';
 
 const test = suite('output folder');
 let folder = '';

@@ -1,8 +1,8 @@
 /** Tests that printed texts cannot affect the user's terminal. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bytesOfText, printBytes } from '../../../src/base/stored-text.js';
-import { printable, printableLine, textFor } from '../../../src/base/text/printable.js';
+import { bytesOfText, printBytes } from '../../../src/base/stored-text.ts';
+import { printable, printableLine, textFor } from '../../../src/base/text/printable.ts';
 
 const test = suite('printable');
 

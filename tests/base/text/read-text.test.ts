@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readUnpackedText } from '../../../src/base/text/read-text.js';
+import { readUnpackedText } from '../../../src/base/text/read-text.ts';
 
 const test = suite('text files');
 

@@ -12,12 +12,12 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseMatrix } from '../../../src/base/config/matrix-file.js';
-import { parseConfig } from '../../../src/base/config/parse-config.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { noteFileText } from '../../../src/base/text/found.js';
-import { relayOutput } from '../../../src/base/text/output.js';
-import { textFor } from '../../../src/base/text/printable.js';
+import { parseMatrix } from '../../../src/base/config/matrix-file.ts';
+import { parseConfig } from '../../../src/base/config/parse-config.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { noteFileText } from '../../../src/base/text/found.ts';
+import { relayOutput } from '../../../src/base/text/output.ts';
+import { textFor } from '../../../src/base/text/printable.ts';
 import {
   addSecret,
   addSecretOfLogin,
@@ -28,12 +28,12 @@ import {
   holdsSecret,
   maskLogin,
   maskSecrets,
-} from '../../../src/base/text/secrets.js';
-import { shellCommand, windowsWord } from '../../../src/base/text/shell.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { TraceFile } from '../../../src/cluster/common/trace-file.js';
-import { escapeHtml } from '../../../src/harness/report/html.js';
-import { LogFile } from '../../../tools/challenge/nodes/program-node.js';
+} from '../../../src/base/text/secrets.ts';
+import { shellCommand, windowsWord } from '../../../src/base/text/shell.ts';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { TraceFile } from '../../../src/cluster/common/trace-file.ts';
+import { escapeHtml } from '../../../src/harness/report/html.ts';
+import { LogFile } from '../../../tools/challenge/nodes/program-node.ts';
 
 const test = suite('the output filter');
 

@@ -2,7 +2,7 @@
 import { execSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shellCommand, windowsWord } from '../../../src/base/text/shell.js';
+import { shellCommand, windowsWord } from '../../../src/base/text/shell.ts';
 
 const test = suite('command lines to copy');
 

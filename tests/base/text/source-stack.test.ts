@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { sourceStack } from '../../../src/base/text/source-stack.js';
-import { sourceLineOf } from '../../helpers/source-line.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { sourceStack } from '../../../src/base/text/source-stack.ts';
+import { sourceLineOf } from '../../helpers/source-line.ts';
 
 const test = suite('stacks with source lines');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-stack-'));

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withoutStackTrace } from '../../../src/base/text/bug-text.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { withoutStackTrace } from '../../../src/base/text/bug-text.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
 const test = suite('uncaught errors');
 

@@ -2,10 +2,10 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runOnNewCluster } from '../../../src/cli/run/script-run.js';
-import { pick, randomFor } from '../../../src/sim/random.js';
-import { isLong } from '../../helpers/long-form.js';
-import { fileOf, SEED } from './simulate-lines.js';
+import { runOnNewCluster } from '../../../src/cli/run/script-run.ts';
+import { pick, randomFor } from '../../../src/sim/random.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import { fileOf, SEED } from './simulate-lines.ts';
 
 const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
   'a comparison sees the command before it': [

@@ -1,8 +1,8 @@
 /** Tests that an expectation without `within` sees the result of the line before it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runOnNewCluster } from '../../../src/cli/run/script-run.js';
-import { fileOf } from './simulate-lines.js';
+import { runOnNewCluster } from '../../../src/cli/run/script-run.ts';
+import { fileOf } from './simulate-lines.ts';
 
 const SCRIPTS: readonly (readonly string[])[] = [
   ['add 3', 'expect node 3 is voter', 'expect node 3 is not learner', 'expect up = 4'],

@@ -1,11 +1,11 @@
 /** Runs every condition in every form on a cluster where it is true, on one where it is false, and on one that does not answer. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Condition, isOfHistory } from '../../../src/cluster/chaos/language/condition.js';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
-import type { ScriptOutcome } from '../../../src/cluster/chaos/script/run-on-cluster.js';
-import { lostWritesFinding } from '../../../src/harness/load/history-verdict.js';
-import { simulateLines } from './simulate-lines.js';
+import { type Condition, isOfHistory } from '../../../src/cluster/chaos/language/condition.ts';
+import { parse } from '../../../src/cluster/chaos/language/parse.ts';
+import type { ScriptOutcome } from '../../../src/cluster/chaos/script/run-on-cluster.ts';
+import { lostWritesFinding } from '../../../src/harness/load/history-verdict.ts';
+import { simulateLines } from './simulate-lines.ts';
 
 type Verdict = ScriptOutcome['verdict'];
 type Lines = readonly string[];

@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { test } from 'uvu';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { ScriptSession } from '../../../tui/activities/script-session.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { ScriptSession } from '../../../tui/activities/script-session.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
-const TUI = fileURLToPath(new URL('../../../../scripts/raftkv-tui.js', import.meta.url));
+const TUI = fileURLToPath(new URL('../../../scripts/raftkv-tui.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
 let cluster: Cluster;
 

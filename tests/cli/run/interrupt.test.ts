@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf } from '../../helpers/long-form.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { eventually, RAFTKV } from '../../helpers/serve.js';
+import { casesOf } from '../../helpers/long-form.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { eventually, RAFTKV } from '../../helpers/serve.ts';
 
 const RUNS = [
   ['wait 50m', '--threads=one'],

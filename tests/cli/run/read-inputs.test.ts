@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type InputFlags, readInputs } from '../../../src/cli/run/read-inputs.js';
-import { runOnNewCluster } from '../../../src/cli/run/script-run.js';
-import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
+import { type InputFlags, readInputs } from '../../../src/cli/run/read-inputs.ts';
+import { runOnNewCluster } from '../../../src/cli/run/script-run.ts';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-inputs-'));
 test.after(() => rmSync(folder, { recursive: true }));

@@ -1,8 +1,8 @@
 /** Tests the key commands of a script as clients: their connections, their faults, their replies and their history. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { circumstanceLines } from '../../../src/cluster/chaos/script/outcome-text.js';
-import { simulateLines } from './simulate-lines.js';
+import { circumstanceLines } from '../../../src/cluster/chaos/script/outcome-text.ts';
+import { simulateLines } from './simulate-lines.ts';
 
 /** Lines are separated by semicolons. Node 0 leads. */
 const HOLDS: Readonly<Record<string, string>> = {

@@ -1,8 +1,8 @@
 /** Tests that a shrunk script keeps the cause of its failure, and loses the faults that had no part in it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shrinkScript } from '../../../src/cli/run/shrink-script.js';
-import { fileOf, SEED, simulateLines } from './simulate-lines.js';
+import { shrinkScript } from '../../../src/cli/run/shrink-script.ts';
+import { fileOf, SEED, simulateLines } from './simulate-lines.ts';
 
 /** `nodes`, `seed`, and the two lines of `fileOf`. */
 const HEADER_LINES = 4;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { runOnNewCluster, type ScriptRun } from '../../../src/cli/run/script-run.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
+import { runOnNewCluster, type ScriptRun } from '../../../src/cli/run/script-run.ts';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
 
 export const SEED = 1;
 

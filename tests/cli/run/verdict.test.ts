@@ -1,8 +1,8 @@
 /** Tests what the verdict of a script says beyond PASS and FAIL. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { circumstanceLines, stepText } from '../../../src/cluster/chaos/script/outcome-text.js';
-import { fileOf, simulateLines } from './simulate-lines.js';
+import { circumstanceLines, stepText } from '../../../src/cluster/chaos/script/outcome-text.ts';
+import { fileOf, simulateLines } from './simulate-lines.ts';
 
 const LOAD = 'workload register rate 100';
 const CHECK = ['wait 300ms', 'expect linearizable'];

@@ -1,7 +1,7 @@
 /** Tests when the warm-up of a series counts the threads as warm. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isWarm } from '../../../src/cli/series/warm-up.js';
+import { isWarm } from '../../../src/cli/series/warm-up.ts';
 
 test('cold nodes are not warm, although their speed is steady', () => {
   assert.is(isWarm([450, 600, 595, 600, 590, 605]), false);

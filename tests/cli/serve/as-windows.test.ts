@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { PATIENT_REQUESTS, RAFTKV, startServer, workspace } from '../../helpers/serve.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { PATIENT_REQUESTS, RAFTKV, startServer, workspace } from '../../helpers/serve.ts';
 
 const test = suite('as on Windows');
 const environment = {

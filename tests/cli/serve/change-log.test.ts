@@ -7,11 +7,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { ChangeLog } from '../../../src/cli/serve/change-log.js';
-import type { ClusterStatus } from '../../../src/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { ChangeLog } from '../../../src/cli/serve/change-log.ts';
+import type { ClusterStatus } from '../../../src/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 import {
   eventually,
   LASTING_LEADER,
@@ -19,7 +19,7 @@ import {
   type Server,
   startServer,
   workspace,
-} from '../../helpers/serve.js';
+} from '../../helpers/serve.ts';
 
 async function ask(host: string, port: number, ...words: readonly string[]): Promise<string> {
   const client = await connect({ host, port, timeoutMs: HANG_MS });

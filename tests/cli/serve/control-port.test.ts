@@ -8,17 +8,17 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { loadConfig } from '../../../src/base/config/load-config.js';
-import { runLine } from '../../../src/cli/remote/command-line.js';
-import { askCluster } from '../../../src/cli/remote/connection.js';
-import { runKeyCommand } from '../../../src/cli/remote/key-command.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { eventually, raftkv, type Server, startServer, workspace } from '../../helpers/serve.js';
-import { runner } from '../runner.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { loadConfig } from '../../../src/base/config/load-config.ts';
+import { runLine } from '../../../src/cli/remote/command-line.ts';
+import { askCluster } from '../../../src/cli/remote/connection.ts';
+import { runKeyCommand } from '../../../src/cli/remote/key-command.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { eventually, raftkv, type Server, startServer, workspace } from '../../helpers/serve.ts';
+import { runner } from '../runner.ts';
 
 const test = suite('the control port');
 

@@ -2,10 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { hasProgram, PATIENT_REQUESTS, raftkv, startServer, workspace } from '../../helpers/serve.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { hasProgram, PATIENT_REQUESTS, raftkv, startServer, workspace } from '../../helpers/serve.ts';
 
 const test = suite('kept writes');
 const PORT = await freePorts(3);

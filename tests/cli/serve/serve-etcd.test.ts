@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { InvalidOperation, OperationFailed } from '../../../src/base/console/cli-error.js';
-import { serveCommand } from '../../../src/cli/commands/serve.js';
-import { type EtcdAccessFlags, etcdAccessOf } from '../../../src/cli/serve/etcd-flags.js';
-import { openEtcdGateway } from '../../../src/cli/serve/etcd-gateway.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { InvalidOperation, OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { serveCommand } from '../../../src/cli/commands/serve.ts';
+import { type EtcdAccessFlags, etcdAccessOf } from '../../../src/cli/serve/etcd-flags.ts';
+import { openEtcdGateway } from '../../../src/cli/serve/etcd-gateway.ts';
 
 const test = suite('serve --engine etcd');
 

@@ -1,8 +1,8 @@
 /** Tests the signals that must not stop a server or open its debugger. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually, startServer, workspace } from '../../helpers/serve.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually, startServer, workspace } from '../../helpers/serve.ts';
 
 const test = suite('signals of serve');
 

@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFile
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { eventually, type Server, startServer, workspace } from '../../helpers/serve.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { eventually, type Server, startServer, workspace } from '../../helpers/serve.ts';
 
 const test = suite('serve: the start');
 const PORT = await freePorts(10);

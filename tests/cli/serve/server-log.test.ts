@@ -10,7 +10,7 @@ const test = suite('server log');
 
 const PROGRAM = `
   import { pbkdf2 } from 'node:crypto';
-  import { log } from '${new URL('../../../src/cli/serve/server-log.js', import.meta.url)}';
+  import { log } from '${new URL('../../../src/cli/serve/server-log.ts', import.meta.url)}';
   // This keeps the only thread of the pool busy.
   pbkdf2('', '', 200_000, 32, 'sha256', () => {});
   log('first');

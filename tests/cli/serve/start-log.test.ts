@@ -1,9 +1,9 @@
 /** Tests what a server says while its start takes long. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StartLog } from '../../../src/cli/serve/start-log.js';
-import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
-import { faultlessPlan } from '../../../src/sim/scenarios/scenario.js';
+import { StartLog } from '../../../src/cli/serve/start-log.ts';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
+import { faultlessPlan } from '../../../src/sim/scenarios/scenario.ts';
 
 test('a host that knows the leader says that it catches up', () =>
   withSimulatedCluster({ plan: faultlessPlan({ nodes: 3 }) }, async ({ machine: { runtime, time } }) => {

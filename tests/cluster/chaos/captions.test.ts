@@ -1,10 +1,10 @@
 /** The captions of a script, as the terminal UI, the page and the lab get them. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.ts';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 const play = (...lines: readonly string[]) =>
   withVirtualCluster({ nodes: 3 }, async cluster => {

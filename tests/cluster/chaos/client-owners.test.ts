@@ -1,15 +1,15 @@
 /** Tests that a named client ends with its owner. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withOwner } from '../../../src/cluster/chaos/owner-requests.js';
-import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.js';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import type { Cluster } from '../../../src/index.js';
-import { attach } from '../../../tui/start/attach.js';
-import { HeldClients } from '../../../tui/start/held-clients.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { withOwner } from '../../../src/cluster/chaos/owner-requests.ts';
+import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.ts';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { attach } from '../../../tui/start/attach.ts';
+import { HeldClients } from '../../../tui/start/held-clients.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 const run = (cluster: Cluster, lines: string) =>
   runOnCluster(cluster, { path: '', script: parseScript(lines.replaceAll('; ', '\n')) }, {});

@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
-import { complete } from '../../../src/cluster/chaos/language/complete.js';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
-import { print } from '../../../src/cluster/chaos/language/print.js';
-import { FakeControl } from './fake-control.js';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import { complete } from '../../../src/cluster/chaos/language/complete.ts';
+import { parse } from '../../../src/cluster/chaos/language/parse.ts';
+import { print } from '../../../src/cluster/chaos/language/print.ts';
+import { FakeControl } from './fake-control.ts';
 
 const test = suite('clients in the command language');
 

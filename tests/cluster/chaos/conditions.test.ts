@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
-import type { KvResult } from '../../../src/cluster/common/actions/action.js';
-import type { NodeState } from '../../../src/contract/status/status.js';
-import { FakeControl, kvResult } from './fake-control.js';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import type { KvResult } from '../../../src/cluster/common/actions/action.ts';
+import type { NodeState } from '../../../src/contract/status/status.ts';
+import { FakeControl, kvResult } from './fake-control.ts';
 
 const test = suite('conditions');
 

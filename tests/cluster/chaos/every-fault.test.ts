@@ -1,10 +1,10 @@
 /** Applies each fault, and its end, to a node in each state. The reply, the status and the effect must agree. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { activeFaultsOf, lineOf } from '../../../src/contract/faults/active-faults.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { activeFaultsOf, lineOf } from '../../../src/contract/faults/active-faults.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 /** Runs lines that are separated by semicolons, and that must all succeed. */
 async function run(cluster: Cluster, lines: string): Promise<void> {

@@ -9,27 +9,27 @@ import type {
   ClusterAction,
   KvResult,
   Performed,
-} from '../../../src/cluster/common/actions/action.js';
-import { eventOf } from '../../../src/cluster/common/events/event-text.js';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { type Performers, performWith } from '../../../src/cluster/common/rpc/perform.js';
-import type { ClientsStatus } from '../../../src/cluster/control/clients/client-api.js';
-import type { ClientsControl } from '../../../src/cluster/control/clients/clients-control.js';
-import type { ClusterControl } from '../../../src/cluster/control/cluster-control.js';
+} from '../../../src/cluster/common/actions/action.ts';
+import { eventOf } from '../../../src/cluster/common/events/event-text.ts';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import { type Performers, performWith } from '../../../src/cluster/common/rpc/perform.ts';
+import type { ClientsStatus } from '../../../src/cluster/control/clients/client-api.ts';
+import type { ClientsControl } from '../../../src/cluster/control/clients/clients-control.ts';
+import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
 import type {
   ClientFault,
   ClientFaultRequest,
   ClientPattern,
-} from '../../../src/contract/calls/client-fault.js';
-import type { LinkFaults } from '../../../src/contract/link-faults.js';
-import { PERFECT_LINK } from '../../../src/contract/link-faults.js';
-import type { EventDetail } from '../../../src/contract/status/event-detail.js';
+} from '../../../src/contract/calls/client-fault.ts';
+import type { LinkFaults } from '../../../src/contract/link-faults.ts';
+import { PERFECT_LINK } from '../../../src/contract/link-faults.ts';
+import type { EventDetail } from '../../../src/contract/status/event-detail.ts';
 import type {
   ClusterStatus,
   NodeState,
   NodeStatus,
   RaftStatus,
-} from '../../../src/contract/status/status.js';
+} from '../../../src/contract/status/status.ts';
 
 export const kvResult = (fields: Partial<KvResult>): KvResult => ({
   ok: true,

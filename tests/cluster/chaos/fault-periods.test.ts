@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Action, withoutTry } from '../../../src/cluster/chaos/language/command-table.js';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
-import { faultPeriods } from '../../../src/cluster/chaos/script/fault-periods.js';
-import type { ScriptStep } from '../../../src/cluster/chaos/script/run-script.js';
+import { type Action, withoutTry } from '../../../src/cluster/chaos/language/command-table.ts';
+import { parse } from '../../../src/cluster/chaos/language/parse.ts';
+import { faultPeriods } from '../../../src/cluster/chaos/script/fault-periods.ts';
+import type { ScriptStep } from '../../../src/cluster/chaos/script/run-script.ts';
 
 const test = suite('faults of a script');
 

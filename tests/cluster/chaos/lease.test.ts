@@ -1,10 +1,10 @@
 /** Tests that a lease lifts the faults of a holder that has gone, and no others. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 const test = suite('lease');
 

@@ -1,8 +1,8 @@
 /** Tests the replies that a user could misread, on a cluster in virtual time. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 test('cut says that the link drops every message, and edit names the share', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {

@@ -1,10 +1,10 @@
 /** @module The table of the rule for roles: which nodes `follower`, `followers` and `random` choose. Each row runs with several seeds. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
-import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
-import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { scriptPlan } from '../../../src/sim/cluster/script-plan.ts';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
 
 const LED_BY_0 = 'transfer 0; wait 1s';
 /** Node 0 still has the role of leader, but `$new` leads. */

@@ -6,21 +6,21 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Action } from '../../../src/cluster/chaos/language/command-table.js';
-import { COMMAND_NAMES, usageOf } from '../../../src/cluster/chaos/language/command-table.js';
-import { MEASURES, ROLE_WORDS, STATE_WORDS } from '../../../src/cluster/chaos/language/condition.js';
-import { OPERATORS } from '../../../src/cluster/chaos/language/operator.js';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
-import { print } from '../../../src/cluster/chaos/language/print.js';
-import { lineOfArguments, quoteBytes } from '../../../src/cluster/chaos/language/quote.js';
-import type { NodePick } from '../../../src/cluster/chaos/language/selector.js';
-import { CommandSyntaxError } from '../../../src/cluster/chaos/language/syntax-error.js';
-import { tokenize } from '../../../src/cluster/chaos/language/tokenizer.js';
-import { WORKLOAD_WORDS } from '../../../src/cluster/chaos/language/workload.js';
-import { ERROR_CODES } from '../../../src/contract/calls/client-fault.js';
-import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.js';
-import { MESSAGE_KINDS } from '../../../src/store/node/wire/frame.js';
-import { fc } from '../../helpers/properties.js';
+import type { Action } from '../../../src/cluster/chaos/language/command-table.ts';
+import { COMMAND_NAMES, usageOf } from '../../../src/cluster/chaos/language/command-table.ts';
+import { MEASURES, ROLE_WORDS, STATE_WORDS } from '../../../src/cluster/chaos/language/condition.ts';
+import { OPERATORS } from '../../../src/cluster/chaos/language/operator.ts';
+import { parse } from '../../../src/cluster/chaos/language/parse.ts';
+import { print } from '../../../src/cluster/chaos/language/print.ts';
+import { lineOfArguments, quoteBytes } from '../../../src/cluster/chaos/language/quote.ts';
+import type { NodePick } from '../../../src/cluster/chaos/language/selector.ts';
+import { CommandSyntaxError } from '../../../src/cluster/chaos/language/syntax-error.ts';
+import { tokenize } from '../../../src/cluster/chaos/language/tokenizer.ts';
+import { WORKLOAD_WORDS } from '../../../src/cluster/chaos/language/workload.ts';
+import { ERROR_CODES } from '../../../src/contract/calls/client-fault.ts';
+import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.ts';
+import { MESSAGE_KINDS } from '../../../src/store/node/wire/frame.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('command grammar, properties');
 const NODES = 7;

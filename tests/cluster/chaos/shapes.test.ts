@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
-import { FakeControl } from './fake-control.js';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import { FakeControl } from './fake-control.ts';
 
 const test = suite('network shapes');
 

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { statusText } from '../../../src/cluster/chaos/status-text.js';
-import { type LinkFaults, PERFECT_LINK } from '../../../src/contract/link-faults.js';
-import { FakeControl } from './fake-control.js';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
+import { type LinkFaults, PERFECT_LINK } from '../../../src/contract/link-faults.ts';
+import { FakeControl } from './fake-control.ts';
 
 test('nodes that were removed are not counted among those that could be up', () => {
   const control = new FakeControl(5);

@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { exportRdb } from '../../../src/cluster/common/rdb-export.js';
-import { readRecord } from '../../../src/ops/backup/rdb-records.js';
-import { RdbReader } from '../../../src/store/kv/rdb/rdb-reader.js';
-import { Replica, START_MS, takeChunks } from '../../store/kv/replica.js';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { exportRdb } from '../../../src/cluster/common/rdb-export.ts';
+import { readRecord } from '../../../src/ops/backup/rdb-records.ts';
+import { RdbReader } from '../../../src/store/kv/rdb/rdb-reader.ts';
+import { Replica, START_MS, takeChunks } from '../../store/kv/replica.ts';
 
 const test = suite('the export of a snapshot');
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LogTimes } from '../../../src/cluster/control/status/log-times.js';
-import type { RaftStatus } from '../../../src/contract/status/status.js';
+import { LogTimes } from '../../../src/cluster/control/status/log-times.ts';
+import type { RaftStatus } from '../../../src/contract/status/status.ts';
 
 const report = (tailTerms: readonly number[], commit: number, role = 'follower'): RaftStatus =>
   ({ tailTerms, lastIndex: tailTerms.length, lastTerm: tailTerms.at(-1), commit, role }) as RaftStatus;

@@ -5,12 +5,12 @@ import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { demandNoCopy } from '../../../src/cluster/data/copied-directory.js';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { Calls } from '../../helpers/stubs.js';
-import { residence } from './host-lists.js';
-import { errorWith, folderForEach, patch } from './patches.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { demandNoCopy } from '../../../src/cluster/data/copied-directory.ts';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { Calls } from '../../helpers/stubs.ts';
+import { residence } from './host-lists.ts';
+import { errorWith, folderForEach, patch } from './patches.ts';
 
 const test = suite('a copied directory');
 const folder = folderForEach(test);

@@ -8,8 +8,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { DirectoryLock } from '../../../src/cluster/data/directory-lock.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { DirectoryLock } from '../../../src/cluster/data/directory-lock.ts';
 
 const directory = suite('data directory');
 let path = '';

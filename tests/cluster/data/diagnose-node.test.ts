@@ -3,17 +3,17 @@ import * as assert from 'node:assert/strict';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
 import {
   type ExaminedNode,
   examineNode,
   examineWithHashes,
-} from '../../../src/cluster/data/diagnose-node.js';
-import { explain } from '../../../src/store/storage/explain.js';
-import { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import { membership } from '../../helpers/stubs.js';
-import { record } from './host-lists.js';
-import { failCalls, folderForEach } from './patches.js';
+} from '../../../src/cluster/data/diagnose-node.ts';
+import { explain } from '../../../src/store/storage/explain.ts';
+import { NodeStorage } from '../../../src/store/storage/node-storage.ts';
+import { membership } from '../../helpers/stubs.ts';
+import { record } from './host-lists.ts';
+import { failCalls, folderForEach } from './patches.ts';
 import {
   countOpenStorages,
   damage,
@@ -21,7 +21,7 @@ import {
   snapshotAfter,
   storeHashes,
   writeNode,
-} from './stopped-nodes.js';
+} from './stopped-nodes.ts';
 
 const test = suite('the diagnosis of a node');
 const folder = folderForEach(test);

@@ -3,10 +3,10 @@ import * as assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { suite } from 'uvu';
-import { RealFiles, UNFINISHED_RESTORE } from '../../../src/cluster/data/directory-files.js';
-import { needsPosix } from '../../helpers/needs-posix.js';
-import { Calls } from '../../helpers/stubs.js';
-import { beforeCall, errorWith, failCalls, folderForEach, patch } from './patches.js';
+import { RealFiles, UNFINISHED_RESTORE } from '../../../src/cluster/data/directory-files.ts';
+import { needsPosix } from '../../helpers/needs-posix.ts';
+import { Calls } from '../../helpers/stubs.ts';
+import { beforeCall, errorWith, failCalls, folderForEach, patch } from './patches.ts';
 
 const test = suite('the files of a data directory');
 const onPosix = needsPosix(test, 'it needs the file modes and the directory syncs of POSIX');

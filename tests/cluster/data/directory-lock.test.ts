@@ -21,13 +21,13 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
-import { DirectoryLock } from '../../../src/cluster/data/directory-lock.js';
-import { isTouched } from '../../../src/cluster/data/lock-owner.js';
-import { childrenOf } from '../../helpers/processes.js';
-import { eventually } from '../../helpers/serve.js';
+import { DirectoryLock } from '../../../src/cluster/data/directory-lock.ts';
+import { isTouched } from '../../../src/cluster/data/lock-owner.ts';
+import { childrenOf } from '../../helpers/processes.ts';
+import { eventually } from '../../helpers/serve.ts';
 
 const test = suite('the lock of a data directory');
-const MODULE = new URL('../../../src/cluster/data/directory-lock.js', import.meta.url).href;
+const MODULE = new URL('../../../src/cluster/data/directory-lock.ts', import.meta.url).href;
 
 let path: string;
 test.before.each(() => {

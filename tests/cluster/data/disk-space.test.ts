@@ -1,7 +1,7 @@
 /** @module Tests the unit in which a file system counts its free space. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freeBytesOf } from '../../../src/cluster/data/disk-space.js';
+import { freeBytesOf } from '../../../src/cluster/data/disk-space.ts';
 
 test('the fragment size counts where Node.js reports it, and a file system without a size has no figure', () => {
   assert.is(freeBytesOf({ blocks: 100, bavail: 10, bsize: 1 << 20, frsize: 4096 }), 40_960);

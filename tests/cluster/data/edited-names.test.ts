@@ -3,9 +3,9 @@ import * as assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { type ClusterFile, encodeClusterFile } from '../../../src/cluster/data/cluster-file.js';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { type ClusterFile, encodeClusterFile } from '../../../src/cluster/data/cluster-file.ts';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
 import {
   currentHostsOf,
   editedNames,
@@ -13,9 +13,9 @@ import {
   newNamesIn,
   renameHosts,
   storedHostsOf,
-} from '../../../src/cluster/data/host-names.js';
-import { listOf, record, residence } from './host-lists.js';
-import { folderForEach } from './patches.js';
+} from '../../../src/cluster/data/host-names.ts';
+import { listOf, record, residence } from './host-lists.ts';
+import { folderForEach } from './patches.ts';
 
 const test = suite('edited names of hosts');
 const folder = folderForEach(test);

@@ -3,7 +3,7 @@ import * as assert from 'node:assert/strict';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { encodeClusterFile } from '../../../src/cluster/data/cluster-file.js';
+import { encodeClusterFile } from '../../../src/cluster/data/cluster-file.ts';
 import {
   formerClusterOf,
   HEARD_OF_CLUSTER,
@@ -11,10 +11,10 @@ import {
   rememberCluster,
   removeEmptyMarks,
   START_EMPTY,
-} from '../../../src/cluster/data/empty-directory.js';
-import { needsPosix } from '../../helpers/needs-posix.js';
-import { listOf } from './host-lists.js';
-import { folderForEach } from './patches.js';
+} from '../../../src/cluster/data/empty-directory.ts';
+import { needsPosix } from '../../helpers/needs-posix.ts';
+import { listOf } from './host-lists.ts';
+import { folderForEach } from './patches.ts';
 
 const test = suite('an empty directory');
 const folder = folderForEach(test);

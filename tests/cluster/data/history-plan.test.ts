@@ -1,7 +1,7 @@
 /** @module Tests which files of a host's history are deleted. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { expendableFiles, type NodeFiles } from '../../../src/cluster/data/history-plan.js';
+import { expendableFiles, type NodeFiles } from '../../../src/cluster/data/history-plan.ts';
 
 const test = suite('the plan of the history');
 const MINUTE_MS = 60_000;

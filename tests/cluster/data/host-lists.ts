@@ -1,7 +1,7 @@
 /** @module Builds small lists of hosts and records of nodes. */
-import type { NodeRecord } from '../../../src/cluster/data/cluster-file.js';
-import type { Residence } from '../../../src/cluster/data/residence.js';
-import type { HostList } from '../../../src/store/kv/host-list.js';
+import type { NodeRecord } from '../../../src/cluster/data/cluster-file.ts';
+import type { Residence } from '../../../src/cluster/data/residence.ts';
+import type { HostList } from '../../../src/store/kv/host-list.ts';
 
 /** A list of level 8. The host at position i has the id i and the node i. */
 export const listOf = (...names: readonly string[]): HostList => ({

@@ -7,8 +7,8 @@ import {
   validMoves,
   withMoves,
   withNames,
-} from '../../../src/cluster/data/host-moves.js';
-import { listOf, listWithNodes } from './host-lists.js';
+} from '../../../src/cluster/data/host-moves.ts';
+import { listOf, listWithNodes } from './host-lists.ts';
 
 const LIST = listOf('a', 'b', 'c');
 const move = (id: number, from: string, to: string) => ({ id, from, to });

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DEFAULT_CONFIG, hostOfFounder } from '../../../src/base/config/cluster-config.js';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { newNamesIn, renameHosts } from '../../../src/cluster/data/host-names.js';
+import { DEFAULT_CONFIG, hostOfFounder } from '../../../src/base/config/cluster-config.ts';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { newNamesIn, renameHosts } from '../../../src/cluster/data/host-names.ts';
 
 const names = suite('new addresses of hosts');
 const OLD = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];

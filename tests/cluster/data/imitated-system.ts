@@ -5,8 +5,8 @@ import net from 'node:net';
 import os from 'node:os';
 import { basename } from 'node:path';
 import timers from 'node:timers/promises';
-import { type Card, leaveCard } from '../../../src/cluster/data/lock-owner.js';
-import { beforeCall, errorWith, patch } from './patches.js';
+import { type Card, leaveCard } from '../../../src/cluster/data/lock-owner.ts';
+import { beforeCall, errorWith, patch } from './patches.ts';
 
 /** The pid namespace of processes outside of containers. */
 const HOST_NAMESPACE = '4026531836';

@@ -1,9 +1,9 @@
 /** @module Replaces the thread of a replay, so that a test decides how the thread ends. */
 import { EventEmitter } from 'node:events';
 import threads, { type WorkerOptions } from 'node:worker_threads';
-import { APPLYING } from '../../../src/cluster/data/replay.js';
-import type { ReplayTask } from '../../../src/cluster/data/replayed-state.js';
-import { patch } from './patches.js';
+import { APPLYING } from '../../../src/cluster/data/replay.ts';
+import type { ReplayTask } from '../../../src/cluster/data/replayed-state.ts';
+import { patch } from './patches.ts';
 
 export type Progress = Partial<Record<Exclude<keyof typeof APPLYING, 'length'>, number>>;
 

@@ -13,10 +13,10 @@ import {
   leaveCard,
   nameOf,
   selfWith,
-} from '../../../src/cluster/data/lock-owner.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { ImitatedSystem, type Place } from './imitated-system.js';
-import { errorWith, failCalls, folderForEach, patch } from './patches.js';
+} from '../../../src/cluster/data/lock-owner.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { ImitatedSystem, type Place } from './imitated-system.ts';
+import { errorWith, failCalls, folderForEach, patch } from './patches.ts';
 
 const test = suite('the owner of a lock');
 const folder = folderForEach(test);

@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { suite } from 'uvu';
-import { DirectoryLock, isLockFile, wasCopiedInUse } from '../../../src/cluster/data/directory-lock.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { eventually } from '../../helpers/serve.js';
-import { ImitatedSystem } from './imitated-system.js';
+import { DirectoryLock, isLockFile, wasCopiedInUse } from '../../../src/cluster/data/directory-lock.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { ImitatedSystem } from './imitated-system.ts';
 import {
   beforeCall,
   errorWith,
@@ -16,7 +16,7 @@ import {
   type Interval,
   patch,
   patchIntervals,
-} from './patches.js';
+} from './patches.ts';
 
 const test = suite('the steps of a lock');
 const held: DirectoryLock[] = [];

@@ -14,10 +14,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DirectoryLock } from '../../../src/cluster/data/directory-lock.js';
+import { DirectoryLock } from '../../../src/cluster/data/directory-lock.ts';
 
 const test = suite('the lock of a data directory after a crash');
-const MODULE = new URL('../../../src/cluster/data/directory-lock.js', import.meta.url).href;
+const MODULE = new URL('../../../src/cluster/data/directory-lock.ts', import.meta.url).href;
 
 const holderScript = (directory: string): string => `import { DirectoryLock } from ${JSON.stringify(MODULE)};
   await DirectoryLock.acquire(${JSON.stringify(directory)});

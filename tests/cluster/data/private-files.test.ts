@@ -9,10 +9,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { ownFilesIn } from '../../../src/cluster/data/own-files.js';
-import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.js';
-import { startCluster } from '../../../src/index.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { ownFilesIn } from '../../../src/cluster/data/own-files.ts';
+import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.ts';
+import { startCluster } from '../../../src/index.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('modes of files');
 

@@ -1,9 +1,9 @@
 /** @module Tests which list may replace a cluster file. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { clusterFileFault, rebuiltClusterFile } from '../../../src/cluster/data/rebuild-cluster-file.js';
-import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
-import { changeNode, nodeList, storedFiles } from '../hosts/list-fixtures.js';
+import { clusterFileFault, rebuiltClusterFile } from '../../../src/cluster/data/rebuild-cluster-file.ts';
+import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.ts';
+import { changeNode, nodeList, storedFiles } from '../hosts/list-fixtures.ts';
 
 const hosts = changeNode(nodeList('abc'), 0, { incarnation: 2 });
 const KNOWN = { format: 10, clusterId: 'one', host: 'a', hosts, moves: [] };

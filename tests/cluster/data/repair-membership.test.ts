@@ -9,14 +9,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { planRepair } from '../../../src/cluster/data/repair-node.js';
-import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
-import { type ConfChangeKind, encodeConfChange } from '../../../src/store/raft/types/conf-change.js';
-import { EMPTY_DATA, type Entry } from '../../../src/store/raft/types/entry.js';
-import { NONE } from '../../../src/store/raft/types/ids.js';
-import { RealDisk } from '../../../src/store/storage/disk/real-disk.js';
-import { NodeStorage } from '../../../src/store/storage/node-storage.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { planRepair } from '../../../src/cluster/data/repair-node.ts';
+import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.ts';
+import { type ConfChangeKind, encodeConfChange } from '../../../src/store/raft/types/conf-change.ts';
+import { EMPTY_DATA, type Entry } from '../../../src/store/raft/types/entry.ts';
+import { NONE } from '../../../src/store/raft/types/ids.ts';
+import { RealDisk } from '../../../src/store/storage/disk/real-disk.ts';
+import { NodeStorage } from '../../../src/store/storage/node-storage.ts';
 
 const repairs = suite('members of a repair');
 const FOUNDERS = 3;

@@ -2,13 +2,13 @@
 import * as assert from 'node:assert/strict';
 import { cpSync, readdirSync } from 'node:fs';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { planRepair, planRepairWithReplay, rebuildNode } from '../../../src/cluster/data/repair-node.js';
-import { membership } from '../../helpers/stubs.js';
-import { record, residence } from './host-lists.js';
-import { ImitatedThread } from './imitated-thread.js';
-import { folderForEach } from './patches.js';
-import { change, damage, type NodeFiles, setting, storeHashes, writeNode } from './stopped-nodes.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { planRepair, planRepairWithReplay, rebuildNode } from '../../../src/cluster/data/repair-node.ts';
+import { membership } from '../../helpers/stubs.ts';
+import { record, residence } from './host-lists.ts';
+import { ImitatedThread } from './imitated-thread.ts';
+import { folderForEach } from './patches.ts';
+import { change, damage, type NodeFiles, setting, storeHashes, writeNode } from './stopped-nodes.ts';
 
 const test = suite('the repair of a node');
 const folder = folderForEach(test);

@@ -1,8 +1,8 @@
 /** @module Tests the records that say which node lives on which host. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { firstResidences, isResidence, residenceOf } from '../../../src/cluster/data/residence.js';
-import { residence } from './host-lists.js';
+import { firstResidences, isResidence, residenceOf } from '../../../src/cluster/data/residence.ts';
+import { residence } from './host-lists.ts';
 
 test('the first nodes of a host have its incarnation, and have neither started nor left', () => {
   const hosts = [

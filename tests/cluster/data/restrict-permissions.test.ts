@@ -3,9 +3,9 @@ import * as assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { errorWith, failCalls, folderForEach, patch } from './patches.js';
+import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { errorWith, failCalls, folderForEach, patch } from './patches.ts';
 
 const test = suite('restricted permissions');
 const folder = folderForEach(test);

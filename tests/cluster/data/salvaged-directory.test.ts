@@ -3,11 +3,11 @@ import * as assert from 'node:assert/strict';
 import { cpSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { record } from './host-lists.js';
-import { folderForEach } from './patches.js';
-import { damage, writeNode } from './stopped-nodes.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { record } from './host-lists.ts';
+import { folderForEach } from './patches.ts';
+import { damage, writeNode } from './stopped-nodes.ts';
 
 const test = suite('a salvaged directory');
 const folder = folderForEach(test);

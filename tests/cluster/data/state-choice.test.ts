@@ -1,10 +1,10 @@
 /** @module Tests which node gives the state of a stopped cluster, and how the stored hashes check that state. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import type { ReplayOptions } from '../../../src/cluster/data/replay.js';
-import { storedState } from '../../../src/cluster/data/stored-state.js';
-import { folderForEach } from './patches.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import type { ReplayOptions } from '../../../src/cluster/data/replay.ts';
+import { storedState } from '../../../src/cluster/data/stored-state.ts';
+import { folderForEach } from './patches.ts';
 import {
   change,
   countOpenStorages,
@@ -14,7 +14,7 @@ import {
   snapshotAfter,
   storeHashes,
   writeNode,
-} from './stopped-nodes.js';
+} from './stopped-nodes.ts';
 
 const test = suite('the choice of a stored state');
 const folder = folderForEach(test);

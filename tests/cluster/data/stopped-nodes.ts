@@ -2,21 +2,21 @@
 import * as assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { writeStoredHashes } from '../../../src/cluster/data/stored-hashes.js';
-import { idOf } from '../../../src/cluster/data/stored-membership.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { type ConfChangeKind, encodeConfChange } from '../../../src/store/raft/types/conf-change.js';
-import type { Entry } from '../../../src/store/raft/types/entry.js';
-import { NONE } from '../../../src/store/raft/types/ids.js';
-import type { ConfState } from '../../../src/store/raft/types/snapshot.js';
-import { RealDisk } from '../../../src/store/storage/disk/real-disk.js';
-import { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import type { Undelivered } from '../../../src/store/storage/undelivered-file.js';
-import { id, membership } from '../../helpers/stubs.js';
-import { patch } from './patches.js';
+import type { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { writeStoredHashes } from '../../../src/cluster/data/stored-hashes.ts';
+import { idOf } from '../../../src/cluster/data/stored-membership.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import { type ConfChangeKind, encodeConfChange } from '../../../src/store/raft/types/conf-change.ts';
+import type { Entry } from '../../../src/store/raft/types/entry.ts';
+import { NONE } from '../../../src/store/raft/types/ids.ts';
+import type { ConfState } from '../../../src/store/raft/types/snapshot.ts';
+import { RealDisk } from '../../../src/store/storage/disk/real-disk.ts';
+import { NodeStorage } from '../../../src/store/storage/node-storage.ts';
+import type { Undelivered } from '../../../src/store/storage/undelivered-file.ts';
+import { id, membership } from '../../helpers/stubs.ts';
+import { patch } from './patches.ts';
 
 /** A batch, or the content of another kind of entry. */
 export type Logged = Uint8Array | Pick<Entry, 'type' | 'data'>;

@@ -1,12 +1,12 @@
 /** @module Tests how the commands of one entry are read from the log of a stopped node. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { entryLines, storedEntry } from '../../../src/cluster/data/stored-entry.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { encodePart } from '../../../src/store/kv/batch/batch-parts.js';
-import { folderForEach } from './patches.js';
-import { countOpenStorages, type Logged, setting, writeNode } from './stopped-nodes.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { entryLines, storedEntry } from '../../../src/cluster/data/stored-entry.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { encodePart } from '../../../src/store/kv/batch/batch-parts.ts';
+import { folderForEach } from './patches.ts';
+import { countOpenStorages, type Logged, setting, writeNode } from './stopped-nodes.ts';
 
 const test = suite('a stored entry');
 const folder = folderForEach(test);

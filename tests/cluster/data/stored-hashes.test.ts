@@ -3,20 +3,20 @@ import * as assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
 import {
   hashEvidence,
   readStoredHashes,
   writeStoredHashes,
-} from '../../../src/cluster/data/stored-hashes.js';
-import { HashKeeper } from '../../../src/cluster/node-worker/hash-keeper.js';
-import { CopyMark } from '../../../src/store/storage/copy-mark.js';
-import { RealDisk } from '../../../src/store/storage/disk/real-disk.js';
-import { needsPosix } from '../../helpers/needs-posix.js';
-import { withLeader } from '../../store/node/script/script.js';
-import { corrupt, lagBehindSnapshot } from '../../store/node/script/steps.js';
-import { folderForEach } from './patches.js';
-import { storeHashes } from './stopped-nodes.js';
+} from '../../../src/cluster/data/stored-hashes.ts';
+import { HashKeeper } from '../../../src/cluster/node-worker/hash-keeper.ts';
+import { CopyMark } from '../../../src/store/storage/copy-mark.ts';
+import { RealDisk } from '../../../src/store/storage/disk/real-disk.ts';
+import { needsPosix } from '../../helpers/needs-posix.ts';
+import { withLeader } from '../../store/node/script/script.ts';
+import { corrupt, lagBehindSnapshot } from '../../store/node/script/steps.ts';
+import { folderForEach } from './patches.ts';
+import { storeHashes } from './stopped-nodes.ts';
 
 const test = suite('stored hashes');
 const folder = folderForEach(test);

@@ -1,7 +1,7 @@
 /** @module Tests which members a cluster has according to the files of one node. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
 import {
   idOf,
   isNewer,
@@ -10,13 +10,13 @@ import {
   type StoredMembership,
   storedMembership,
   voterGroups,
-} from '../../../src/cluster/data/stored-membership.js';
-import { openReadOnly } from '../../../src/cluster/data/stored-state.js';
-import { Raft } from '../../../src/store/raft/raft.js';
-import { id, membership } from '../../helpers/stubs.js';
-import { record } from './host-lists.js';
-import { failCalls, folderForEach } from './patches.js';
-import { change, type NodeFiles, setting, snapshotAfter, writeNode } from './stopped-nodes.js';
+} from '../../../src/cluster/data/stored-membership.ts';
+import { openReadOnly } from '../../../src/cluster/data/stored-state.ts';
+import { Raft } from '../../../src/store/raft/raft.ts';
+import { id, membership } from '../../helpers/stubs.ts';
+import { record } from './host-lists.ts';
+import { failCalls, folderForEach } from './patches.ts';
+import { change, type NodeFiles, setting, snapshotAfter, writeNode } from './stopped-nodes.ts';
 
 const test = suite('stored membership');
 const folder = folderForEach(test);

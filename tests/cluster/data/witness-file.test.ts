@@ -1,16 +1,16 @@
 /** Tests that the file `witness` survives torn writes, and that version 0.7 can share it. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { Random } from '../../../src/base/random.js';
-import { WITNESS_FILE, WitnessFile } from '../../../src/cluster/data/witness-file.js';
+import { Random } from '../../../src/base/random.ts';
+import { WITNESS_FILE, WitnessFile } from '../../../src/cluster/data/witness-file.ts';
 import {
   type DiskFile,
   type FileUse,
   ForwardingFile,
   readWholeFile,
-} from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import { sealedLine, unsealedLine } from '../../../src/store/storage/sealed-line.js';
+} from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import { sealedLine, unsealedLine } from '../../../src/store/storage/sealed-line.ts';
 
 const POWER_CUT = new Error('power cut');
 

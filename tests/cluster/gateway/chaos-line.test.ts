@@ -6,9 +6,9 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tokenize } from '../../../src/cluster/chaos/language/tokenizer.js';
-import { lineOf } from '../../../src/cluster/gateway/chaos-line.js';
-import { fc } from '../../helpers/properties.js';
+import { tokenize } from '../../../src/cluster/chaos/language/tokenizer.ts';
+import { lineOf } from '../../../src/cluster/gateway/chaos-line.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('CHAOS arguments');
 

@@ -1,12 +1,12 @@
 /** @module Tests CLIENT and MONITOR across nodes, in virtual time. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
-import { portOf } from '../cluster-helpers.js';
-import { RawClient } from './helpers.js';
-import { inCluster, type Scene } from './virtual-scene.js';
+import { portOf } from '../cluster-helpers.ts';
+import { RawClient } from './helpers.ts';
+import { inCluster, type Scene } from './virtual-scene.ts';
 
 const SETTLE_MS = 3000;
 

@@ -6,9 +6,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { GatewayHub } from '../../../src/cluster/external/process-nodes/process-gateway.js';
-import { accountOf } from '../../helpers/accounts.js';
-import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from './helpers.js';
+import { GatewayHub } from '../../../src/cluster/external/process-nodes/process-gateway.ts';
+import { accountOf } from '../../helpers/accounts.ts';
+import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from './helpers.ts';
 
 const test = suite('clients');
 const testInMemory = inMemoryOnly(test);

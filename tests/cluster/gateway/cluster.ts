@@ -4,10 +4,10 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { NodeAddress } from '../../../src/base/client/index.js';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
+import type { NodeAddress } from '../../../src/base/client/index.ts';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
 
 const NODES = 3;
 

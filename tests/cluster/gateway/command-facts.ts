@@ -4,21 +4,21 @@
  * @module
  */
 
-import { hasSubcommands, isRedisCommand } from '../../../src/cluster/control/clients/redis-commands.js';
-import { COMMAND_COMMANDS } from '../../../src/cluster/gateway/commands/command.js';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
-import { type KeyEvent, keyEventsOf, namedEvent } from '../../../src/cluster/gateway/config/key-events.js';
-import type { Client, GatewayServices } from '../../../src/cluster/gateway/gateway-command.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { ScriptCalls } from '../../../src/store/kv/commands/scripting/call-commands.js';
-import type { Context } from '../../../src/store/kv/execution/command.js';
-import { type Command, type CommandFamily, keysOf } from '../../../src/store/kv/execution/command.js';
-import { mayGrow } from '../../../src/store/kv/growth.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.js';
-import type { ProgramOperation } from '../../../tools/try/verdict/findings/operation.js';
-import { isTaken } from '../../../tools/try/verdict/findings/operation.js';
-import { Replica } from '../../store/kv/replica.js';
+import { hasSubcommands, isRedisCommand } from '../../../src/cluster/control/clients/redis-commands.ts';
+import { COMMAND_COMMANDS } from '../../../src/cluster/gateway/commands/command.ts';
+import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.ts';
+import { type KeyEvent, keyEventsOf, namedEvent } from '../../../src/cluster/gateway/config/key-events.ts';
+import type { Client, GatewayServices } from '../../../src/cluster/gateway/gateway-command.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { ScriptCalls } from '../../../src/store/kv/commands/scripting/call-commands.ts';
+import type { Context } from '../../../src/store/kv/execution/command.ts';
+import { type Command, type CommandFamily, keysOf } from '../../../src/store/kv/execution/command.ts';
+import { mayGrow } from '../../../src/store/kv/growth.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import type { ProgramOperation } from '../../../tools/try/verdict/findings/operation.ts';
+import { isTaken } from '../../../tools/try/verdict/findings/operation.ts';
+import { Replica } from '../../store/kv/replica.ts';
 
 /** The level of release e29ea72. */
 const RELEASED_LEVEL = 3;

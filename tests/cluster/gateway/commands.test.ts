@@ -5,14 +5,14 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect as connectClient, plain } from '../../../src/base/client/index.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import { Gateway } from '../../../src/cluster/gateway/gateway.js';
-import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.js';
-import { accountOf } from '../../helpers/accounts.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { MemoryEngine } from '../../helpers/memory-engine.js';
-import { bulk, encode, RawClient, startGateway, type TestGateway, until } from './helpers.js';
+import { connect as connectClient, plain } from '../../../src/base/client/index.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { Gateway } from '../../../src/cluster/gateway/gateway.ts';
+import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.ts';
+import { accountOf } from '../../helpers/accounts.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { MemoryEngine } from '../../helpers/memory-engine.ts';
+import { bulk, encode, RawClient, startGateway, type TestGateway, until } from './helpers.ts';
 
 const test = suite('commands');
 

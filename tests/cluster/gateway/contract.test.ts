@@ -6,17 +6,17 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientError } from '../../../src/base/client/client-error.js';
-import { ClusterClient } from '../../../src/base/client/cluster-client.js';
-import { type ClientConnection, type CommandOutcome, connect } from '../../../src/base/client/connection.js';
-import { plain } from '../../../src/base/client/reply.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { isLongOrSearch } from '../../helpers/long-form.js';
-import { eventually } from '../../helpers/serve.js';
-import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
-import { openSession } from '../../helpers/session-client.js';
-import { testSeed } from '../../helpers/test-seed.js';
-import { withTorment } from './torment.js';
+import { ClientError } from '../../../src/base/client/client-error.ts';
+import { ClusterClient } from '../../../src/base/client/cluster-client.ts';
+import { type ClientConnection, type CommandOutcome, connect } from '../../../src/base/client/connection.ts';
+import { plain } from '../../../src/base/client/reply.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { isLongOrSearch } from '../../helpers/long-form.ts';
+import { eventually } from '../../helpers/serve.ts';
+import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.ts';
+import { openSession } from '../../helpers/session-client.ts';
+import { testSeed } from '../../helpers/test-seed.ts';
+import { withTorment } from './torment.ts';
 
 const SECONDS = 3;
 const SEED = testSeed();

@@ -9,12 +9,12 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startGateway, type TestGateway } from './helpers.js';
+import { startGateway, type TestGateway } from './helpers.ts';
 
 const test = suite('data types through client libraries');
 const PYTHON = '/usr/bin/python3';
 const PYTHON_SCRIPT = fileURLToPath(
-  new URL('../../../../tests/cluster/gateway/data-types.py', import.meta.url),
+  new URL('../../../tests/cluster/gateway/data-types.py', import.meta.url),
 );
 let server: TestGateway;
 

@@ -1,9 +1,9 @@
 /** Tests that blocked clients who come and go cannot fill a node whose writes time out. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { inCluster } from './virtual-scene.js';
+import { inCluster } from './virtual-scene.ts';
 
 test(
   'a node refuses blocking pops while it keeps 1,024 waits of departed clients, and accepts them again when it can write',

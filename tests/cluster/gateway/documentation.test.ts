@@ -5,17 +5,17 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
-import { commandNames, commandReference } from '../../../src/cluster/gateway/documentation.js';
-import { readProjectText } from '../../helpers/project-text.js';
+import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.ts';
+import { commandNames, commandReference } from '../../../src/cluster/gateway/documentation.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
 
 test('docs/reference/commands.md is what the table says', () => {
-  const written = readProjectText(new URL('../../../../docs/reference/commands.md', import.meta.url));
+  const written = readProjectText(new URL('../../../docs/reference/commands.md', import.meta.url));
   assert.is(written, commandReference(), 'run npm run docs');
 });
 
 test('src/base/command-names.ts has the names of the table', () => {
-  const written = readProjectText(new URL('../../../../src/base/command-names.ts', import.meta.url));
+  const written = readProjectText(new URL('../../../src/base/command-names.ts', import.meta.url));
   assert.is(written, commandNames(), 'run npm run docs');
 });
 

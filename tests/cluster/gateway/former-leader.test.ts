@@ -1,9 +1,9 @@
 /** @module Tests when a former leader disconnects its clients. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { inCluster } from './virtual-scene.js';
+import { inCluster } from './virtual-scene.ts';
 
 for (const fault of ['isolate N', 'cut N *', 'cut * N', 'disk N full', 'disk N slow 60s']) {
   test(

@@ -5,12 +5,12 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { Test } from 'uvu';
-import type { GatewayOptions } from '../../../src/cluster/gateway/config/options.js';
-import { Gateway } from '../../../src/cluster/gateway/gateway.js';
-import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.js';
-import type { Engine, LeaderHint } from '../../../src/store/engine/engine.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { MemoryEngine } from '../../helpers/memory-engine.js';
+import type { GatewayOptions } from '../../../src/cluster/gateway/config/options.ts';
+import { Gateway } from '../../../src/cluster/gateway/gateway.ts';
+import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.ts';
+import type { Engine, LeaderHint } from '../../../src/store/engine/engine.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { MemoryEngine } from '../../helpers/memory-engine.ts';
 
 export interface TestGateway {
   readonly gateway: Gateway;

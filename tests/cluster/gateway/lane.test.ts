@@ -7,7 +7,7 @@ import {
   FULL_IN_FLIGHT_BYTES,
   LARGE_BATCH_BYTES,
   Lane,
-} from '../../../src/cluster/gateway/batching/lane.js';
+} from '../../../src/cluster/gateway/batching/lane.ts';
 
 const rules = suite('lane');
 

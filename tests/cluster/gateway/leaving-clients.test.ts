@@ -2,9 +2,9 @@
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import type { GatewayOptions } from '../../../src/cluster/gateway/config/options.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { encode, RawClient, startGateway, type TestGateway, until } from './helpers.js';
+import type { GatewayOptions } from '../../../src/cluster/gateway/config/options.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { encode, RawClient, startGateway, type TestGateway, until } from './helpers.ts';
 
 const withClients =
   (

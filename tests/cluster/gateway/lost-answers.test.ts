@@ -11,16 +11,16 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
 
 const test = suite('lost answers');
 const CALLS = Number(process.env.LOST_ANSWERS ?? 12);
 const CLI_PROCESSES = 12;
 const PYTHON = '/usr/bin/python3';
 const PYTHON_SCRIPT = fileURLToPath(
-  new URL('../../../../tests/cluster/gateway/lost-answers.py', import.meta.url),
+  new URL('../../../tests/cluster/gateway/lost-answers.py', import.meta.url),
 );
 let cluster: Cluster;
 let ports: readonly number[];

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inMemoryOnly, startGateway, type TestGateway, until } from './helpers.js';
+import { inMemoryOnly, startGateway, type TestGateway, until } from './helpers.ts';
 
 const test = suite('figures of a node');
 const inMemory = inMemoryOnly(test);

@@ -1,12 +1,12 @@
 /** Tests the gateway's part of shared rounds in virtual time: which calls count as prompt, and how long a write waits for other clients. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import type { MemoryEngine } from '../../helpers/memory-engine.js';
-import { inVirtualTime } from '../../helpers/virtual/clock.js';
-import { RawClient, startGateway } from './helpers.js';
+import type { MemoryEngine } from '../../helpers/memory-engine.ts';
+import { inVirtualTime } from '../../helpers/virtual/clock.ts';
+import { RawClient, startGateway } from './helpers.ts';
 
 const CALL_MS = 100;
 

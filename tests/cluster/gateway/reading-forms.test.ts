@@ -6,8 +6,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Segment } from '../../../src/cluster/gateway/batching/segment.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
+import { Segment } from '../../../src/cluster/gateway/batching/segment.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 
 const forms = suite('reading forms');
 

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RecentRate } from '../../../src/cluster/gateway/metrics/metrics.js';
+import { RecentRate } from '../../../src/cluster/gateway/metrics/metrics.ts';
 
 const test = suite('recent rates');
 

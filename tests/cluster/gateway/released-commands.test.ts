@@ -8,8 +8,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readProjectText } from '../../helpers/project-text.js';
-import { callFacts, nameFacts, scriptCost } from './command-facts.js';
+import { readProjectText } from '../../helpers/project-text.ts';
+import { callFacts, nameFacts, scriptCost } from './command-facts.ts';
 
 const test = suite('commands since release e29ea72');
 
@@ -21,7 +21,7 @@ interface Fact {
 }
 
 const FACTS: readonly Fact[] = readProjectText(
-  new URL('../../../../tests/cluster/gateway/released-commands.txt', import.meta.url),
+  new URL('../../../tests/cluster/gateway/released-commands.txt', import.meta.url),
 )
   .trimEnd()
   .split('\n')

@@ -6,10 +6,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import { inMemoryOnly, startGateway } from './helpers.js';
-import { firstDifference } from './side-by-side.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
+import { inMemoryOnly, startGateway } from './helpers.ts';
+import { firstDifference } from './side-by-side.ts';
 
 const test = suite('side by side with Redis');
 const withRedis = isRedisInstalled() ? inMemoryOnly(test) : test.skip;

@@ -5,10 +5,10 @@
  * @module
  */
 
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { Random, type Template } from '../../store/kv/random/random.js';
-import type { Words } from '../../store/kv/replica.js';
-import { encode, RawClient, until } from './helpers.js';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { Random, type Template } from '../../store/kv/random/random.ts';
+import type { Words } from '../../store/kv/replica.ts';
+import { encode, RawClient, until } from './helpers.ts';
 
 const CONNECTIONS = 6;
 /** Timeout that ends before the next step. */

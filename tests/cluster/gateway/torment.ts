@@ -5,9 +5,9 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { FaultyProxy } from '../../helpers/servers/faulty-proxy.ts';
 
 const LEADER_FAULTS = ['kill', 'pause', 'isolate', 'transfer'] as const;
 type LeaderFault = (typeof LEADER_FAULTS)[number];

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway } from './helpers.js';
+import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway } from './helpers.ts';
 
 const test = suite('transactions');
 const inMemory = inMemoryOnly(test);

@@ -1,8 +1,8 @@
 /** @module Three nodes in virtual time, with ioredis clients that do not reconnect. */
 import { Redis, type RedisOptions } from 'ioredis';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
-import { portOf } from '../cluster-helpers.js';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
+import { portOf } from '../cluster-helpers.ts';
 
 type Login = Pick<RedisOptions, 'username' | 'password'>;
 

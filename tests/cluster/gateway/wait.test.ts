@@ -1,9 +1,9 @@
 /** @module Tests that WAIT and WAITAOF count only copies that certainly exist. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { inCluster } from './virtual-scene.js';
+import { inCluster } from './virtual-scene.ts';
 
 test(
   'WAIT counts neither a dead voter nor a dead learner',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { test } from 'uvu';
-import { portOf, withCluster } from '../cluster-helpers.js';
+import { portOf, withCluster } from '../cluster-helpers.ts';
 
 test('WAITAOF counts the disk of its node, which then has the write without the other nodes', async () => {
   const dataDirectory = mkdtempSync(join(tmpdir(), 'raftkv-waitaof-'));

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { accountOf } from '../../helpers/accounts.js';
-import { encode, RawClient, startGateway, type TestGateway, until } from './helpers.js';
+import { accountOf } from '../../helpers/accounts.ts';
+import { encode, RawClient, startGateway, type TestGateway, until } from './helpers.ts';
 
 const test = suite('watching');
 let server: TestGateway;

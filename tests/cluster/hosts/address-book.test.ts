@@ -2,10 +2,10 @@
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { AddressBook, type Addresses } from '../../../src/cluster/hosts/address-book.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually } from '../../helpers/serve.js';
-import { A, B, LinkedHost, withHosts } from './hosts-harness.js';
+import { AddressBook, type Addresses } from '../../../src/cluster/hosts/address-book.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { A, B, LinkedHost, withHosts } from './hosts-harness.ts';
 
 const port = await freePorts(1);
 const GREETING_MS = 300;

@@ -4,17 +4,17 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DirectSockets } from '../../../src/cluster/hosts/direct-sockets.js';
-import { DEFAULT_LINK_TIMES } from '../../../src/cluster/hosts/link-connection.js';
-import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import type { SocketSettings } from '../../../src/cluster/router/node-sockets.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { eventually, hasProgram } from '../../helpers/serve.js';
-import { Authority, pemOf } from '../../helpers/servers/certificates.js';
-import { A, B, C, Hosts } from './real-hosts.js';
+import { DirectSockets } from '../../../src/cluster/hosts/direct-sockets.ts';
+import { DEFAULT_LINK_TIMES } from '../../../src/cluster/hosts/link-connection.ts';
+import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.ts';
+import type { SocketSettings } from '../../../src/cluster/router/node-sockets.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { eventually, hasProgram } from '../../helpers/serve.ts';
+import { Authority, pemOf } from '../../helpers/servers/certificates.ts';
+import { A, B, C, Hosts } from './real-hosts.ts';
 
 const until = (what: string, holds: () => boolean | Promise<boolean>) =>
   eventually(what, async () => (await holds()) || undefined);

@@ -1,17 +1,17 @@
 /** Tests which frames take a direct link between hosts, and who may open one. The routers and offers are real, and the network is in memory. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ClusterConfig, DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { DirectOffers } from '../../../src/cluster/hosts/direct-offers.js';
-import { DirectSockets } from '../../../src/cluster/hosts/direct-sockets.js';
-import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import { Router } from '../../../src/cluster/router/router.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.js';
-import { stub } from '../../helpers/stubs.js';
-import { A, B, C, onMemoryNetwork } from './memory-hosts.js';
+import { type ClusterConfig, DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { DirectOffers } from '../../../src/cluster/hosts/direct-offers.ts';
+import { DirectSockets } from '../../../src/cluster/hosts/direct-sockets.ts';
+import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.ts';
+import { Router } from '../../../src/cluster/router/router.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { type Frame, MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.ts';
+import { stub } from '../../helpers/stubs.ts';
+import { A, B, C, onMemoryNetwork } from './memory-hosts.ts';
 
 interface Setup extends Partial<ClusterConfig> {
   readonly secret?: string;

@@ -1,13 +1,13 @@
 /** Tests a host without data that hears of two clusters, as after a restore. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { firstResidences } from '../../../src/cluster/data/residence.js';
-import { HostCluster } from '../../../src/cluster/hosts/host-cluster.js';
-import { realSurroundings } from '../../../src/cluster/hosts/host-surroundings.js';
-import { type HostIdentity, refusalOf } from '../../../src/cluster/hosts/identity.js';
-import { configuredHosts, withNodes } from '../../../src/cluster/hosts/next-host-list.js';
-import { namesOf } from '../../../src/store/kv/host-list.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { firstResidences } from '../../../src/cluster/data/residence.ts';
+import { HostCluster } from '../../../src/cluster/hosts/host-cluster.ts';
+import { realSurroundings } from '../../../src/cluster/hosts/host-surroundings.ts';
+import { type HostIdentity, refusalOf } from '../../../src/cluster/hosts/identity.ts';
+import { configuredHosts, withNodes } from '../../../src/cluster/hosts/next-host-list.ts';
+import { namesOf } from '../../../src/store/kv/host-list.ts';
 
 const configOf = (servers: readonly string[]) => ({ ...DEFAULT_CONFIG, servers, nodesPerServer: 1 });
 

@@ -1,8 +1,8 @@
 /** @module Tests that an operator learns of a node that cannot shorten its log. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { statusText } from '../../../src/cluster/chaos/status-text.js';
-import { withThreeHosts } from './simulated-hosts.js';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
+import { withThreeHosts } from './simulated-hosts.ts';
 
 test('a failed snapshot shows once in the log, and in the status of all hosts until a retry succeeds', () =>
   withThreeHosts({}, async ({ room, a, b }) => {

@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Cluster, type ClusterStatus, type ControlError, startCluster } from '../../../src/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { assertNoJobLost } from '../../helpers/popping-workers.js';
-import { eventually } from '../../helpers/serve.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
-import { getSurely, putSurely } from '../cluster-helpers.js';
+import { type Cluster, type ClusterStatus, type ControlError, startCluster } from '../../../src/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { assertNoJobLost } from '../../helpers/popping-workers.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
+import { getSurely, putSurely } from '../cluster-helpers.ts';
 
 const SERVERS = ['127.0.3.1', '127.0.3.2', '127.0.3.3'] as const;
 const CONFIG = {

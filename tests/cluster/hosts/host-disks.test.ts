@@ -5,14 +5,14 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
-import { statusText } from '../../../src/cluster/chaos/status-text.js';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { healthOf } from '../../../src/ops/metrics/metrics-server.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { eventually, RAFTKV } from '../../helpers/serve.js';
-import { getSurely, putSurely } from '../cluster-helpers.js';
-import { A, B, C, D, Hosts, PORT, withHosts } from './real-hosts.js';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { healthOf } from '../../../src/ops/metrics/metrics-server.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { eventually, RAFTKV } from '../../helpers/serve.ts';
+import { getSurely, putSurely } from '../cluster-helpers.ts';
+import { A, B, C, D, Hosts, PORT, withHosts } from './real-hosts.ts';
 
 const SECURED = { linkSecret: 'a secret of tests, long enough' };
 

@@ -6,18 +6,18 @@
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameReader, type LinkFrame } from '../../../src/cluster/hosts/frame-reader.js';
+import { FrameReader, type LinkFrame } from '../../../src/cluster/hosts/frame-reader.ts';
 import {
   decodeMessages,
   encodeMessagesHead,
   splitByLane,
-} from '../../../src/cluster/hosts/messages-codec.js';
-import { encodeHeader, type Lane } from '../../../src/cluster/hosts/wire.js';
-import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually, hasProgram } from '../../helpers/serve.js';
-import { Authority, pemOf } from '../../helpers/servers/certificates.js';
-import { A, B, frameOf, LinkedHost, type TestHostOptions, withHosts } from './hosts-harness.js';
+} from '../../../src/cluster/hosts/messages-codec.ts';
+import { encodeHeader, type Lane } from '../../../src/cluster/hosts/wire.ts';
+import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually, hasProgram } from '../../helpers/serve.ts';
+import { Authority, pemOf } from '../../helpers/servers/certificates.ts';
+import { A, B, frameOf, LinkedHost, type TestHostOptions, withHosts } from './hosts-harness.ts';
 
 const PORT = await freePorts(10);
 const MIB = 1024 * 1024;

@@ -1,14 +1,14 @@
 /** @module Tests that the link to one host works only while all its lanes are open. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HostPeer } from '../../../src/cluster/hosts/host-peer.js';
-import type { LinkConnection } from '../../../src/cluster/hosts/link-connection.js';
-import { decodeMessages } from '../../../src/cluster/hosts/messages-codec.js';
-import { LANES, type Lane } from '../../../src/cluster/hosts/wire.js';
-import { MESSAGE_KINDS } from '../../../src/store/node/wire/frame.js';
-import { Calls, stub } from '../../helpers/stubs.js';
-import { frameOf, identityOf } from './hosts-harness.js';
-import { inMemory } from './memory-links.js';
+import { HostPeer } from '../../../src/cluster/hosts/host-peer.ts';
+import type { LinkConnection } from '../../../src/cluster/hosts/link-connection.ts';
+import { decodeMessages } from '../../../src/cluster/hosts/messages-codec.ts';
+import { LANES, type Lane } from '../../../src/cluster/hosts/wire.ts';
+import { MESSAGE_KINDS } from '../../../src/store/node/wire/frame.ts';
+import { Calls, stub } from '../../helpers/stubs.ts';
+import { frameOf, identityOf } from './hosts-harness.ts';
+import { inMemory } from './memory-links.ts';
 
 const IDENTITY = identityOf('b', { instance: 'run' });
 const APPEND = MESSAGE_KINDS.indexOf('AppendEntries');

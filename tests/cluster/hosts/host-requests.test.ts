@@ -1,20 +1,20 @@
 /** Tests which requests in the identity of a host reach the log, and when a move ends. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { validMoves } from '../../../src/cluster/data/host-moves.js';
-import { editedNames } from '../../../src/cluster/data/host-names.js';
-import { firstResidences } from '../../../src/cluster/data/residence.js';
-import { withRequests } from '../../../src/cluster/hosts/host-requests.js';
-import type { HostIdentity } from '../../../src/cluster/hosts/identity.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { validMoves } from '../../../src/cluster/data/host-moves.ts';
+import { editedNames } from '../../../src/cluster/data/host-names.ts';
+import { firstResidences } from '../../../src/cluster/data/residence.ts';
+import { withRequests } from '../../../src/cluster/hosts/host-requests.ts';
+import type { HostIdentity } from '../../../src/cluster/hosts/identity.ts';
 import {
   configuredHosts,
   nextHostList,
   withNodes,
   withoutNode,
-} from '../../../src/cluster/hosts/next-host-list.js';
-import { listedNode, namesOf } from '../../../src/store/kv/host-list.js';
-import { identityOf } from './hosts-harness.js';
+} from '../../../src/cluster/hosts/next-host-list.ts';
+import { listedNode, namesOf } from '../../../src/store/kv/host-list.ts';
+import { identityOf } from './hosts-harness.ts';
 
 const FIRST = configuredHosts({ ...DEFAULT_CONFIG, servers: ['a', 'b', 'c'], nodesPerServer: 1 });
 const LIST = withNodes(FIRST, firstResidences(FIRST), () => 'founder');

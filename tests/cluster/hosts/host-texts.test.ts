@@ -1,11 +1,11 @@
 /** @module Tests when and how a host tells the operator why it does not run. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { dismissalText, untilFounded } from '../../../src/cluster/hosts/host-texts.js';
-import { Calls, stub } from '../../helpers/stubs.js';
-import { inVirtualTime } from '../../helpers/virtual/clock.js';
+import { dismissalText, untilFounded } from '../../../src/cluster/hosts/host-texts.ts';
+import { Calls, stub } from '../../helpers/stubs.ts';
+import { inVirtualTime } from '../../helpers/virtual/clock.ts';
 
 function waiting(founded: object | null = null) {
   const calls = new Calls();

@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { Residence } from '../../../src/cluster/data/residence.js';
-import type { AddressBook } from '../../../src/cluster/hosts/address-book.js';
-import { type HostAddress, HostLinks } from '../../../src/cluster/hosts/host-links.js';
-import type { HostIdentity } from '../../../src/cluster/hosts/identity.js';
-import { DEFAULT_LINK_TIMES, type QueuedBytes } from '../../../src/cluster/hosts/link-connection.js';
-import type { LinkSecurity } from '../../../src/cluster/hosts/link-security.js';
-import type { LinkTimes } from '../../../src/cluster/runtime/hosts-spec.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
+import type { Residence } from '../../../src/cluster/data/residence.ts';
+import type { AddressBook } from '../../../src/cluster/hosts/address-book.ts';
+import { type HostAddress, HostLinks } from '../../../src/cluster/hosts/host-links.ts';
+import type { HostIdentity } from '../../../src/cluster/hosts/identity.ts';
+import { DEFAULT_LINK_TIMES, type QueuedBytes } from '../../../src/cluster/hosts/link-connection.ts';
+import type { LinkSecurity } from '../../../src/cluster/hosts/link-security.ts';
+import type { LinkTimes } from '../../../src/cluster/runtime/hosts-spec.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
 
 /** Loopback addresses, which are also the names of the hosts. */
 export const [A, B, C, D] = ['127.0.1.1', '127.0.1.2', '127.0.1.3', '127.0.1.4'] as const;

@@ -5,13 +5,13 @@ import { X509Certificate } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { CertificateHolder } from '../../../src/cluster/common/certificates/certificate-holder.js';
-import { linkUse } from '../../../src/cluster/common/certificates/certificate-uses.js';
-import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
-import { eventually, hasProgram } from '../../helpers/serve.js';
-import { Authority } from '../../helpers/servers/certificates.js';
-import { putSurely } from '../cluster-helpers.js';
-import { A, B, C, Hosts } from './real-hosts.js';
+import { CertificateHolder } from '../../../src/cluster/common/certificates/certificate-holder.ts';
+import { linkUse } from '../../../src/cluster/common/certificates/certificate-uses.ts';
+import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.ts';
+import { eventually, hasProgram } from '../../helpers/serve.ts';
+import { Authority } from '../../helpers/servers/certificates.ts';
+import { putSurely } from '../cluster-helpers.ts';
+import { A, B, C, Hosts } from './real-hosts.ts';
 
 const withOpenssl = hasProgram('openssl') ? test : test.skip;
 const until = (what: string, holds: () => boolean | Promise<boolean>) =>

@@ -14,10 +14,10 @@ import {
   linkSecurity,
   type ProofContext,
   proofOf,
-} from '../../../src/cluster/hosts/link-security.js';
-import { stub } from '../../helpers/stubs.js';
-import { A, B } from './hosts-harness.js';
-import { inMemory, PlayedSocket, PlayedTlsSocket, replace } from './memory-links.js';
+} from '../../../src/cluster/hosts/link-security.ts';
+import { stub } from '../../helpers/stubs.ts';
+import { A, B } from './hosts-harness.ts';
+import { inMemory, PlayedSocket, PlayedTlsSocket, replace } from './memory-links.ts';
 
 const test = suite('link security');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-link-security-'));

@@ -1,12 +1,12 @@
 /** @module Tests what a committed list means for the nodes and the address of one host. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import type { Residence } from '../../../src/cluster/data/residence.js';
-import { followNodes, unrunNodes } from '../../../src/cluster/hosts/listed-nodes.js';
-import { takeLoggedAddress } from '../../../src/cluster/hosts/logged-address.js';
-import { Roster } from '../../../src/cluster/runtime/roster.js';
-import type { HostList } from '../../../src/store/kv/host-list.js';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import type { Residence } from '../../../src/cluster/data/residence.ts';
+import { followNodes, unrunNodes } from '../../../src/cluster/hosts/listed-nodes.ts';
+import { takeLoggedAddress } from '../../../src/cluster/hosts/logged-address.ts';
+import { Roster } from '../../../src/cluster/runtime/roster.ts';
+import type { HostList } from '../../../src/store/kv/host-list.ts';
 import {
   changeNode,
   configOf,
@@ -17,7 +17,7 @@ import {
   residents,
   storedFiles,
   withoutHost,
-} from './list-fixtures.js';
+} from './list-fixtures.ts';
 
 const LIST = nodeList('abc');
 

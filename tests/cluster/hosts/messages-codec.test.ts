@@ -1,15 +1,15 @@
 /** @module Tests how the messages between nodes are encoded for a host link, and which lane carries them. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LinkError } from '../../../src/cluster/hosts/link-error.js';
+import { LinkError } from '../../../src/cluster/hosts/link-error.ts';
 import {
   decodeMessages,
   encodeMessagesHead,
   splitByLane,
-} from '../../../src/cluster/hosts/messages-codec.js';
-import type { Lane } from '../../../src/cluster/hosts/wire.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { type Frame, MESSAGE_KINDS } from '../../../src/store/node/wire/frame.js';
+} from '../../../src/cluster/hosts/messages-codec.ts';
+import type { Lane } from '../../../src/cluster/hosts/wire.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { type Frame, MESSAGE_KINDS } from '../../../src/store/node/wire/frame.ts';
 
 const APPEND = MESSAGE_KINDS.indexOf('AppendEntries');
 const HEARTBEAT = MESSAGE_KINDS.indexOf('Heartbeat');

@@ -1,13 +1,13 @@
 /** @module A host that no other host can reach at its name keeps its vote, and all hosts say so. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { statusText } from '../../../src/cluster/chaos/status-text.js';
-import { doAllWork } from '../../../src/cluster/control/status/majority-text.js';
-import { NameCheck } from '../../../src/cluster/hosts/name-check.js';
-import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
-import { healthOf } from '../../../src/ops/metrics/metrics-server.js';
-import { eventually } from '../../helpers/serve.js';
-import { A, B, C, D, type Hosts, withHosts } from './real-hosts.js';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
+import { doAllWork } from '../../../src/cluster/control/status/majority-text.ts';
+import { NameCheck } from '../../../src/cluster/hosts/name-check.ts';
+import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.ts';
+import { healthOf } from '../../../src/ops/metrics/metrics-server.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { A, B, C, D, type Hosts, withHosts } from './real-hosts.ts';
 
 const test = suite('name check');
 

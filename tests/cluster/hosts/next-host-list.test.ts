@@ -1,8 +1,8 @@
 /** Tests which changes of the hosts are valid, and which nodes a new host gets. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { firstResidences } from '../../../src/cluster/data/residence.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { firstResidences } from '../../../src/cluster/data/residence.ts';
 import {
   configuredHosts,
   listRequest,
@@ -12,9 +12,9 @@ import {
   withNewIncarnation,
   withNodes,
   withoutNode,
-} from '../../../src/cluster/hosts/next-host-list.js';
-import type { HostList } from '../../../src/store/kv/host-list.js';
-import { changeNode, configOf, nodeList, plainList, resident, withoutHost } from './list-fixtures.js';
+} from '../../../src/cluster/hosts/next-host-list.ts';
+import type { HostList } from '../../../src/store/kv/host-list.ts';
+import { changeNode, configOf, nodeList, plainList, resident, withoutHost } from './list-fixtures.ts';
 
 const FIRST = configuredHosts({ ...DEFAULT_CONFIG, servers: ['a', 'b', 'c'], nodesPerServer: 2 });
 const RESIDENCES = firstResidences(FIRST);

@@ -15,8 +15,8 @@ const LOADER = `export async function load(url, context, next) {
 }`;
 register(`data:text/javascript,${encodeURIComponent(LOADER)}`);
 
-const { NEWEST_LEVEL: NEXT } = await import('../../../src/store/kv/level.js');
-const { A, B, C, withThreeHosts } = await import('./simulated-hosts.js');
+const { NEWEST_LEVEL: NEXT } = await import('../../../src/store/kv/level.ts');
+const { A, B, C, withThreeHosts } = await import('./simulated-hosts.ts');
 const RELEASED = NEXT - 1;
 
 type Hosts = Parameters<Parameters<typeof withThreeHosts>[1]>[0];

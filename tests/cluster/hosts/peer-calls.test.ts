@@ -1,8 +1,8 @@
 /** @module Tests that each call to another host ends: with its answer, after its timeout, or with the link. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CallRequest, PeerCalls } from '../../../src/cluster/hosts/peer-calls.js';
-import { inMemory, nextTurn } from './memory-links.js';
+import { type CallRequest, PeerCalls } from '../../../src/cluster/hosts/peer-calls.ts';
+import { inMemory, nextTurn } from './memory-links.ts';
 
 const MAX_PENDING = 1_024;
 

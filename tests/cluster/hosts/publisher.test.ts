@@ -1,13 +1,13 @@
 /** @module Tests when a host sends the status of its nodes, and what each report contains. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import type { HostReport } from '../../../src/cluster/hosts/host-report.js';
-import { Publisher } from '../../../src/cluster/hosts/publisher.js';
-import type { NodeState } from '../../../src/contract/status/status.js';
-import { stub } from '../../helpers/stubs.js';
-import { inVirtualTime } from '../../helpers/virtual/clock.js';
+import type { HostReport } from '../../../src/cluster/hosts/host-report.ts';
+import { Publisher } from '../../../src/cluster/hosts/publisher.ts';
+import type { NodeState } from '../../../src/contract/status/status.ts';
+import { stub } from '../../helpers/stubs.ts';
+import { inVirtualTime } from '../../helpers/virtual/clock.ts';
 
 const routed = { messages: 3, dropped: 1 };
 const LINKS = [0, 1].map(to => ({ from: 0, to }));

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
-import { hostRows } from '../../../src/cluster/control/status/host-states.js';
-import { type Cluster, type ClusterOptions, startCluster } from '../../../src/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually } from '../../helpers/serve.js';
+import type { ClusterConfig } from '../../../src/base/config/cluster-config.ts';
+import { hostRows } from '../../../src/cluster/control/status/host-states.ts';
+import { type Cluster, type ClusterOptions, startCluster } from '../../../src/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually } from '../../helpers/serve.ts';
 
 export const PORT = await freePorts(2);
 export const [A, B, C, D, E] = ['127.0.8.1', '127.0.8.2', '127.0.8.3', '127.0.8.4', '127.0.8.5'] as const;

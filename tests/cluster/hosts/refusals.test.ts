@@ -8,18 +8,18 @@
 import { connect, type Socket } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HostIdentity } from '../../../src/cluster/hosts/identity.js';
-import { decodeIdentity } from '../../../src/cluster/hosts/identity.js';
+import type { HostIdentity } from '../../../src/cluster/hosts/identity.ts';
+import { decodeIdentity } from '../../../src/cluster/hosts/identity.ts';
 import {
   DEFAULT_LINK_TIMES,
   DEFAULT_QUEUED_BYTES,
   LinkConnection,
-} from '../../../src/cluster/hosts/link-connection.js';
-import type { LinkErrorCode } from '../../../src/cluster/hosts/link-error.js';
-import { encodeHeader, encodePreface, NONCE_BYTES } from '../../../src/cluster/hosts/wire.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually } from '../../helpers/serve.js';
+} from '../../../src/cluster/hosts/link-connection.ts';
+import type { LinkErrorCode } from '../../../src/cluster/hosts/link-error.ts';
+import { encodeHeader, encodePreface, NONCE_BYTES } from '../../../src/cluster/hosts/wire.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually } from '../../helpers/serve.ts';
 import {
   A,
   B,
@@ -32,8 +32,8 @@ import {
   SECRET,
   secured,
   withHosts,
-} from './hosts-harness.js';
-import { FaultyProxy } from './link-proxy.js';
+} from './hosts-harness.ts';
+import { FaultyProxy } from './link-proxy.ts';
 
 const PORT = await freePorts(10);
 const GIB = 2 ** 30;

@@ -1,15 +1,15 @@
 /** @module Tests what a host shows of the nodes on other hosts. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type NodeFacts, StatusBoard } from '../../../src/cluster/control/status/status-board.js';
-import type { HostReport } from '../../../src/cluster/hosts/host-report.js';
-import { RemoteNodes } from '../../../src/cluster/hosts/remote-nodes.js';
-import { Roster } from '../../../src/cluster/runtime/roster.js';
-import { PERFECT_LINK } from '../../../src/contract/link-faults.js';
-import type { LinkStatus } from '../../../src/contract/status/status.js';
-import { Calls, stub } from '../../helpers/stubs.js';
-import { residence } from './hosts-harness.js';
-import { inMemory } from './memory-links.js';
+import { type NodeFacts, StatusBoard } from '../../../src/cluster/control/status/status-board.ts';
+import type { HostReport } from '../../../src/cluster/hosts/host-report.ts';
+import { RemoteNodes } from '../../../src/cluster/hosts/remote-nodes.ts';
+import { Roster } from '../../../src/cluster/runtime/roster.ts';
+import { PERFECT_LINK } from '../../../src/contract/link-faults.ts';
+import type { LinkStatus } from '../../../src/contract/status/status.ts';
+import { Calls, stub } from '../../helpers/stubs.ts';
+import { residence } from './hosts-harness.ts';
+import { inMemory } from './memory-links.ts';
 
 const reached = (): boolean => true;
 const unreached = (): boolean => false;

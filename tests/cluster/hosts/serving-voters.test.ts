@@ -1,9 +1,9 @@
 /** @module Tests that a node whose data was lost does not count as a voter until it has its vote again. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { hostRows } from '../../../src/cluster/control/status/host-states.js';
-import { awaitVote } from '../../../src/cluster/library/await-loaded.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
+import { hostRows } from '../../../src/cluster/control/status/host-states.ts';
+import { awaitVote } from '../../../src/cluster/library/await-loaded.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
 
 const HOSTS = ['a', 'b', 'c'];
 

@@ -4,13 +4,13 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
-import type { ActionKind, ClusterAction } from '../../../src/cluster/common/actions/action.js';
-import type { ClusterControl } from '../../../src/cluster/control/cluster-control.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { type Machine, MachineRoom } from '../../../src/sim/hosts/machine-room.js';
-import { Operator } from '../../../src/sim/hosts/operator.js';
-import type { Server } from '../../../src/sim/hosts/server.js';
+import type { ClusterConfig } from '../../../src/base/config/cluster-config.ts';
+import type { ActionKind, ClusterAction } from '../../../src/cluster/common/actions/action.ts';
+import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { type Machine, MachineRoom } from '../../../src/sim/hosts/machine-room.ts';
+import { Operator } from '../../../src/sim/hosts/operator.ts';
+import type { Server } from '../../../src/sim/hosts/server.ts';
 
 export const [A, B, C, D, E] = ['127.0.1.1', '127.0.1.2', '127.0.1.3', '127.0.1.4', '127.0.1.5'] as const;
 const LIMIT_MS = 60_000;

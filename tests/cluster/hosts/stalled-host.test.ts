@@ -1,10 +1,10 @@
 /** @module Tests what each of several hosts says about a node that makes no progress, and about a link that only other hosts lack. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { statusText } from '../../../src/cluster/chaos/status-text.js';
-import { doAllWork } from '../../../src/cluster/control/status/majority-text.js';
-import { healthOf } from '../../../src/ops/metrics/metrics-server.js';
-import { A, B, C, withThreeHosts } from './simulated-hosts.js';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
+import { doAllWork } from '../../../src/cluster/control/status/majority-text.ts';
+import { healthOf } from '../../../src/ops/metrics/metrics-server.ts';
+import { A, B, C, withThreeHosts } from './simulated-hosts.ts';
 
 for (const role of ['follower', 'leader']) {
   test(`all hosts know a ${role} whose syncs hang, and only its own host fails /health`, () =>

@@ -1,8 +1,8 @@
 /** @module Starts a `HostCluster` with files in memory, and records what it tells its owner. */
-import { HostCluster, type HostClusterOptions } from '../../../src/cluster/hosts/host-cluster.js';
-import type { HostSurroundings } from '../../../src/cluster/hosts/host-surroundings.js';
-import { Calls } from '../../helpers/stubs.js';
-import { configOf, type MemoryFiles } from './list-fixtures.js';
+import { HostCluster, type HostClusterOptions } from '../../../src/cluster/hosts/host-cluster.ts';
+import type { HostSurroundings } from '../../../src/cluster/hosts/host-surroundings.ts';
+import { Calls } from '../../helpers/stubs.ts';
+import { configOf, type MemoryFiles } from './list-fixtures.ts';
 
 type Start = Partial<Omit<HostClusterOptions, 'surroundings'> & Pick<HostSurroundings, 'former' | 'heardOf'>>;
 

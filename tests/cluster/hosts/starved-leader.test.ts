@@ -1,9 +1,9 @@
 /** @module Tests in virtual time when the leadership leaves a host that is starved of CPU. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { StarvedLeader } from '../../../src/cluster/hosts/starved-leader.js';
-import type { MachineRoom } from '../../../src/sim/hosts/machine-room.js';
-import { withThreeHosts } from './simulated-hosts.js';
+import { StarvedLeader } from '../../../src/cluster/hosts/starved-leader.ts';
+import type { MachineRoom } from '../../../src/sim/hosts/machine-room.ts';
+import { withThreeHosts } from './simulated-hosts.ts';
 
 /** `docs/reference/guarantee-details.md` states this time. */
 const WITHIN_MS = 12_000;

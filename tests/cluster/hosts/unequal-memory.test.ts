@@ -1,7 +1,7 @@
 /** @module Tests that the data limit of the smallest host holds for the clients of all hosts. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { C, withThreeHosts } from './simulated-hosts.js';
+import { C, withThreeHosts } from './simulated-hosts.ts';
 
 const MIB = 2 ** 20;
 /** The script changes something first, so a full store lets it use the reserve. */

@@ -1,9 +1,9 @@
 /** @module Tests the bytes of prefaces and frames between hosts against the tables in the README. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameReader, type LinkFrame } from '../../../src/cluster/hosts/frame-reader.js';
-import { isLinkErrorCode, LinkError } from '../../../src/cluster/hosts/link-error.js';
-import { decodePreface, encodeHeader, encodePreface, isMagic } from '../../../src/cluster/hosts/wire.js';
+import { FrameReader, type LinkFrame } from '../../../src/cluster/hosts/frame-reader.ts';
+import { isLinkErrorCode, LinkError } from '../../../src/cluster/hosts/link-error.ts';
+import { decodePreface, encodeHeader, encodePreface, isMagic } from '../../../src/cluster/hosts/wire.ts';
 
 const NONCE = Buffer.from(Array.from({ length: 32 }, (_, at) => 100 + at));
 const OWN = { newest: 7, oldest: 5 };

@@ -1,8 +1,8 @@
 /** @module Tests a signal that arrives after the last wait of a start has succeeded. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from '../../../src/cluster/library/cluster.js';
-import { startCluster } from '../../../src/index.js';
+import { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { startCluster } from '../../../src/index.ts';
 
 test('a start that is aborted in its last moment fails, and returns no cluster that is stopping', async () => {
   const abort = new AbortController();

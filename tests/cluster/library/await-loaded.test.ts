@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { awaitLoaded, awaitServing } from '../../../src/cluster/library/await-loaded.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import { awaitLoaded, awaitServing } from '../../../src/cluster/library/await-loaded.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
 
 /** Returns the time that the host waits for a node whose applied index stands still for `stallMs`. */
 async function waitedMs(stallMs: number, active: boolean, state = 'ok'): Promise<number> {

@@ -9,13 +9,13 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { threadEntry } from '../../../src/cluster/common/threads/thread-entry.js';
-import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.js';
-import type { Cluster, ClusterOptions } from '../../../src/index.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { eventually } from '../../helpers/serve.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
-import { ask, getSurely, portOf, putSurely, withDirectory } from '../cluster-helpers.js';
+import { threadEntry } from '../../../src/cluster/common/threads/thread-entry.ts';
+import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.ts';
+import type { Cluster, ClusterOptions } from '../../../src/index.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
+import { ask, getSurely, portOf, putSurely, withDirectory } from '../cluster-helpers.ts';
 
 const test = suite('clusters in kept threads');
 

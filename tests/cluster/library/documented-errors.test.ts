@@ -2,9 +2,9 @@
 import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { ControlError, startCluster } from '../../../src/index.js';
-import { readProjectText } from '../../helpers/project-text.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { ControlError, startCluster } from '../../../src/index.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
 
 const SECTIONS = readProjectText(shippedFile('docs/reference/library.md')).split('\n#### ');
 

@@ -1,10 +1,10 @@
 /** @module Calls each public method on a running, an overloaded, a stopping and a stopped cluster. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_UNANSWERED_CALLS } from '../../../src/cluster/common/rpc/rpc.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { MAX_UNANSWERED_CALLS } from '../../../src/cluster/common/rpc/rpc.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 type Method = Exclude<keyof Cluster, 'clients' | 'ended' | 'unresolvedPops' | 'subscribe' | 'stop'>;
 

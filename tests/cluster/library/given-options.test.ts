@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { startRedis } from 'raftkv-tui/test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable } from '../../../src/harness/check.js';
-import { type ClusterOptions, startCluster } from '../../../src/index.js';
+import { checkLinearizable } from '../../../src/harness/check.ts';
+import { type ClusterOptions, startCluster } from '../../../src/index.ts';
 
 const start = (options: object) => startCluster({ nodes: 1, threads: 'one', ...options });
 const failureOf = (options: object): Promise<string> =>

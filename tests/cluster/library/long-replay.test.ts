@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ClusterOptions, startCluster } from '../../../src/index.js';
+import { type ClusterOptions, startCluster } from '../../../src/index.ts';
 
 const config = { heartbeatMs: 10, electionTimeoutMinMs: 40, electionTimeoutMaxMs: 50, maxScriptSteps: 1e9 };
 /** Runs for about a minute. */

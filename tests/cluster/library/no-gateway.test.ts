@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { hasProc } from '../../../src/base/system/proc-files.js';
-import { listeningPorts } from '../../../src/base/system/tcp-sockets.js';
-import { startCluster } from '../../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { hasPrograms } from '../../helpers/system-programs.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { hasProc } from '../../../src/base/system/proc-files.ts';
+import { listeningPorts } from '../../../src/base/system/tcp-sockets.ts';
+import { startCluster } from '../../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { hasPrograms } from '../../helpers/system-programs.ts';
 
 /** Counts the TCP sockets on which this process listens. */
 const listening = (): number => listeningPorts([process.pid]).length;

@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasProc, openFilesOf } from '../../../src/base/system/proc-files.js';
-import { AwakeCores, checkAwakeCores, LATENCY_FILE } from '../../../src/cluster/node-worker/awake-cores.js';
-import { startCluster } from '../../../src/index.js';
-import { eventually } from '../../helpers/serve.js';
-import { until } from '../echo-process.js';
+import { hasProc, openFilesOf } from '../../../src/base/system/proc-files.ts';
+import { AwakeCores, checkAwakeCores, LATENCY_FILE } from '../../../src/cluster/node-worker/awake-cores.ts';
+import { startCluster } from '../../../src/index.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { until } from '../echo-process.ts';
 
 const test = suite<{ folder: string; file: string }>('awake cores');
 

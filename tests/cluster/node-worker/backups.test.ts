@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Backups } from '../../../src/cluster/node-worker/backups.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { type ControlResult, controlFailed } from '../../../src/store/node/control.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import { entriesOf, openStorage, snapshotAt, store } from '../../store/storage/fixture.js';
+import { Backups } from '../../../src/cluster/node-worker/backups.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import { type ControlResult, controlFailed } from '../../../src/store/node/control.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import { entriesOf, openStorage, snapshotAt, store } from '../../store/storage/fixture.ts';
 
 const AGREED: ControlResult = { ok: true, index: 1 };
 

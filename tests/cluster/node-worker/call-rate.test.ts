@@ -1,7 +1,7 @@
 /** Tests that a node counts as busy after 50 calls within a window of 100 ms. A window ends with the first call after it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CallRate } from '../../../src/cluster/node-worker/idle-cores.js';
+import { CallRate } from '../../../src/cluster/node-worker/idle-cores.ts';
 
 const test = suite('call rate');
 

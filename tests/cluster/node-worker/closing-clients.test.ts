@@ -5,10 +5,10 @@
  */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { NodeClock } from '../../../src/cluster/node-worker/node-clock.js';
-import { NodeLoop } from '../../../src/cluster/node-worker/node-loop.js';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { RawClient, startGateway, until } from '../gateway/helpers.js';
+import { NodeClock } from '../../../src/cluster/node-worker/node-clock.ts';
+import { NodeLoop } from '../../../src/cluster/node-worker/node-loop.ts';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { RawClient, startGateway, until } from '../gateway/helpers.ts';
 
 const CLIENTS = 20;
 const TICK_MS = 2;

@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { planMemory } from '../../../src/cluster/common/threads/memory-plan.js';
-import type { NodeAddress } from '../../../src/cluster/control/node-protocol.js';
-import { ClusterLimit } from '../../../src/cluster/node-worker/cluster-limit.js';
-import { MeasuredLimit, nodeLimitOf } from '../../../src/cluster/node-worker/node-limit.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
-import { Replica, takeChunks } from '../../store/kv/replica.js';
+import { planMemory } from '../../../src/cluster/common/threads/memory-plan.ts';
+import type { NodeAddress } from '../../../src/cluster/control/node-protocol.ts';
+import { ClusterLimit } from '../../../src/cluster/node-worker/cluster-limit.ts';
+import { MeasuredLimit, nodeLimitOf } from '../../../src/cluster/node-worker/node-limit.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { isErrorReply } from '../../../src/store/kv/replies/reply.ts';
+import { Replica, takeChunks } from '../../store/kv/replica.ts';
 
 const MIB = 2 ** 20;
 const SELF: NodeAddress = { node: 0, host: 'here', port: 0, isUp: true };

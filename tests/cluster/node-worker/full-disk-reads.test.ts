@@ -1,9 +1,9 @@
 /** Tests that a node with a full disk answers reads, whatever it was doing when the disk filled. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { inCluster, type Scene } from '../gateway/virtual-scene.js';
+import { inCluster, type Scene } from '../gateway/virtual-scene.ts';
 
 async function run({ cluster }: Scene, ...lines: readonly string[]): Promise<void> {
   for (const line of lines) assert.equal((await cluster.execute(line)).kind, 'done', line);

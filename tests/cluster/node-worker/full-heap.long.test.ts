@@ -6,8 +6,8 @@
 import { Redis } from 'ioredis';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveOptions } from '../../../src/cluster/library/cluster-options.js';
-import { openCluster } from '../../../src/cluster/library/start-cluster.js';
+import { resolveOptions } from '../../../src/cluster/library/cluster-options.ts';
+import { openCluster } from '../../../src/cluster/library/start-cluster.ts';
 
 const FILL = "for i = 1, 20000 do redis.call('HSET', 'h', ARGV[1] .. ':' .. i, string.rep('v', 20)) end";
 const GREEDY = [

@@ -5,8 +5,8 @@
  */
 import fs from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { Disk, DiskFile } from '../../../src/store/storage/disk/disk.js';
-import { withFs } from '../../store/storage/disk/pretend.js';
+import type { Disk, DiskFile } from '../../../src/store/storage/disk/disk.ts';
+import { withFs } from '../../store/storage/disk/pretend.ts';
 
 const { openSync, closeSync, writeSync, ftruncateSync, renameSync, unlinkSync } = fs;
 

@@ -5,7 +5,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { NodeClock } from '../../../src/cluster/node-worker/node-clock.js';
+import { NodeClock } from '../../../src/cluster/node-worker/node-clock.ts';
 
 const clock = suite('node clock');
 

@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../src/base/random.js';
-import { type NodeDisk, openNodeDisk } from '../../../src/cluster/node-worker/node-disk.js';
-import type { DiskError, DiskFile } from '../../../src/store/storage/disk/disk.js';
-import { LOSE_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { SyncMode } from '../../../src/store/storage/disk/real-disk.js';
-import { checkEveryPrefix, drawnPolicy, record } from '../../store/storage/crash-run.js';
-import { failing, systemError, withFs } from '../../store/storage/disk/pretend.js';
-import { codeOf } from '../../store/storage/fixture.js';
-import { RecordingDisk } from '../../store/storage/recording-disk.js';
-import { until } from '../echo-process.js';
-import { withMirroredCalls } from './mirrored-calls.js';
+import { Random } from '../../../src/base/random.ts';
+import { type NodeDisk, openNodeDisk } from '../../../src/cluster/node-worker/node-disk.ts';
+import type { DiskError, DiskFile } from '../../../src/store/storage/disk/disk.ts';
+import { LOSE_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { SyncMode } from '../../../src/store/storage/disk/real-disk.ts';
+import { checkEveryPrefix, drawnPolicy, record } from '../../store/storage/crash-run.ts';
+import { failing, systemError, withFs } from '../../store/storage/disk/pretend.ts';
+import { codeOf } from '../../store/storage/fixture.ts';
+import { RecordingDisk } from '../../store/storage/recording-disk.ts';
+import { until } from '../echo-process.ts';
+import { withMirroredCalls } from './mirrored-calls.ts';
 
 const test = suite<{ folder: string }>('disk of a node');
 

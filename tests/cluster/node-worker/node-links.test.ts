@@ -7,15 +7,15 @@
 import * as assert from 'node:assert/strict';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { suite } from 'uvu';
-import { Random } from '../../../src/base/random.js';
-import { ThreadLinks } from '../../../src/cluster/node-worker/node-links.js';
-import { createForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import { linkFrom } from '../../../src/cluster/router/mailbox-counts.js';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { createPeerPorts, peerBehind } from '../../../src/cluster/router/peer-port.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import { until } from '../echo-process.js';
+import { Random } from '../../../src/base/random.ts';
+import { ThreadLinks } from '../../../src/cluster/node-worker/node-links.ts';
+import { createForwardingTable } from '../../../src/cluster/router/forwarding-table.ts';
+import { linkFrom } from '../../../src/cluster/router/mailbox-counts.ts';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { createPeerPorts, peerBehind } from '../../../src/cluster/router/peer-port.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import { until } from '../echo-process.ts';
 
 /** Node 0 with its real links, and peers that send to it. */
 class Receiver {

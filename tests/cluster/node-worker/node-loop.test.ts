@@ -7,10 +7,10 @@ import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
-import { NodeClock } from '../../../src/cluster/node-worker/node-clock.js';
-import { NodeLoop } from '../../../src/cluster/node-worker/node-loop.js';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { until } from '../echo-process.js';
+import { NodeClock } from '../../../src/cluster/node-worker/node-clock.ts';
+import { NodeLoop } from '../../../src/cluster/node-worker/node-loop.ts';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { until } from '../echo-process.ts';
 
 const loop = suite('node loop');
 

@@ -1,7 +1,7 @@
 /** Tests how often a busy node reports its status. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { NodeReporter } from '../../../src/cluster/node-worker/node-reporter.js';
+import { NodeReporter } from '../../../src/cluster/node-worker/node-reporter.ts';
 
 interface Setting {
   readonly isCrowded: boolean;

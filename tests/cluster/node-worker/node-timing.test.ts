@@ -5,8 +5,8 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { nodeTiming } from '../../../src/cluster/node-worker/driver-settings.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { nodeTiming } from '../../../src/cluster/node-worker/driver-settings.ts';
 
 const timing = suite('node timing');
 

@@ -1,7 +1,7 @@
 /** Tests a process near its memory limit. It first collects garbage, and refuses further data if that is not sufficient. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { ProcessMemory } from '../../../src/cluster/node-worker/process-memory.js';
+import { ProcessMemory } from '../../../src/cluster/node-worker/process-memory.ts';
 
 const memory = suite('the memory of the whole process');
 

@@ -5,8 +5,8 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { replyText } from '../../../src/cluster/node-worker/reply-text.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
+import { replyText } from '../../../src/cluster/node-worker/reply-text.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
 
 const text = suite('reply text');
 

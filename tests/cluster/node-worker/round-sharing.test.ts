@@ -1,11 +1,11 @@
 /** Tests when a node lets writes wait for each other, with a real forwarding table. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeAddress } from '../../../src/cluster/control/node-protocol.js';
-import type { NodePlace } from '../../../src/cluster/node-worker/node-place.js';
-import { RoundSharing } from '../../../src/cluster/node-worker/round-sharing.js';
-import { Forwarder, type Peer } from '../../../src/cluster/router/forwarder.js';
-import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
+import type { NodeAddress } from '../../../src/cluster/control/node-protocol.ts';
+import type { NodePlace } from '../../../src/cluster/node-worker/node-place.ts';
+import { RoundSharing } from '../../../src/cluster/node-worker/round-sharing.ts';
+import { Forwarder, type Peer } from '../../../src/cluster/router/forwarder.ts';
+import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.ts';
 
 /** Node 0 with two peers in its process. By default, `decide` lets enough time pass for a new decision. */
 function busyNode() {

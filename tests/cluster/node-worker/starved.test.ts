@@ -3,17 +3,17 @@
  *
  * @module
  */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { MACHINE_TIME } from '../../../src/cluster/common/time/cluster-time.js';
-import { openGateway } from '../../../src/cluster/gateway/open-gateway.js';
-import { InThreadNode } from '../../../src/cluster/node-worker/one-thread/in-thread-node.js';
-import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.js';
-import type { Cluster } from '../../../src/index.js';
-import { sharedProgress } from '../../../src/store/kv/progress.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { MACHINE_TIME } from '../../../src/cluster/common/time/cluster-time.ts';
+import { openGateway } from '../../../src/cluster/gateway/open-gateway.ts';
+import { InThreadNode } from '../../../src/cluster/node-worker/one-thread/in-thread-node.ts';
+import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { sharedProgress } from '../../../src/store/kv/progress.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 const config = { heartbeatMs: 50, electionTimeoutMinMs: 300, electionTimeoutMaxMs: 600, rpcTimeoutMs: 2_000 };
 

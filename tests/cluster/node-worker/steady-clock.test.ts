@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SteadyClock } from '../../../src/cluster/node-worker/node-clock.js';
+import { SteadyClock } from '../../../src/cluster/node-worker/node-clock.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,8 +1,8 @@
 /** @module Tests the durations of syncs, as the status and the metrics show them. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { SyncTimes } from '../../../src/cluster/node-worker/sync-times.js';
-import { histogramsOf } from '../../../src/ops/metrics/histograms.js';
+import { SyncTimes } from '../../../src/cluster/node-worker/sync-times.ts';
+import { histogramsOf } from '../../../src/ops/metrics/histograms.ts';
 
 test('a slow sync leaves the percentiles of an idle node after a minute', () => {
   const syncs = new SyncTimes();

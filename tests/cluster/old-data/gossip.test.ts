@@ -1,16 +1,16 @@
 /** @module Tests how hosts merge their records of nodes below level 9. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Residence } from '../../../src/cluster/data/residence.js';
+import type { Residence } from '../../../src/cluster/data/residence.ts';
 import {
   followHosts,
   mergeResidence,
   receiveResidences,
   residencesIn,
-} from '../../../src/cluster/old-data/gossip.js';
-import { Roster } from '../../../src/cluster/runtime/roster.js';
-import type { HostList } from '../../../src/store/kv/host-list.js';
-import { stub } from '../../helpers/stubs.js';
+} from '../../../src/cluster/old-data/gossip.ts';
+import { Roster } from '../../../src/cluster/runtime/roster.ts';
+import type { HostList } from '../../../src/store/kv/host-list.ts';
+import { stub } from '../../helpers/stubs.ts';
 
 const record = (node: number, host: string, fields: Partial<Residence> = {}): Residence => ({
   node,

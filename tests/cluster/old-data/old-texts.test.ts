@@ -6,11 +6,11 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientError } from '../../../src/base/client/client-error.js';
-import type { ClientConnection } from '../../../src/base/client/connection.js';
-import { executeRemotely } from '../../../src/cluster/chaos/remote/remote-command.js';
-import { checkedDetail } from '../../../src/cluster/common/events/checked-detail.js';
-import { detailOf } from '../../../src/cluster/old-data/old-texts.js';
+import { ClientError } from '../../../src/base/client/client-error.ts';
+import type { ClientConnection } from '../../../src/base/client/connection.ts';
+import { executeRemotely } from '../../../src/cluster/chaos/remote/remote-command.ts';
+import { checkedDetail } from '../../../src/cluster/common/events/checked-detail.ts';
+import { detailOf } from '../../../src/cluster/old-data/old-texts.ts';
 
 test('an event without a detail gets it from its text', () => {
   assert.equal(detailOf({ kind: 'election', text: 'campaigns in term 8, as the leader asked' }), {

@@ -7,17 +7,17 @@
 import * as assert from 'node:assert/strict';
 import { receiveMessageOnPort } from 'node:worker_threads';
 import { suite } from 'uvu';
-import { Forwarder } from '../../../src/cluster/router/forwarder.js';
-import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import { RingReader } from '../../../src/cluster/router/frame-ring.js';
-import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.js';
-import { RUNTIME_LINK } from '../../../src/cluster/router/mailbox-counts.js';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { createPeerPorts, peerBehind, WAKE_UP } from '../../../src/cluster/router/peer-port.js';
-import { REORDER_LAG_MS } from '../../../src/cluster/router/router-link.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import { frameOf, RouterHarness } from '../router-harness.js';
+import { Forwarder } from '../../../src/cluster/router/forwarder.ts';
+import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.ts';
+import { RingReader } from '../../../src/cluster/router/frame-ring.ts';
+import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.ts';
+import { RUNTIME_LINK } from '../../../src/cluster/router/mailbox-counts.ts';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { createPeerPorts, peerBehind, WAKE_UP } from '../../../src/cluster/router/peer-port.ts';
+import { REORDER_LAG_MS } from '../../../src/cluster/router/router-link.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import { frameOf, RouterHarness } from '../router-harness.ts';
 
 const forwarding = suite('forwarding');
 

@@ -6,14 +6,14 @@
 import * as assert from 'node:assert/strict';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { test } from 'uvu';
-import { ThreadLinks } from '../../../src/cluster/node-worker/node-links.js';
-import { createForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import { createFrameRing, RingReader, RingWriter } from '../../../src/cluster/router/frame-ring.js';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { createPeerPorts } from '../../../src/cluster/router/peer-port.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import { until } from '../echo-process.js';
-import { numberedFrame, RECEIVER, SENDER } from './numbered-frames.js';
+import { ThreadLinks } from '../../../src/cluster/node-worker/node-links.ts';
+import { createForwardingTable } from '../../../src/cluster/router/forwarding-table.ts';
+import { createFrameRing, RingReader, RingWriter } from '../../../src/cluster/router/frame-ring.ts';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { createPeerPorts } from '../../../src/cluster/router/peer-port.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import { until } from '../echo-process.ts';
+import { numberedFrame, RECEIVER, SENDER } from './numbered-frames.ts';
 
 function assertNumbered(frames: readonly Frame[]): void {
   for (const [number, frame] of frames.entries()) assert.deepEqual(frame, numberedFrame(number));
@@ -81,7 +81,7 @@ test('frames from another thread arrive whole and in order until it is killed, a
         { node: SENDER, generation, flags: createNodeFlags() },
       );
       runtime.postMessage(own, [own.port]);
-      const sender = new Worker(new URL('./numbered-frames.js', import.meta.url), {
+      const sender = new Worker(new URL('./numbered-frames.ts', import.meta.url), {
         workerData: senders,
         transferList: [senders.port],
       });

@@ -5,7 +5,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { validateMatrix } from '../../../src/cluster/router/matrix.js';
+import { validateMatrix } from '../../../src/cluster/router/matrix.ts';
 
 const matrix = suite('matrix');
 

@@ -1,6 +1,6 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RouterHarness } from '../router-harness.js';
+import { RouterHarness } from '../router-harness.ts';
 
 const test = suite('messages of a link');
 

@@ -6,12 +6,12 @@
 import * as assert from 'node:assert/strict';
 import { MessageChannel } from 'node:worker_threads';
 import { suite } from 'uvu';
-import { Mailbox } from '../../../src/cluster/router/mailbox.js';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { postTo } from '../../../src/cluster/router/peer-port.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import { raftId } from '../../../src/store/raft/types/ids.js';
+import { Mailbox } from '../../../src/cluster/router/mailbox.ts';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { postTo } from '../../../src/cluster/router/peer-port.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import { raftId } from '../../../src/store/raft/types/ids.ts';
 
 const flags = suite('quiet heartbeats in shared memory');
 

@@ -4,10 +4,10 @@
  * @module
  */
 import { isMainThread, workerData } from 'node:worker_threads';
-import { Random } from '../../../src/base/random.js';
-import { type PeerPort, peerBehind } from '../../../src/cluster/router/peer-port.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
+import { Random } from '../../../src/base/random.ts';
+import { type PeerPort, peerBehind } from '../../../src/cluster/router/peer-port.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
 
 export const SENDER = nodeIndex(1);
 export const RECEIVER = nodeIndex(0);

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bridgeMatrix, partitionMatrix, ringMatrix } from '../../../src/cluster/router/shapes.js';
+import { bridgeMatrix, partitionMatrix, ringMatrix } from '../../../src/cluster/router/shapes.ts';
 
 const test = suite('shapes of the network');
 

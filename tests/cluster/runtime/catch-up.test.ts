@@ -3,14 +3,14 @@
  *
  * @module
  */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CatchUpMeter, whileCatchingUp } from '../../../src/cluster/runtime/catch-up.js';
-import type { ClusterStatus, FollowerProgress, RaftStatus } from '../../../src/contract/status/status.js';
-import { inVirtualTime } from '../../helpers/virtual/clock.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
-import { putSurely } from '../cluster-helpers.js';
+import { CatchUpMeter, whileCatchingUp } from '../../../src/cluster/runtime/catch-up.ts';
+import type { ClusterStatus, FollowerProgress, RaftStatus } from '../../../src/contract/status/status.ts';
+import { inVirtualTime } from '../../helpers/virtual/clock.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
+import { putSurely } from '../cluster-helpers.ts';
 
 const leading = (lastIndex: number, member: Partial<FollowerProgress>, term = 1): RaftStatus =>
   ({

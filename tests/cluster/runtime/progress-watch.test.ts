@@ -1,9 +1,9 @@
 /** @module Tests the watch with a thread that is blocked, which virtual time cannot show. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import type { NodeReport } from '../../../src/cluster/control/status/node-report.js';
-import { LONGEST_SLEEP_MS, NodeActivity } from '../../../src/cluster/router/node-activity.js';
-import { ProgressWatch } from '../../../src/cluster/runtime/progress-watch.js';
+import type { NodeReport } from '../../../src/cluster/control/status/node-report.ts';
+import { LONGEST_SLEEP_MS, NodeActivity } from '../../../src/cluster/router/node-activity.ts';
+import { ProgressWatch } from '../../../src/cluster/runtime/progress-watch.ts';
 
 /** Node 1 has applied entry 5 of 9, and sends no further report. */
 function withSilentFollower(state = 'replicate', own: object = { applied: 5 }, speed = 1) {

@@ -1,8 +1,8 @@
 /** @module Tests how much space a rebuild needs. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { RebuildRoom } from '../../../src/cluster/runtime/rebuild-room.js';
-import { stub } from '../../helpers/stubs.js';
+import { RebuildRoom } from '../../../src/cluster/runtime/rebuild-room.ts';
+import { stub } from '../../helpers/stubs.ts';
 
 /** Returns the bytes that the rebuild of node 0 lacks. The host has the nodes with a folder, and the data has 800 bytes. */
 function missing(freeBytes: number | null, sizes: readonly number[], learners: readonly number[] = []) {

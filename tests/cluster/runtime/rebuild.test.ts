@@ -1,13 +1,13 @@
 /** Tests the rebuild of nodes whose disks in memory a chaos command has corrupted or lost. */
-import '../../helpers/virtual/clock.js';
+import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { statusText } from '../../../src/cluster/chaos/status-text.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { nodeLook } from '../../../tui/pictures/node-look.js';
-import { addClusterEvents, NO_EVENTS } from '../../../tui/state/event-lines.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { nodeLook } from '../../../tui/pictures/node-look.ts';
+import { addClusterEvents, NO_EVENTS } from '../../../tui/state/event-lines.ts';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
 async function run(cluster: Cluster, ...lines: readonly string[]): Promise<void> {
   for (const line of lines) {

@@ -1,8 +1,8 @@
 /** Tests how one of several hosts lets its new nodes join. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { repairMembership } from '../../../src/cluster/runtime/membership.js';
-import { stub } from '../../helpers/stubs.js';
+import { repairMembership } from '../../../src/cluster/runtime/membership.ts';
+import { stub } from '../../helpers/stubs.ts';
 
 test('a learner that is stuck does not keep the other nodes of its host from joining', async () => {
   const nodes = [3, 4];

@@ -6,9 +6,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Pace } from '../../../src/cluster/common/time/pace.js';
-import { Router } from '../../../src/cluster/router/router.js';
-import { TimeControl } from '../../../src/cluster/runtime/time-control.js';
+import { Pace } from '../../../src/cluster/common/time/pace.ts';
+import { Router } from '../../../src/cluster/router/router.ts';
+import { TimeControl } from '../../../src/cluster/runtime/time-control.ts';
 
 test('a timeout does not expire while time stands still, and goes on with the time', async () => {
   let nowMs = 0;

@@ -8,8 +8,8 @@ import * as assert from 'node:assert/strict';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { getSurely, putSurely, withCluster, withDirectory } from '../cluster-helpers.js';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { getSurely, putSurely, withCluster, withDirectory } from '../cluster-helpers.ts';
 
 test('a node restarts after the start folder was deleted together with the trace', () =>
   withDirectory(async root => {

@@ -6,11 +6,11 @@
 
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.js';
-import { planted } from '../../helpers/planted.js';
-import { eventually } from '../../helpers/serve.js';
-import { crash, exhaustHeap, startEcho, until } from '../echo-process.js';
-import { frameOf } from '../router-harness.js';
+import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.ts';
+import { planted } from '../../helpers/planted.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { crash, exhaustHeap, startEcho, until } from '../echo-process.ts';
+import { frameOf } from '../router-harness.ts';
 
 const nodeProcess = suite('node process');
 

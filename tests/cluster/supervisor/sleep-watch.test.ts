@@ -6,10 +6,10 @@
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
-import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { type Sleeper, SleepWatch } from '../../../src/cluster/supervisor/sleep-watch.js';
-import { raftId } from '../../../src/store/raft/types/ids.js';
-import { until } from '../echo-process.js';
+import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.ts';
+import { type Sleeper, SleepWatch } from '../../../src/cluster/supervisor/sleep-watch.ts';
+import { raftId } from '../../../src/store/raft/types/ids.ts';
+import { until } from '../echo-process.ts';
 
 const watching = suite('sleep watch');
 

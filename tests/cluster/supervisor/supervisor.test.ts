@@ -6,15 +6,15 @@
 
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import type { NodeWorker } from '../../../src/cluster/supervisor/node-worker.js';
+import type { NodeWorker } from '../../../src/cluster/supervisor/node-worker.ts';
 import {
   DEFAULT_RESTART_POLICY,
   type RestartPolicy,
-} from '../../../src/cluster/supervisor/restart-policy.js';
-import { type LifecycleEvent, Supervisor } from '../../../src/cluster/supervisor/supervisor.js';
-import { planted } from '../../helpers/planted.js';
-import { crash, exhaustHeap, startEcho, until } from '../echo-process.js';
-import type { EchoApi, EchoSignal, EchoSpec } from '../echo-worker.js';
+} from '../../../src/cluster/supervisor/restart-policy.ts';
+import { type LifecycleEvent, Supervisor } from '../../../src/cluster/supervisor/supervisor.ts';
+import { planted } from '../../helpers/planted.ts';
+import { crash, exhaustHeap, startEcho, until } from '../echo-process.ts';
+import type { EchoApi, EchoSignal, EchoSpec } from '../echo-worker.ts';
 
 const supervision = suite('supervisor');
 

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { NONE, RaftError } from '../../../src/store/raft/index.js';
-import { progressStatusOf } from '../../../src/store/raft/status.js';
+import { NONE, RaftError } from '../../../src/store/raft/index.ts';
+import { progressStatusOf } from '../../../src/store/raft/status.ts';
 import {
   changeSimply,
   enterJoint,
   leaveJoint,
   type Membership,
-} from '../../../src/store/raft/tracker/changer.js';
-import { Tracker } from '../../../src/store/raft/tracker/tracker.js';
-import { booleanOf, type Case } from '../datadriven.js';
-import { formatConfiguration, formatProgress } from './format.js';
-import { parseOperations } from './operations.js';
+} from '../../../src/store/raft/tracker/changer.ts';
+import { Tracker } from '../../../src/store/raft/tracker/tracker.ts';
+import { booleanOf, type Case } from '../datadriven.ts';
+import { formatConfiguration, formatProgress } from './format.ts';
+import { parseOperations } from './operations.ts';
 
 export class ConfChangeFile {
   readonly #tracker = new Tracker(NONE);

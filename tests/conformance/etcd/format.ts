@@ -18,8 +18,8 @@ import {
   type Ready,
   type Role,
   type Snapshot,
-} from '../../../src/store/raft/index.js';
-import { formatOperations } from './operations.js';
+} from '../../../src/store/raft/index.ts';
+import { formatOperations } from './operations.ts';
 
 const MESSAGE_NAMES: Readonly<Record<Message['type'], string>> = {
   AppendEntries: 'MsgApp',

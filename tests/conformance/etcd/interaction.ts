@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Message, NONE, RaftError, type RaftId, raftId } from '../../../src/store/raft/index.js';
-import { type Argument, booleanOf, type Case, firstValueOf, integer } from '../datadriven.js';
-import { formatEntry, formatMessage, formatProgress, roleName } from './format.js';
-import { Network } from './network.js';
-import { DirectiveError, type StepResult, TraceNode } from './node.js';
-import { parseOperations } from './operations.js';
-import { ELECTION_TICKS, HEARTBEAT_TICKS, parseSettings } from './settings.js';
+import { type Message, NONE, RaftError, type RaftId, raftId } from '../../../src/store/raft/index.ts';
+import { type Argument, booleanOf, type Case, firstValueOf, integer } from '../datadriven.ts';
+import { formatEntry, formatMessage, formatProgress, roleName } from './format.ts';
+import { Network } from './network.ts';
+import { DirectiveError, type StepResult, TraceNode } from './node.ts';
+import { parseOperations } from './operations.ts';
+import { ELECTION_TICKS, HEARTBEAT_TICKS, parseSettings } from './settings.ts';
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'fatal', 'none'];
 const MAX_STABILIZE_ROUNDS = 10_000;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { APPEND_THREAD, APPLY_THREAD, type Message, type RaftId } from '../../../src/store/raft/index.js';
-import { messageName } from './format.js';
+import { APPEND_THREAD, APPLY_THREAD, type Message, type RaftId } from '../../../src/store/raft/index.ts';
+import { messageName } from './format.ts';
 
 const isLocal = ({ from, to }: Message): boolean =>
   from === to || from === APPEND_THREAD || from === APPLY_THREAD || to < 0;

@@ -18,9 +18,9 @@ import {
   type StorageAppend,
   type StorageAppendReply,
   type StorageApply,
-} from '../../../src/store/raft/index.js';
-import { EMPTY_CONF_STATE, MemoryLog } from '../../store/raft/memory-log.js';
-import { formatMessage, formatReady } from './format.js';
+} from '../../../src/store/raft/index.ts';
+import { EMPTY_CONF_STATE, MemoryLog } from '../../store/raft/memory-log.ts';
+import { formatMessage, formatReady } from './format.ts';
 
 /** An error that is the expected result of a directive. */
 export class DirectiveError extends Error {

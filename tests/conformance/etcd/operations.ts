@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type ConfChangeKind, type ConfChangeOperation, raftId } from '../../../src/store/raft/index.js';
-import { integer } from '../datadriven.js';
+import { type ConfChangeKind, type ConfChangeOperation, raftId } from '../../../src/store/raft/index.ts';
+import { integer } from '../datadriven.ts';
 
 const KINDS: Readonly<Record<string, ConfChangeKind>> = {
   v: 'add-voter',

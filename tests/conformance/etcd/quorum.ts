@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type RaftId, raftId } from '../../../src/store/raft/index.js';
-import { jointCommitted, jointVote, type VoterHalves } from '../../../src/store/raft/tracker/quorum.js';
-import { type Case, firstValueOf, integer, valuesOf } from '../datadriven.js';
+import { type RaftId, raftId } from '../../../src/store/raft/index.ts';
+import { jointCommitted, jointVote, type VoterHalves } from '../../../src/store/raft/tracker/quorum.ts';
+import { type Case, firstValueOf, integer, valuesOf } from '../datadriven.ts';
 
 const UNKNOWN = '_';
 

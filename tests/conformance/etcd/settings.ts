@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type RaftId, raftId, type Snapshot } from '../../../src/store/raft/index.js';
-import { type Argument, booleanOf, firstValueOf, integer, valuesOf } from '../datadriven.js';
-import { DirectiveError, type NodeSettings } from './node.js';
+import { type RaftId, raftId, type Snapshot } from '../../../src/store/raft/index.ts';
+import { type Argument, booleanOf, firstValueOf, integer, valuesOf } from '../datadriven.ts';
+import { DirectiveError, type NodeSettings } from './node.ts';
 
 export const ELECTION_TICKS = 3;
 export const HEARTBEAT_TICKS = 1;

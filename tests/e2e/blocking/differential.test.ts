@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../../src/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { testSeed } from '../../helpers/test-seed.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import { firstDifference, Side } from './differential.js';
+import { startCluster } from '../../../src/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { testSeed } from '../../helpers/test-seed.ts';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
+import { firstDifference, Side } from './differential.ts';
 
 const PROGRAMS = 60;
 const FIRST_SEED = testSeed();

@@ -5,12 +5,12 @@
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { ReplyFrames } from '../../../src/base/client/reply-frames.js';
-import { encode } from '../../cluster/gateway/helpers.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { Random } from '../../store/kv/random/random.js';
-import type { Words } from '../../store/kv/replica.js';
-import { CHANNEL, CONNECTIONS, FINAL_READ, GROUPS, STREAMS, type Step, Steps } from './programs.js';
+import { ReplyFrames } from '../../../src/base/client/reply-frames.ts';
+import { encode } from '../../cluster/gateway/helpers.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { Random } from '../../store/kv/random/random.ts';
+import type { Words } from '../../store/kv/replica.ts';
+import { CHANNEL, CONNECTIONS, FINAL_READ, GROUPS, STREAMS, type Step, Steps } from './programs.ts';
 
 const STEPS = 20;
 const NODES = 3;

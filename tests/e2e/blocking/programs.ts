@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { Random, Template } from '../../store/kv/random/random.js';
-import type { Words } from '../../store/kv/replica.js';
+import type { Random, Template } from '../../store/kv/random/random.ts';
+import type { Words } from '../../store/kv/replica.ts';
 
 export const CONNECTIONS = 5;
 export const CHANNEL = 'news';

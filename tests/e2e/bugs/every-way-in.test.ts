@@ -4,13 +4,13 @@ import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { isLong } from '../../helpers/long-form.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { eventually, type Server, startServer } from '../../helpers/serve.js';
-import { hasTmux, TmuxTerminal } from '../../tui/tmux-terminal.js';
-import { PlantedBuild } from './planted-build.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { eventually, type Server, startServer } from '../../helpers/serve.ts';
+import { hasTmux, TmuxTerminal } from '../../tui/tmux-terminal.ts';
+import { PlantedBuild } from './planted-build.ts';
 
 const PLACES = {
   'a turn': 'src/store/raft/proposal.ts',
@@ -33,7 +33,7 @@ const CLUSTER = [...STORE, 'the snapshot writer', 'the router', 'a chaos verb'] 
 
 const test = suite('planted bugs');
 const PORT = await freePorts(6);
-const ECHO_NODE = join(import.meta.dirname, '../../../../examples/nodes/node.mjs');
+const ECHO_NODE = join(import.meta.dirname, '../../../examples/nodes/node.mjs');
 let build: PlantedBuild;
 test.before(() => {
   build = new PlantedBuild(Object.values(PLACES));

@@ -4,9 +4,9 @@ import * as assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { suite } from 'uvu';
-import { withCluster } from '../../cluster/cluster-helpers.js';
-import { runCommand } from '../../helpers/run-command.js';
-import { RAFTKV, raftkv } from '../../helpers/serve.js';
+import { withCluster } from '../../cluster/cluster-helpers.ts';
+import { runCommand } from '../../helpers/run-command.ts';
+import { RAFTKV, raftkv } from '../../helpers/serve.ts';
 
 const test = suite('no bugs of raftkv');
 

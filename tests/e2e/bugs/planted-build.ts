@@ -25,7 +25,7 @@ import {
   parse,
 } from 'acorn';
 
-const ROOT = join(import.meta.dirname, '../../../..');
+const ROOT = join(import.meta.dirname, '../../..');
 
 export interface Plant {
   /** The first call of any function of this file throws, once in all processes. */

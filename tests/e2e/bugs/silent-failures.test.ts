@@ -4,10 +4,10 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { freePorts } from '../../helpers/free-ports.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { eventually, startServer } from '../../helpers/serve.js';
-import { type Plant, PlantedBuild } from './planted-build.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { eventually, startServer } from '../../helpers/serve.ts';
+import { type Plant, PlantedBuild } from './planted-build.ts';
 
 const COUNTERS = 'src/store/kv/commands/strings/counters.ts';
 const ROUTER = 'src/cluster/router/router-link.ts';

@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { hasProgram, startServer } from '../../helpers/serve.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { hasProgram, startServer } from '../../helpers/serve.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 const PORT = await freePorts(10);

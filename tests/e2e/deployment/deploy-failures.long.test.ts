@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync } from 'node:
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { programEntry } from '../../../src/ops/deploy/program-files.js';
-import { DeployedSite } from '../../helpers/deployed-site.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually } from '../../helpers/serve.js';
+import { programEntry } from '../../../src/ops/deploy/program-files.ts';
+import { DeployedSite } from '../../helpers/deployed-site.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually } from '../../helpers/serve.ts';
 
 const HOST = '127.0.11.1';
 const site = new DeployedSite([HOST], await freePorts(1));

@@ -7,12 +7,12 @@ import { appendFileSync, readFileSync, truncateSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { deployOver } from '../../helpers/deploy.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { type Ran, workspace } from '../../helpers/serve.js';
-import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { deployOver } from '../../helpers/deploy.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { type Ran, workspace } from '../../helpers/serve.ts';
+import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.ts';
 
 const test = suite('deploy to a single host');
 const check = hasSshServer() ? test : test.skip;

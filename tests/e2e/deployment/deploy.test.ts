@@ -15,12 +15,12 @@ import {
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { deployOver } from '../../helpers/deploy.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { hasProgram, type Ran, raftkv, workspace } from '../../helpers/serve.js';
-import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { deployOver } from '../../helpers/deploy.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { hasProgram, type Ran, raftkv, workspace } from '../../helpers/serve.ts';
+import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.ts';
 
 const test = suite('deploy');
 const SSH_PORT = await freePorts(10);

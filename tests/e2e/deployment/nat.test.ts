@@ -10,10 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { Cluster, Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import type { CheckRequest } from '../../../src/ops/deploy/server-protocol.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import type { CheckRequest } from '../../../src/ops/deploy/server-protocol.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
 import {
   eventually,
   hasProgram,
@@ -23,9 +23,9 @@ import {
   startServer,
   type Workspace,
   workspace,
-} from '../../helpers/serve.js';
-import { enter, hostsBehindNat, isInside, type TestHost } from '../../helpers/servers/host-network.js';
-import { skipFile } from '../../helpers/skip-file.js';
+} from '../../helpers/serve.ts';
+import { enter, hostsBehindNat, isInside, type TestHost } from '../../helpers/servers/host-network.ts';
+import { skipFile } from '../../helpers/skip-file.ts';
 
 const test = suite('hosts behind NAT');
 const [PORT, CONTROL_PORT, METRICS_PORT] = [5001, 16_001, 9100];

@@ -18,13 +18,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterClient, plain } from '../../../src/base/client/index.js';
-import { hostRows } from '../../../src/cluster/control/status/host-states.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { runCommand } from '../../helpers/run-command.js';
-import { eventually, RAFTKV } from '../../helpers/serve.js';
+import { ClusterClient, plain } from '../../../src/base/client/index.ts';
+import { hostRows } from '../../../src/cluster/control/status/host-states.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { runCommand } from '../../helpers/run-command.ts';
+import { eventually, RAFTKV } from '../../helpers/serve.ts';
 
 const PORT = await freePorts(1);
 const FIRST = [1, 2, 3].map(host => `127.0.9.${host}`);
@@ -50,7 +50,7 @@ esac
 
 /** Returns the paragraphs of all shell blocks in a section of the manual. */
 function recipe(page: string, heading: string): readonly string[] {
-  const text = readFileSync(new URL(`../../../../docs/operate/${page}`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL(`../../../docs/operate/${page}`, import.meta.url), 'utf8');
   const section = text.split(/^## /m).find(part => part.startsWith(`${heading}\n`)) ?? '';
   const paragraphs = [...section.matchAll(/^```sh\n(.*?)^```$/gms)].flatMap(([, block = '']) =>
     block.trim().split('\n\n'),

@@ -7,10 +7,10 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { eventually, type Server, startServer, workspace } from '../../helpers/serve.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { eventually, type Server, startServer, workspace } from '../../helpers/serve.ts';
 
 const test = suite('a small container');
 const PORT = await freePorts(10);

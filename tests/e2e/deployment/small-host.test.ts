@@ -2,14 +2,14 @@
 import * as assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { planMemory } from '../../../src/cluster/common/threads/memory-plan.js';
-import { joinRefusal } from '../../../src/cluster/hosts/join-room.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { startCluster } from '../../../src/cluster/library/start-cluster.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { workspace } from '../../helpers/serve.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { planMemory } from '../../../src/cluster/common/threads/memory-plan.ts';
+import { joinRefusal } from '../../../src/cluster/hosts/join-room.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { startCluster } from '../../../src/cluster/library/start-cluster.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { workspace } from '../../helpers/serve.ts';
 
 const test = suite('a small host joins');
 const MIB = 2 ** 20;

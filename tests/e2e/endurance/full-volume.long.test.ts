@@ -10,14 +10,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { test } from 'uvu';
-import { type ClientConnection, connect, plain } from '../../../src/base/client/index.js';
-import { inspectData, problemsOf } from '../../../src/cluster/data/inspect-data.js';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { PATIENTLY } from '../../helpers/hang-limit.js';
-import { eventually } from '../../helpers/serve.js';
-import { mountSmallVolume } from '../../helpers/small-volume.js';
-import { type ThreadMemory, Threads } from './thread-memory.js';
-import { CHANGING_PREFIX, CHANNEL, LARGE_KEY, TroublesomeClients } from './troublesome-clients.js';
+import { type ClientConnection, connect, plain } from '../../../src/base/client/index.ts';
+import { inspectData, problemsOf } from '../../../src/cluster/data/inspect-data.ts';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { PATIENTLY } from '../../helpers/hang-limit.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { mountSmallVolume } from '../../helpers/small-volume.ts';
+import { type ThreadMemory, Threads } from './thread-memory.ts';
+import { CHANGING_PREFIX, CHANNEL, LARGE_KEY, TroublesomeClients } from './troublesome-clients.ts';
 
 const FAULT_MS = 600_000;
 /** The threads compile their code and fill their caches in this time. */

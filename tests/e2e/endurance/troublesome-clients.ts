@@ -1,6 +1,6 @@
 /** @module Clients that read slowly or not at all, and clients that come and go. Each one reconnects when the node disconnects it. */
 import { connect, type Socket } from 'node:net';
-import { encode } from '../../cluster/gateway/helpers.js';
+import { encode } from '../../cluster/gateway/helpers.ts';
 
 /** The healthy clients of the test write this key, publish to this channel, and change keys with this prefix. */
 export const LARGE_KEY = 'large';

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { Patches } from '../../../src/sim/mutants/mutant.js';
-import { nodeOf } from '../../../src/store/node/peer-id.js';
-import { Raft } from '../../../src/store/raft/raft.js';
-import type { RaftState } from '../../../src/store/raft/state.js';
-import { Tracker } from '../../../src/store/raft/tracker/tracker.js';
+import { Patches } from '../../../src/sim/mutants/mutant.ts';
+import { nodeOf } from '../../../src/store/node/peer-id.ts';
+import { Raft } from '../../../src/store/raft/raft.ts';
+import type { RaftState } from '../../../src/store/raft/state.ts';
+import { Tracker } from '../../../src/store/raft/tracker/tracker.ts';
 
 export interface TrueState {
   readonly atMs: number;

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
-import { replayPage } from '../../../src/explain/page/replay-page.js';
-import { recordTrace } from '../../../src/explain/replay/trace-recording.js';
+import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.ts';
+import { replayPage } from '../../../src/explain/page/replay-page.ts';
+import { recordTrace } from '../../../src/explain/replay/trace-recording.ts';
 import {
   BACKGROUND,
   FIND_FAINT_TEXT,
@@ -18,11 +18,11 @@ import {
   FOCUSED,
   type Focused,
   PIXELS_TOO_WIDE,
-} from '../../harness/report/page-probes.js';
-import { hasBrowser, openBrowser } from '../../helpers/browser.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { statusOf } from '../../tui/fixtures.js';
-import { FIGURE_8 } from './figure-8.js';
+} from '../../harness/report/page-probes.ts';
+import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { statusOf } from '../../tui/fixtures.ts';
+import { FIGURE_8 } from './figure-8.ts';
 
 const test = suite('replay page in a browser');
 

@@ -9,14 +9,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { pageOfTrace } from '../../../src/explain/trace-page/trace-page.js';
-import { hasBrowser, openBrowser } from '../../helpers/browser.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { isLong } from '../../helpers/long-form.js';
+import { pageOfTrace } from '../../../src/explain/trace-page/trace-page.ts';
+import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { isLong } from '../../helpers/long-form.ts';
 
 const test = suite('geometry of the replay page');
 
-const RAFTKV = fileURLToPath(new URL('../../../../scripts/raftkv.js', import.meta.url));
+const RAFTKV = fileURLToPath(new URL('../../../scripts/raftkv.js', import.meta.url));
 const PROJECTOR = { width: 1_280, height: 720 };
 const PHONE = { width: 375, height: 667 };
 

@@ -5,8 +5,8 @@ import {
   doubtAboutEndings,
   type Ending,
   endingsText,
-} from '../../../src/harness/conversations/endings.js';
-import { outagesIn } from '../../../src/harness/observer.js';
+} from '../../../src/harness/conversations/endings.ts';
+import { outagesIn } from '../../../src/harness/observer.ts';
 
 const times = (count: number, ending: Ending) =>
   Array.from({ length: count }, () => ({ ...ending, fromMs: 10_000, toMs: 11_000 }));

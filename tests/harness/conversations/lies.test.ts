@@ -1,16 +1,16 @@
 /** The generator and the model know none of these bugs. Each stands for a kind that Redis or a store like it has had. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Tracking } from '../../../src/cluster/gateway/tracking/tracking.js';
-import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.js';
-import { judgeHistory } from '../../../src/harness/judge.js';
-import type { AnyWorkloadName } from '../../../src/harness/workloads/workload-names.js';
-import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.js';
-import { WatchVersions } from '../../../src/store/kv/store/watch-versions.js';
-import { isLong } from '../../helpers/long-form.js';
-import type { Tamper, Words } from '../guarantees/breaking-proxy.js';
-import { type Plant, replacing, rewriting } from '../guarantees/planted-bugs.js';
-import { virtualHistory } from '../guarantees/virtual-run.js';
+import { Tracking } from '../../../src/cluster/gateway/tracking/tracking.ts';
+import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.ts';
+import { judgeHistory } from '../../../src/harness/judge.ts';
+import type { AnyWorkloadName } from '../../../src/harness/workloads/workload-names.ts';
+import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.ts';
+import { WatchVersions } from '../../../src/store/kv/store/watch-versions.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import type { Tamper, Words } from '../guarantees/breaking-proxy.ts';
+import { type Plant, replacing, rewriting } from '../guarantees/planted-bugs.ts';
+import { virtualHistory } from '../guarantees/virtual-run.ts';
 
 /** A search ends at the first seed that shows the bug, so no test depends on one seed. */
 const MAX_SEEDS = 60;

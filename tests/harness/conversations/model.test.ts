@@ -2,13 +2,13 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LoadRandom } from '../../../src/base/load-random.js';
-import { CALL_SCRIPT, Conversation, TOPICS } from '../../../src/harness/conversations/conversation.js';
-import { unscripted } from '../../../src/harness/conversations/model/keys.js';
-import { featureOf, sampleCommands } from '../../../src/harness/conversations/vocabulary.js';
-import { brokenIn } from '../../../src/harness/guarantees/verdict-text.js';
-import type { Operation } from '../../../src/harness/history/history.js';
-import { judgeHistory } from '../../../src/harness/judge.js';
+import { LoadRandom } from '../../../src/base/load-random.ts';
+import { CALL_SCRIPT, Conversation, TOPICS } from '../../../src/harness/conversations/conversation.ts';
+import { unscripted } from '../../../src/harness/conversations/model/keys.ts';
+import { featureOf, sampleCommands } from '../../../src/harness/conversations/vocabulary.ts';
+import { brokenIn } from '../../../src/harness/guarantees/verdict-text.ts';
+import type { Operation } from '../../../src/harness/history/history.ts';
+import { judgeHistory } from '../../../src/harness/judge.ts';
 
 /** A line is `[@MS] CLIENT KIND`, `[@MS] CLIENT KIND REPLY` or `[@MS] CLIENT COMMAND; … -> REPLIES`. Client N is at node N. */
 function historyOf(store: 'raftkv' | 'other', lines: readonly string[]): readonly Operation[] {

@@ -1,9 +1,9 @@
 /** A proxy that breaks one promise of the store behind it. It works on real sockets, and on those in memory. */
 import net from 'node:net';
-import { plain } from '../../../src/base/client/reply.js';
-import { ReplyFrames } from '../../../src/base/client/reply-frames.js';
-import { ReplyParser } from '../../../src/base/client/reply-parser.js';
-import { encodeRequest } from '../../../src/base/client/request.js';
+import { plain } from '../../../src/base/client/reply.ts';
+import { ReplyFrames } from '../../../src/base/client/reply-frames.ts';
+import { ReplyParser } from '../../../src/base/client/reply-parser.ts';
+import { encodeRequest } from '../../../src/base/client/request.ts';
 
 export type Words = readonly string[];
 

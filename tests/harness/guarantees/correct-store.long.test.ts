@@ -1,9 +1,9 @@
 /** Tests that the default workloads accuse the correct store in none of 1,000 short runs under all faults. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.js';
-import { judgeHistory } from '../../../src/harness/judge.js';
-import { virtualHistory } from './virtual-run.js';
+import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.ts';
+import { judgeHistory } from '../../../src/harness/judge.ts';
+import { virtualHistory } from './virtual-run.ts';
 
 const RUNS = 1_000;
 const RUNS_PER_TEST = 100;

@@ -1,10 +1,10 @@
 /** Handwritten histories at the edges of the checks. Each allowed history has a twin that is not. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.js';
-import type { Operation } from '../../../src/harness/history/history.js';
-import { runNote } from '../../../src/harness/history/run-notes.js';
-import { judgeHistory } from '../../../src/harness/judge.js';
+import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.ts';
+import type { Operation } from '../../../src/harness/history/history.ts';
+import { runNote } from '../../../src/harness/history/run-notes.ts';
+import { judgeHistory } from '../../../src/harness/judge.ts';
 
 /** A call without an end has an unknown outcome. */
 const call = (op: string, fromMs: number, toMs: number | null, more: Partial<Operation> = {}): Operation => ({

@@ -1,22 +1,22 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Batches } from '../../../src/cluster/gateway/batching/batches.js';
-import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.js';
+import { Batches } from '../../../src/cluster/gateway/batching/batches.ts';
+import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.ts';
 import {
   GUARANTEE_NAMES,
   GUARANTEES,
   type GuaranteeName,
-} from '../../../src/harness/guarantees/guarantees.js';
-import { brokenIn, namedProofs } from '../../../src/harness/guarantees/verdict-text.js';
-import { stepOf } from '../../../src/harness/history/history.js';
-import { judgeHistory } from '../../../src/harness/judge.js';
-import { DEFAULT_WORKLOADS, loadWorkloadsIn } from '../../../src/harness/workloads/workload-names.js';
-import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.js';
-import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
-import { isLong } from '../../helpers/long-form.js';
-import type { Tamper } from './breaking-proxy.js';
-import { PLANTED_BUGS } from './planted-bugs.js';
-import { type VirtualRun, virtualHistory } from './virtual-run.js';
+} from '../../../src/harness/guarantees/guarantees.ts';
+import { brokenIn, namedProofs } from '../../../src/harness/guarantees/verdict-text.ts';
+import { stepOf } from '../../../src/harness/history/history.ts';
+import { judgeHistory } from '../../../src/harness/judge.ts';
+import { DEFAULT_WORKLOADS, loadWorkloadsIn } from '../../../src/harness/workloads/workload-names.ts';
+import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.ts';
+import { mutantNamed } from '../../../src/sim/mutants/mutants.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import type { Tamper } from './breaking-proxy.ts';
+import { PLANTED_BUGS } from './planted-bugs.ts';
+import { type VirtualRun, virtualHistory } from './virtual-run.ts';
 
 /** A run ends at the first seed that shows the bug, so no test depends on one seed. */
 const MAX_SEEDS = 300;

@@ -1,6 +1,6 @@
 /** One or more bugs for each guarantee, as a proxy can plant them. */
-import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.js';
-import type { Tamper, Words } from './breaking-proxy.js';
+import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.ts';
+import type { Tamper, Words } from './breaking-proxy.ts';
 
 interface PlantedBug {
   readonly name: string;

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Findings } from '../../../src/harness/guarantees/findings.js';
-import type { Operation } from '../../../src/harness/history/history.js';
-import { ProbeCalls } from '../../../src/harness/probes/scene.js';
-import { SHORT_LOCK } from '../../../src/harness/probes/scenes/short-lock.js';
+import type { Findings } from '../../../src/harness/guarantees/findings.ts';
+import type { Operation } from '../../../src/harness/history/history.ts';
+import { ProbeCalls } from '../../../src/harness/probes/scene.ts';
+import { SHORT_LOCK } from '../../../src/harness/probes/scenes/short-lock.ts';
 
 const call = (step: string, output: readonly string[], callMs: number, returnMs: number): Operation => ({
   client: step === 'take' ? 0 : 1,

@@ -1,19 +1,19 @@
 /** Runs the default workloads against a real cluster in virtual time. */
-import { connect } from '../../../src/base/client/connection.js';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
-import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.js';
+import { connect } from '../../../src/base/client/connection.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.ts';
 import {
   MemoryLoad,
   type MemoryLoadSettings,
   type MemoryOperation,
-} from '../../../src/harness/load/memory-load.js';
-import { Nemesis } from '../../../src/harness/nemesis.js';
-import { pause } from '../../../src/harness/pause.js';
-import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
-import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
-import { TRAVEL_MS } from '../../../src/sim/machine/memory-network.js';
-import { faultlessPlan } from '../../../src/sim/scenarios/scenario.js';
-import { openProxy, type Tamper } from './breaking-proxy.js';
+} from '../../../src/harness/load/memory-load.ts';
+import { Nemesis } from '../../../src/harness/nemesis.ts';
+import { pause } from '../../../src/harness/pause.ts';
+import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.ts';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
+import { TRAVEL_MS } from '../../../src/sim/machine/memory-network.ts';
+import { faultlessPlan } from '../../../src/sim/scenarios/scenario.ts';
+import { openProxy, type Tamper } from './breaking-proxy.ts';
 
 export interface VirtualRun {
   readonly seed?: number;

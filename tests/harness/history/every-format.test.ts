@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Operation } from '../../../src/harness/check.js';
-import { checkHistoryFile } from '../../../src/harness/check-file.js';
-import { triesOf } from '../../helpers/long-form.js';
-import { fc } from '../../helpers/properties.js';
-import { bruteForce, type ModelName } from '../brute-force.js';
-import { MODEL_NAMES, randomHistory, randomSource } from '../random-histories.js';
-import { CLOCKS, type Format, KEYED_FORMATS, OWN_FORMATS, REGISTER_FORMATS } from './saved-formats.js';
+import type { Operation } from '../../../src/harness/check.ts';
+import { checkHistoryFile } from '../../../src/harness/check-file.ts';
+import { triesOf } from '../../helpers/long-form.ts';
+import { fc } from '../../helpers/properties.ts';
+import { bruteForce, type ModelName } from '../brute-force.ts';
+import { MODEL_NAMES, randomHistory, randomSource } from '../random-histories.ts';
+import { CLOCKS, type Format, KEYED_FORMATS, OWN_FORMATS, REGISTER_FORMATS } from './saved-formats.ts';
 
 const test = suite('one history in every format');
 

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable } from '../../../src/harness/check.js';
-import { checkHistoryFile } from '../../../src/harness/check-file.js';
-import { type ForeignForm, foreignOperations } from '../../../src/harness/history/foreign/foreign-history.js';
-import { readForeignHistory } from './read-foreign.js';
+import { checkLinearizable } from '../../../src/harness/check.ts';
+import { checkHistoryFile } from '../../../src/harness/check-file.ts';
+import { type ForeignForm, foreignOperations } from '../../../src/harness/history/foreign/foreign-history.ts';
+import { readForeignHistory } from './read-foreign.ts';
 
 const test = suite('histories of other tools');
 

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readPieces } from '../../../src/base/text/read-pieces.js';
-import { formatOperation, type Operation, parseHistory } from '../../../src/harness/check.js';
-import { foreignFormOf } from '../../../src/harness/history/foreign/foreign-history.js';
-import { readNumberedHistory } from '../../../src/harness/history/history-text.js';
-import { fc } from '../../helpers/properties.js';
-import { readForeignHistory } from './read-foreign.js';
+import { readPieces } from '../../../src/base/text/read-pieces.ts';
+import { formatOperation, type Operation, parseHistory } from '../../../src/harness/check.ts';
+import { foreignFormOf } from '../../../src/harness/history/foreign/foreign-history.ts';
+import { readNumberedHistory } from '../../../src/harness/history/history-text.ts';
+import { fc } from '../../helpers/properties.ts';
+import { readForeignHistory } from './read-foreign.ts';
 
 const test = suite('forms of a history');
 

@@ -3,6 +3,6 @@
  *
  * @module
  */
-import { type ForeignForm, foreignOperations } from '../../../src/harness/history/foreign/foreign-history.js';
+import { type ForeignForm, foreignOperations } from '../../../src/harness/history/foreign/foreign-history.ts';
 
 export const readForeignHistory = (text: string, form: ForeignForm) => [...foreignOperations([text], form)];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Operation } from '../../../src/harness/check.js';
+import type { Operation } from '../../../src/harness/check.ts';
 
 /** Writes the time of a tick. A tick is the resolution of the recording clock, so calls with the same tick are simultaneous. */
 export type Clock = (tick: number) => string;

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Operation } from '../../../src/harness/history/history.js';
-import { queueEffects } from '../../../src/harness/linearizability/blocking-queue.js';
-import { Interner } from '../../../src/harness/linearizability/interner.js';
-import { ILLEGAL } from '../../../src/harness/linearizability/problem.js';
+import type { Operation } from '../../../src/harness/history/history.ts';
+import { queueEffects } from '../../../src/harness/linearizability/blocking-queue.ts';
+import { Interner } from '../../../src/harness/linearizability/interner.ts';
+import { ILLEGAL } from '../../../src/harness/linearizability/problem.ts';
 
 type Call = Pick<Operation, 'op'> & Partial<Operation>;
 

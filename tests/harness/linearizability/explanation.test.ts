@@ -5,12 +5,12 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable, type Operation } from '../../../src/harness/check.js';
-import { contradictionIn, explain, proofLines } from '../../../src/harness/linearizability/explain.js';
-import { isLong } from '../../helpers/long-form.js';
-import { unsaidPieces } from '../../helpers/text-pieces.js';
-import { bruteForce } from '../brute-force.js';
-import { MODEL_NAMES, randomHistory, randomSource } from '../random-histories.js';
+import { checkLinearizable, type Operation } from '../../../src/harness/check.ts';
+import { contradictionIn, explain, proofLines } from '../../../src/harness/linearizability/explain.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import { unsaidPieces } from '../../helpers/text-pieces.ts';
+import { bruteForce } from '../brute-force.ts';
+import { MODEL_NAMES, randomHistory, randomSource } from '../random-histories.ts';
 
 const test = suite('explanations of violations');
 
@@ -85,7 +85,7 @@ test('every sentence has been said', () => {
   say(calls(OLD, { op: 'put', value: 'new' }, { op: 'get', output: 'x'.repeat(500) }));
   const many = Array.from({ length: 70 }, (_, at) => ({ op: 'put', value: `${at}` }) as const);
   say(calls(...many, { op: 'get', output: '1' }), () => true);
-  const file = new URL('../../../../src/harness/linearizability/explain.ts', import.meta.url);
+  const file = new URL('../../../src/harness/linearizability/explain.ts', import.meta.url);
   assert.equal(unsaidPieces(readFileSync(file, 'utf8'), said), []);
 });
 

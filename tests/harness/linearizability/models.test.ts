@@ -1,7 +1,7 @@
 /** Tests the models for banks and for pushes that return the whole list. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable, type Operation } from '../../../src/harness/check.js';
+import { checkLinearizable, type Operation } from '../../../src/harness/check.ts';
 
 const test = suite('models');
 

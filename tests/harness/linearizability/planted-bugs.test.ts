@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { reportPage } from '../../../src/harness/report/page.js';
-import { type TestResult, TestRun } from '../../../src/harness/test-run.js';
-import type { WorkloadName } from '../../../src/harness/workloads/workload-names.js';
-import { type Cluster, type ClusterOptions, startCluster } from '../../../src/index.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { mutantNode } from '../../helpers/mutant-node.js';
-import { eventually } from '../../helpers/serve.js';
-import { description } from '../report/sample-report.js';
-import { underTest } from '../under-test.js';
+import { reportPage } from '../../../src/harness/report/page.ts';
+import { type TestResult, TestRun } from '../../../src/harness/test-run.ts';
+import type { WorkloadName } from '../../../src/harness/workloads/workload-names.ts';
+import { type Cluster, type ClusterOptions, startCluster } from '../../../src/index.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { mutantNode } from '../../helpers/mutant-node.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { description } from '../report/sample-report.ts';
+import { underTest } from '../under-test.ts';
 
 const test = suite('planted bugs');
 

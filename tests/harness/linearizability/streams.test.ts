@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable, type Operation } from '../../../src/harness/check.js';
-import { unsaidPieces } from '../../helpers/text-pieces.js';
+import { checkLinearizable, type Operation } from '../../../src/harness/check.ts';
+import { unsaidPieces } from '../../helpers/text-pieces.ts';
 
 const test = suite('streams and their groups');
 
@@ -149,7 +149,7 @@ test('a violation is told with the calls that contradict each other', () => {
     explained(...both, stream('1-0=a', '2-0=z')),
     /no client has added: 2-0=z\.\n {2}client 3 called xrange/,
   );
-  const file = new URL('../../../../src/harness/linearizability/stream/invariants.ts', import.meta.url);
+  const file = new URL('../../../src/harness/linearizability/stream/invariants.ts', import.meta.url);
   assert.equal(unsaidPieces(readFileSync(file, 'utf8'), said), []);
 });
 

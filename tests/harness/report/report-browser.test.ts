@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { reportPage } from '../../../src/harness/report/page.js';
-import { scriptPage, scriptsPage } from '../../../src/harness/report/script-page.js';
-import { hasBrowser, openBrowser } from '../../helpers/browser.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { reportPage } from '../../../src/harness/report/page.ts';
+import { scriptPage, scriptsPage } from '../../../src/harness/report/script-page.ts';
+import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 import {
   BACKGROUND,
   CHOSEN_THEME,
@@ -24,8 +24,8 @@ import {
   PIXELS_TOO_WIDE,
   SCROLL_EVENTS_TO_END,
   SMALL_LABELS,
-} from './page-probes.js';
-import { description, result, scripts } from './sample-report.js';
+} from './page-probes.ts';
+import { description, result, scripts } from './sample-report.ts';
 
 const test = suite('report in a browser');
 

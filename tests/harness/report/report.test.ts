@@ -1,12 +1,12 @@
 /** Tests the report page. It contains all results, loads no other files, and no text can become markup. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawOperations } from '../../../src/harness/history/picture.js';
-import { escapeHtml } from '../../../src/harness/report/html.js';
-import { reportPage } from '../../../src/harness/report/page.js';
-import { scriptPage, scriptSummary, scriptsPage } from '../../../src/harness/report/script-page.js';
-import { summaryJson, summaryText } from '../../../src/harness/summary.js';
-import { description, result, scripts } from './sample-report.js';
+import { drawOperations } from '../../../src/harness/history/picture.ts';
+import { escapeHtml } from '../../../src/harness/report/html.ts';
+import { reportPage } from '../../../src/harness/report/page.ts';
+import { scriptPage, scriptSummary, scriptsPage } from '../../../src/harness/report/script-page.ts';
+import { summaryJson, summaryText } from '../../../src/harness/summary.ts';
+import { description, result, scripts } from './sample-report.ts';
 
 const test = suite('report');
 

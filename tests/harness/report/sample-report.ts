@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Operation } from '../../../src/harness/check.js';
-import type { ScriptResult } from '../../../src/harness/report/script-page.js';
-import type { RunMetadata } from '../../../src/harness/run-metadata.js';
-import type { TestDescription } from '../../../src/harness/summary.js';
-import type { TestResult } from '../../../src/harness/test-run.js';
+import type { Operation } from '../../../src/harness/check.ts';
+import type { ScriptResult } from '../../../src/harness/report/script-page.ts';
+import type { RunMetadata } from '../../../src/harness/run-metadata.ts';
+import type { TestDescription } from '../../../src/harness/summary.ts';
+import type { TestResult } from '../../../src/harness/test-run.ts';
 
 const circumstances: RunMetadata = {
   startedAt: '2026-03-04T05:06:07.890Z',

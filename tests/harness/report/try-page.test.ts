@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tryPage } from '../../../src/harness/report/try-page.js';
+import { tryPage } from '../../../src/harness/report/try-page.ts';
 
 test('the page draws the calls of a finding as a sequence diagram with source lines, and has no roles and no matrix', () => {
   const call = { command: 'LPUSH jobs <a>', outcome: 'done', source: 'lib/<mail>.js:14' };

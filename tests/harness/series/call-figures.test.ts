@@ -1,8 +1,8 @@
 /** Tests which calls count for the figures of a run, and what counts as an outage. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { callFiguresOf } from '../../../src/harness/series/call-figures.js';
-import type { CallSetting, MeasuredCall } from '../../../src/harness/series/outages.js';
+import { callFiguresOf } from '../../../src/harness/series/call-figures.ts';
+import type { CallSetting, MeasuredCall } from '../../../src/harness/series/outages.ts';
 
 const test = suite('figures of the calls');
 

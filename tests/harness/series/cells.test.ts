@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
-import { withRealTimes } from '../../../src/cluster/node-worker/driver-settings.js';
-import { faultLinesOf } from '../../../src/harness/series/cell-faults.js';
-import { cellName, cellsOf } from '../../../src/harness/series/cells.js';
-import { parseParameters } from '../../../src/harness/series/parameters.js';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { withRealTimes } from '../../../src/cluster/node-worker/driver-settings.ts';
+import { faultLinesOf } from '../../../src/harness/series/cell-faults.ts';
+import { cellName, cellsOf } from '../../../src/harness/series/cells.ts';
+import { parseParameters } from '../../../src/harness/series/parameters.ts';
 
 const test = suite('cells of a series');
 

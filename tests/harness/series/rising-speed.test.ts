@@ -1,7 +1,7 @@
 /** Tests which runs count as still becoming faster. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isSpeedRising } from '../../../src/harness/series/rising-speed.js';
+import { isSpeedRising } from '../../../src/harness/series/rising-speed.ts';
 
 const PERIOD = { fromMs: 1_000, toMs: 4_000 };
 

@@ -1,27 +1,27 @@
 /** Tests the order of the runs of a series, its figures and verdicts, and its table, plots and files. The runs are given. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LoadRandom } from '../../../src/base/load-random.js';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
-import type { RunResult } from '../../../src/harness/series/cell-run.js';
-import { cellsOf } from '../../../src/harness/series/cells.js';
-import { type Parameter, parseParameters } from '../../../src/harness/series/parameters.js';
-import { verdictSentence } from '../../../src/harness/series/presentation.js';
-import { bestValueText } from '../../../src/harness/series/ranking.js';
+import { LoadRandom } from '../../../src/base/load-random.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import type { RunResult } from '../../../src/harness/series/cell-run.ts';
+import { cellsOf } from '../../../src/harness/series/cells.ts';
+import { type Parameter, parseParameters } from '../../../src/harness/series/parameters.ts';
+import { verdictSentence } from '../../../src/harness/series/presentation.ts';
+import { bestValueText } from '../../../src/harness/series/ranking.ts';
 import {
   runSeries,
   type SeriesDescription,
   type SeriesPlan,
   seriesVerdict,
   type Turn,
-} from '../../../src/harness/series/series.js';
+} from '../../../src/harness/series/series.ts';
 import {
   seriesCsv,
   seriesCsvFiles,
   seriesPage,
   seriesPlots,
-} from '../../../src/harness/series/series-report.js';
-import { seriesText } from '../../../src/harness/series/series-text.js';
+} from '../../../src/harness/series/series-report.ts';
+import { seriesText } from '../../../src/harness/series/series-text.ts';
 
 const test = suite('series');
 

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HANG_MS } from '../hang-limit.js';
+import { HANG_MS } from '../hang-limit.ts';
 
 export interface Certificate {
   readonly certFile: string;

@@ -8,9 +8,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
-import type { EtcdTls } from '../../../src/store/engine/etcd/options.js';
-import { type Certificate, pemOf } from './certificates.js';
+import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.ts';
+import type { EtcdTls } from '../../../src/store/engine/etcd/options.ts';
+import { type Certificate, pemOf } from './certificates.ts';
 
 export const hasEtcd = spawnSync('etcd', ['--version']).status === 0;
 

@@ -8,7 +8,7 @@
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { HANG_MS } from '../hang-limit.js';
+import { HANG_MS } from '../hang-limit.ts';
 
 const ENTERED_VARIABLE = 'RAFTKV_TEST_HOSTS';
 const SUBNET = '10.98.7';

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../free-ports.js';
-import { eventually } from '../serve.js';
+import { freePorts } from '../free-ports.ts';
+import { eventually } from '../serve.ts';
 
 /** Ends the server even if its test is killed. */
 const LIFETIME = '20m';

@@ -9,8 +9,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { HANG_MS } from '../hang-limit.js';
-import { eventually } from '../serve.js';
+import { HANG_MS } from '../hang-limit.ts';
+import { eventually } from '../serve.ts';
 
 const SSHD = '/usr/sbin/sshd';
 /** Maximum lifetime of a server, whatever happens to the test. */

@@ -6,7 +6,7 @@
  * @module
  */
 import { MessagePort } from 'node:worker_threads';
-import { VirtualTime } from '../../../src/sim/machine/virtual-time.js';
+import { VirtualTime } from '../../../src/sim/machine/virtual-time.ts';
 
 export const DEFAULT_SEED = 7;
 /** A test that needs more virtual time waits for something that never happens. */

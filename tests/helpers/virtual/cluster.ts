@@ -6,19 +6,19 @@
  * @module
  */
 import { MessageChannel } from 'node:worker_threads';
-import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
-import { NodeGone, RpcClient } from '../../../src/cluster/common/rpc/rpc.js';
-import { setTimeout as clusterSetTimeout } from '../../../src/cluster/common/time/real-time.js';
-import { Subscriptions } from '../../../src/cluster/control/status/subscriptions.js';
-import { openGateway } from '../../../src/cluster/gateway/open-gateway.js';
-import { Cluster } from '../../../src/cluster/library/cluster.js';
-import { type ClusterOptions, resolveOptions } from '../../../src/cluster/library/cluster-options.js';
-import { hostRuntime } from '../../../src/cluster/library/runtime-host.js';
-import { launchInThread } from '../../../src/cluster/node-worker/one-thread/launch-in-thread.js';
-import type { RuntimeApi, RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.js';
-import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.js';
-import { sharedProgress } from '../../../src/store/kv/progress.js';
-import { DEFAULT_SEED, LIMIT_MS, timeOfTest } from './clock.js';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import { NodeGone, RpcClient } from '../../../src/cluster/common/rpc/rpc.ts';
+import { setTimeout as clusterSetTimeout } from '../../../src/cluster/common/time/real-time.ts';
+import { Subscriptions } from '../../../src/cluster/control/status/subscriptions.ts';
+import { openGateway } from '../../../src/cluster/gateway/open-gateway.ts';
+import { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { type ClusterOptions, resolveOptions } from '../../../src/cluster/library/cluster-options.ts';
+import { hostRuntime } from '../../../src/cluster/library/runtime-host.ts';
+import { launchInThread } from '../../../src/cluster/node-worker/one-thread/launch-in-thread.ts';
+import type { RuntimeApi, RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.ts';
+import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.ts';
+import { sharedProgress } from '../../../src/store/kv/progress.ts';
+import { DEFAULT_SEED, LIMIT_MS, timeOfTest } from './clock.ts';
 
 if (clusterSetTimeout !== setTimeout)
   throw new Error('the first import of a test in virtual time must be helpers/virtual/clock.js');

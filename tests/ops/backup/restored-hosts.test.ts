@@ -1,9 +1,9 @@
 /** Tests which hosts a restored cluster gets. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { configuredHosts } from '../../../src/cluster/hosts/next-host-list.js';
-import { restoredHosts } from '../../../src/ops/backup/restored-hosts.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { configuredHosts } from '../../../src/cluster/hosts/next-host-list.ts';
+import { restoredHosts } from '../../../src/ops/backup/restored-hosts.ts';
 
 const configOf = (names: string) => ({ ...DEFAULT_CONFIG, servers: [...names] });
 const listOf = (names: string, version: number) => ({ ...configuredHosts(configOf(names)), version });

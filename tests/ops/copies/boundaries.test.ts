@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { differences, type Reader, type Words } from './reader.js';
-import { GENERATIONS, hasAllGenerations, Servers } from './redis-generations.js';
+import { differences, type Reader, type Words } from './reader.ts';
+import { GENERATIONS, hasAllGenerations, Servers } from './redis-generations.ts';
 
 const test = suite('lengths near the boundaries (needs Redis 7, Redis 8 and Valkey)');
 const withAll = hasAllGenerations() ? test : test.skip;

@@ -6,12 +6,12 @@
 import { spawn } from 'node:child_process';
 import type { Duplex } from 'node:stream';
 import { Command } from 'commander';
-import { runProgram } from '../../../src/cli/program.js';
-import { loadCommands } from '../../../src/cli/registry.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { runProgram } from '../../../src/cli/program.ts';
+import { loadCommands } from '../../../src/cli/registry.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
-const STALLER = new URL('./stall-at-step.js', import.meta.url).href;
+const STALLER = new URL('./stall-at-step.ts', import.meta.url).href;
 /** With `RAFTKV_TEST_BUILD`, the path of another `main.js`, the test judges that build. */
 const MAIN = process.env.RAFTKV_TEST_BUILD ?? RAFTKV;
 /** Exit code of a command that has aborted or hung. */

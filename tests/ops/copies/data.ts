@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { Random } from '../../../src/base/random.js';
-import type { Words } from './reader.js';
-import type { StoreKind } from './stores.js';
+import { Random } from '../../../src/base/random.ts';
+import type { Words } from './reader.ts';
+import type { StoreKind } from './stores.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

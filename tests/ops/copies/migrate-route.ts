@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Ended, Started } from './command.js';
-import { DataMaker, libraryCommand } from './data.js';
-import { type Contents, differences, keyName } from './reader.js';
-import { clear, type Store, type StoreKind } from './stores.js';
-import { demand, demandSame, followRemedy, type Remedy, type Trial } from './trial.js';
+import type { Ended, Started } from './command.ts';
+import { DataMaker, libraryCommand } from './data.ts';
+import { type Contents, differences, keyName } from './reader.ts';
+import { clear, type Store, type StoreKind } from './stores.ts';
+import { demand, demandSame, followRemedy, type Remedy, type Trial } from './trial.ts';
 
 const MAX_RUNS = 6;
 /** Above etcd's 1.5 MiB for a request, and above the 8 MiB of `max_value_bytes`. */

@@ -7,11 +7,11 @@ import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { isRedisInstalled } from '../../store/kv/redis-process.js';
-import { libraryCommand } from './data.js';
-import { differences } from './reader.js';
-import { type Server, Servers } from './redis-generations.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { isRedisInstalled } from '../../store/kv/redis-process.ts';
+import { libraryCommand } from './data.ts';
+import { differences } from './reader.ts';
+import { type Server, Servers } from './redis-generations.ts';
 
 const test = suite('exit code 0 means that all data has arrived (needs redis-server)');
 const withRedis = isRedisInstalled() ? test : test.skip;

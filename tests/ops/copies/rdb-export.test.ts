@@ -11,9 +11,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DataMaker, Dice, libraryCommand } from './data.js';
-import { differences, type Reader, type Words } from './reader.js';
-import { GENERATIONS, type Generation, hasAllGenerations, Servers } from './redis-generations.js';
+import { DataMaker, Dice, libraryCommand } from './data.ts';
+import { differences, type Reader, type Words } from './reader.ts';
+import { GENERATIONS, type Generation, hasAllGenerations, Servers } from './redis-generations.ts';
 
 const test = suite('the export of an RDB file (needs Redis 7, Redis 8 and Valkey)');
 const withAll = hasAllGenerations() ? test : test.skip;

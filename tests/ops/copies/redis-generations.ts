@@ -7,12 +7,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../../src/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually } from '../../helpers/serve.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import { Terminal } from './command.js';
-import { Reader } from './reader.js';
+import { startCluster } from '../../../src/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
+import { Terminal } from './command.ts';
+import { Reader } from './reader.ts';
 
 export const GENERATIONS = [7, 8, 'valkey'] as const;
 export type Generation = (typeof GENERATIONS)[number];

@@ -5,13 +5,13 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import type { Started } from './command.js';
-import { DataMaker } from './data.js';
-import { type Contents, Reader } from './reader.js';
-import { clear, type Store } from './stores.js';
-import { demand, demandSame, followRemedy, type Trial } from './trial.js';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import type { Started } from './command.ts';
+import { DataMaker } from './data.ts';
+import { type Contents, Reader } from './reader.ts';
+import { clear, type Store } from './stores.ts';
+import { demand, demandSame, followRemedy, type Trial } from './trial.ts';
 
 const DATABASES = [0, 1, 15];
 const MAX_RUNS = 4;

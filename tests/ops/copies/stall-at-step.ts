@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
-import { codeOf } from '../../../src/base/text/errors.js';
+import { codeOf } from '../../../src/base/text/errors.ts';
 
 const CONTROL = 3;
 const POLL_MS = 20;

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { freePorts } from '../../helpers/free-ports.js';
+import { freePorts } from '../../helpers/free-ports.ts';
 import {
   LASTING_LEADER,
   PATIENT_REQUESTS,
   type Server,
   startServer,
   workspace,
-} from '../../helpers/serve.js';
-import { EtcdMembers } from '../../helpers/servers/etcd-members.js';
-import { RedisProcess } from '../../store/kv/redis-process.js';
-import { Reader } from './reader.js';
+} from '../../helpers/serve.ts';
+import { EtcdMembers } from '../../helpers/servers/etcd-members.ts';
+import { RedisProcess } from '../../store/kv/redis-process.ts';
+import { Reader } from './reader.ts';
 
 export type StoreKind = 'raftkv' | 'redis' | 'valkey' | 'etcd';
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Ended, Terminal } from './command.js';
-import type { Dice } from './data.js';
-import { type Contents, differences } from './reader.js';
-import type { Stores } from './stores.js';
+import type { Ended, Terminal } from './command.ts';
+import type { Dice } from './data.ts';
+import { type Contents, differences } from './reader.ts';
+import type { Stores } from './stores.ts';
 
 export interface Trial {
   readonly dice: Dice;

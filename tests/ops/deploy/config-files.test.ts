@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { collectConfig } from '../../../src/ops/deploy/config-files.js';
-import { DeployError } from '../../../src/ops/deploy/deploy-error.js';
-import { needsPosix } from '../../helpers/needs-posix.js';
+import { collectConfig } from '../../../src/ops/deploy/config-files.ts';
+import { DeployError } from '../../../src/ops/deploy/deploy-error.ts';
+import { needsPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('config files');
 const deployTest = needsPosix(test, 'deploy needs the paths and file modes of POSIX');

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { containerFiles } from '../../../src/ops/deploy/container-files.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { containerFiles } from '../../../src/ops/deploy/container-files.ts';
 
 const test = suite('container files');
 const config = { ...DEFAULT_CONFIG, servers: ['one', 'two'], nodesPerServer: 2 };

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packProgram } from '../../../src/ops/deploy/pack.js';
+import { packProgram } from '../../../src/ops/deploy/pack.ts';
 
 const test = suite('archives for hosts');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-pack-'));

@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shellCommand, shellWord } from '../../../src/base/text/shell.js';
-import { sshPath, systemdPath, systemdWord } from '../../../src/ops/deploy/quote.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { shellCommand, shellWord } from '../../../src/base/text/shell.ts';
+import { sshPath, systemdPath, systemdWord } from '../../../src/ops/deploy/quote.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 const test = suite('quote');
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RemoteHost } from '../../../src/ops/deploy/remote-host.js';
+import { RemoteHost } from '../../../src/ops/deploy/remote-host.ts';
 
 const host = new RemoteHost('127.0.0.1', {
   user: null,

@@ -1,8 +1,8 @@
 /** Tests which configs may change the hosts of a cluster that they do not name. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseConfig } from '../../../src/base/config/parse-config.js';
-import { type ConfigSource, isSameCluster } from '../../../src/ops/deploy/same-cluster.js';
+import { parseConfig } from '../../../src/base/config/parse-config.ts';
+import { type ConfigSource, isSameCluster } from '../../../src/ops/deploy/same-cluster.ts';
 
 const source = (servers: string, secret: string, password: string): ConfigSource => ({
   config: parseConfig(`servers: ${servers}\nlink_secret_file: secret\npassword_file: password`),

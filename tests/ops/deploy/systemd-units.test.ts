@@ -1,9 +1,9 @@
 /** Tests that no command-line argument can add a line to a systemd unit. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { DeployError } from '../../../src/ops/deploy/deploy-error.js';
-import { systemdUnit } from '../../../src/ops/deploy/systemd-units.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { DeployError } from '../../../src/ops/deploy/deploy-error.ts';
+import { systemdUnit } from '../../../src/ops/deploy/systemd-units.ts';
 
 const test = suite('units for systemd');
 

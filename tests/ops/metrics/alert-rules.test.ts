@@ -1,12 +1,12 @@
 /** @module Runs the unchanged rules in promtool, through histories that would take hours. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { readProjectText } from '../../helpers/project-text.js';
-import { hasProgram } from '../../helpers/serve.js';
-import { FAULTS } from './faults.js';
-import { assertAlerts, counterOf, type Target, targetOf, valuesOf } from './histories.js';
-import { ALERT_NAMES, DASHBOARD, RULES } from './shipped-files.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
+import { hasProgram } from '../../helpers/serve.ts';
+import { FAULTS } from './faults.ts';
+import { assertAlerts, counterOf, type Target, targetOf, valuesOf } from './histories.ts';
+import { ALERT_NAMES, DASHBOARD, RULES } from './shipped-files.ts';
 
 const test = suite('alert rules');
 const withPromtool = hasProgram('promtool') ? test : test.skip;

@@ -8,7 +8,7 @@ import {
   type MonitoredHosts,
   targetOf,
   VOLUME_MB,
-} from './monitored-hosts.js';
+} from './monitored-hosts.ts';
 
 const MIB = 2 ** 20;
 const THIRD = `instance="${targetOf(2)}"`;

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RULE_FILE } from './shipped-files.js';
+import { RULE_FILE } from './shipped-files.ts';
 
 /** The values of each series, in the notation of promtool. The key is the name and the labels, without those of the target. */
 export type Target = Readonly<Record<string, string>>;

@@ -9,15 +9,15 @@ import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../../src/base/client/index.js';
-import { RpcTimeout } from '../../../src/cluster/common/rpc/rpc.js';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
-import { type MetricsServer, startMetricsServer } from '../../../src/ops/metrics/metrics-server.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { readProjectText } from '../../helpers/project-text.js';
-import { eventually } from '../../helpers/serve.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
+import { connect } from '../../../src/base/client/index.ts';
+import { RpcTimeout } from '../../../src/cluster/common/rpc/rpc.ts';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.ts';
+import { type MetricsServer, startMetricsServer } from '../../../src/ops/metrics/metrics-server.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
 
 const test = suite('metrics');
 let cluster: Cluster;
@@ -87,7 +87,7 @@ test('samples follow what the cluster does', async () => {
 
 test('every released metric keeps its name and its labels', async () => {
   const released = readProjectText(
-    new URL('../../../../tests/ops/metrics/released-series.txt', import.meta.url),
+    new URL('../../../tests/ops/metrics/released-series.txt', import.meta.url),
   );
   const text = (await (await ask('/metrics')).text()).replace(/="[^"]*"/g, '');
   for (const series of released.trim().split('\n')) assert.ok(text.includes(`\n${series} `), series);
@@ -137,7 +137,7 @@ test('every sample has a help and a type, and none is not a number', async () =>
 });
 
 test('the page about metrics lists each with its type, and no other', async () => {
-  const page = readProjectText(new URL('../../../../docs/reference/metrics.md', import.meta.url));
+  const page = readProjectText(new URL('../../../docs/reference/metrics.md', import.meta.url));
   const items = page.match(/^- `raftkv_.*/gm)?.join() ?? '';
   const listed = [...items.matchAll(/`(raftkv_\w+)`/g)].map(
     ([, name = '']) =>

@@ -1,7 +1,7 @@
 /** @module The shipped alert rules and dashboard, and the scrape config of the manual. */
 import { parse } from 'yaml';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { readProjectText } from '../../helpers/project-text.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
 
 export interface Rule {
   readonly alert?: string;

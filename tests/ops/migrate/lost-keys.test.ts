@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { SILENT } from '../../../src/base/console/progress-line.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { MigrationCheckpoint } from '../../../src/ops/migrate/checkpoint.js';
-import { migrate } from '../../../src/ops/migrate/migration.js';
-import type { StoreEnd } from '../../../src/ops/migrate/store-end.js';
-import { MemoryStore } from '../../helpers/memory-store.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { SILENT } from '../../../src/base/console/progress-line.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { MigrationCheckpoint } from '../../../src/ops/migrate/checkpoint.ts';
+import { migrate } from '../../../src/ops/migrate/migration.ts';
+import type { StoreEnd } from '../../../src/ops/migrate/store-end.ts';
+import { MemoryStore } from '../../helpers/memory-store.ts';
 
 const names = (start: number, end: number): string[] =>
   Array.from({ length: end - start }, (_, at) => `k${String(start + at).padStart(3, '0')}`);

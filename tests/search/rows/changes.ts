@@ -1,7 +1,7 @@
 /** Interrupts each change of the members at each of its steps. No case uses the seed. */
-import { CHANGES } from '../../sim/changes/changes.js';
-import { failuresOf, nameOf, trialsOf } from '../../sim/changes/trial.js';
-import { sweepOf } from '../search.js';
+import { CHANGES } from '../../sim/changes/changes.ts';
+import { failuresOf, nameOf, trialsOf } from '../../sim/changes/trial.ts';
+import { sweepOf } from '../search.ts';
 
 /** Only a run of a change tells how many trials it has. So a case is a fixed share of them. */
 const PARTS = 7;

@@ -1,5 +1,5 @@
 /** Compares the linearizability checker with brute force, on random histories of every model. */
-import { compareWithBruteForce, MODEL_NAMES } from '../../harness/random-histories.js';
+import { compareWithBruteForce, MODEL_NAMES } from '../../harness/random-histories.ts';
 
 const HISTORIES = 500;
 

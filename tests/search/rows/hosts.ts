@@ -1,5 +1,5 @@
 /** One seed of `raftkv sim --hosts`. */
-import { simulateHosts } from '../../../src/sim/hosts/host-simulation.js';
+import { simulateHosts } from '../../../src/sim/hosts/host-simulation.ts';
 
 export async function run(seed: number): Promise<void> {
   const { violation } = await simulateHosts(seed);

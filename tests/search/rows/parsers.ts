@@ -1,6 +1,6 @@
 /** Gives invalid input to the parser that the seed chooses. */
-import { fuzz } from '../../fuzz/fuzz.js';
-import { TARGETS } from '../../fuzz/parsers.js';
+import { fuzz } from '../../fuzz/fuzz.ts';
+import { TARGETS } from '../../fuzz/parsers.ts';
 
 const NAMES = Object.keys(TARGETS);
 const ROUNDS = 5_000;

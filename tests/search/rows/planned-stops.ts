@@ -8,8 +8,8 @@ import * as assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { freePorts } from '../../helpers/free-ports.js';
-import { eventually, type Server, startServer, workspace } from '../../helpers/serve.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { eventually, type Server, startServer, workspace } from '../../helpers/serve.ts';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 /** Each word is a group of hosts that get the signal together. */

@@ -4,10 +4,10 @@
  * @module
  */
 import { writeFileSync } from 'node:fs';
-import { checkLinearizable, formatOperation } from '../../../src/harness/check.js';
-import { runCrashRounds } from '../../helpers/crash-rounds.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { workspace } from '../../helpers/serve.js';
+import { checkLinearizable, formatOperation } from '../../../src/harness/check.ts';
+import { runCrashRounds } from '../../helpers/crash-rounds.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { workspace } from '../../helpers/serve.ts';
 
 const NODES = 3;
 const PORT = await freePorts(NODES);

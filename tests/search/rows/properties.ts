@@ -1,8 +1,8 @@
 /** Each case is a test file with properties (`helpers/properties.ts`). */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFilesIn } from '../../runner/tiers.js';
-import { testFiles } from '../test-file.js';
+import { testFilesIn } from '../../runner/tiers.ts';
+import { testFiles } from '../test-file.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 

@@ -8,21 +8,21 @@ import * as assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findProgram } from '../../../tools/challenge/program/program.js';
-import { challengeResultOf } from '../../../tools/challenge/scenes/challenge-result.js';
-import { DEFAULT_JOBS, playScenes } from '../../../tools/challenge/scenes/play-scenes.js';
-import { withProcessHosts } from '../../../tools/challenge/scenes/process-host.js';
-import { SCENES } from '../../../tools/challenge/scenes/scenes.js';
-import { sceneLine, scenesText } from '../../../tools/challenge/scenes/scenes-report.js';
+import { findProgram } from '../../../tools/challenge/program/program.ts';
+import { challengeResultOf } from '../../../tools/challenge/scenes/challenge-result.ts';
+import { DEFAULT_JOBS, playScenes } from '../../../tools/challenge/scenes/play-scenes.ts';
+import { withProcessHosts } from '../../../tools/challenge/scenes/process-host.ts';
+import { SCENES } from '../../../tools/challenge/scenes/scenes.ts';
+import { sceneLine, scenesText } from '../../../tools/challenge/scenes/scenes-report.ts';
 import {
   CORRECT_RAFTS,
   type CorrectRaft,
   PLANTED_BUGS,
   plant,
   writeRaft,
-} from '../../tools/challenge/scenes/planted-bugs.js';
-import { playVirtually } from '../../tools/challenge/scenes/virtual-host.js';
-import { sweepOf } from '../search.js';
+} from '../../tools/challenge/scenes/planted-bugs.ts';
+import { playVirtually } from '../../tools/challenge/scenes/virtual-host.ts';
+import { sweepOf } from '../search.ts';
 
 const WANTED_SHARE = 0.9;
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-planted-'));

@@ -5,19 +5,19 @@
  * @module
  */
 
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { freePorts } from '../../helpers/free-ports.js';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
 import {
   answerOfReplica,
   type Disagreement,
   differsFromRedis7,
   firstDisagreement,
   levelFor,
-} from '../../store/kv/disagreement.js';
-import { FAMILY_NAMES, randomCommands } from '../../store/kv/random/random-commands.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import type { Words } from '../../store/kv/replica.js';
-import { need } from '../search.js';
+} from '../../store/kv/disagreement.ts';
+import { FAMILY_NAMES, randomCommands } from '../../store/kv/random/random-commands.ts';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
+import type { Words } from '../../store/kv/replica.ts';
+import { need } from '../search.ts';
 
 const COMMANDS = 2_000;
 

@@ -3,10 +3,10 @@
  *
  * A stopping host gives Celery half a second to record and acknowledge a job. So this row can fail if other programs overload the machine.
  */
-import { QUEUE_PROGRAMS, type QueueProgram } from '../../../bench/restarts/queue-programs.js';
-import { isInstalled, rollingRestarts } from '../../../bench/restarts/rolling-restarts.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { need } from '../search.js';
+import { QUEUE_PROGRAMS, type QueueProgram } from '../../../bench/restarts/queue-programs.ts';
+import { isInstalled, rollingRestarts } from '../../../bench/restarts/rolling-restarts.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { need } from '../search.ts';
 
 /**
  * On a busy machine, BullMQ's bulk of jobs can delay a reply beyond Sidekiq's timeout of 7 s. Sidekiq then drops the job in that reply,

@@ -1,6 +1,6 @@
 /** One hostile schedule for Raft cores, or for whole drivers. */
-import { play, type SubjectName } from '../../sim/schedules/play.js';
-import type { Search } from '../search.js';
+import { play, type SubjectName } from '../../sim/schedules/play.ts';
+import type { Search } from '../search.ts';
 
 export const schedulesOf = (subject: SubjectName): Search => ({
   run: seed => {

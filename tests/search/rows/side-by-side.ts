@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { startGateway } from '../../cluster/gateway/helpers.js';
-import { firstDifference } from '../../cluster/gateway/side-by-side.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import { need } from '../search.js';
+import { startGateway } from '../../cluster/gateway/helpers.ts';
+import { firstDifference } from '../../cluster/gateway/side-by-side.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
+import { need } from '../search.ts';
 
 const STEPS = 500;
 

@@ -1,6 +1,6 @@
 /** One seed of `raftkv sim`. */
-import { failureText, repeatArguments } from '../../../src/sim/campaign/report-text.js';
-import { runSeed } from '../../../src/sim/campaign/seed-report.js';
+import { failureText, repeatArguments } from '../../../src/sim/campaign/report-text.ts';
+import { runSeed } from '../../../src/sim/campaign/seed-report.ts';
 
 export async function run(seed: number): Promise<void> {
   const report = await runSeed({ seed, options: {}, mutant: null });

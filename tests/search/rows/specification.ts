@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { print } from '../../../src/base/console/terminal.js';
-import { RULE_NAMES, RULES, type RuleName } from '../../../src/sim/spec/rules.js';
-import { LARGE, NEEDED_WITHIN, SMALL } from '../../sim/spec/configurations.js';
-import type { Bounds } from '../../sim/spec/moves.js';
-import { search } from '../../sim/spec/search.js';
-import { sweepOf } from '../search.js';
+import { print } from '../../../src/base/console/terminal.ts';
+import { RULE_NAMES, RULES, type RuleName } from '../../../src/sim/spec/rules.ts';
+import { LARGE, NEEDED_WITHIN, SMALL } from '../../sim/spec/configurations.ts';
+import type { Bounds } from '../../sim/spec/moves.ts';
+import { search } from '../../sim/spec/search.ts';
+import { sweepOf } from '../search.ts';
 
 const boundsText = (bounds: Bounds): string =>
   Object.entries(bounds)

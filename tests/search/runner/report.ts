@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
-import { withSourcePlaces } from '../../runner/source-places.js';
-import type { Run } from './protocol.js';
-import type { Tally } from './tally.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
+import { withSourcePlaces } from '../../runner/source-places.ts';
+import type { Run } from './protocol.ts';
+import type { Tally } from './tally.ts';
 
 const MARKS = { passed: 'ok     ', failed: 'FAIL   ', skipped: 'not run' } as const;
 

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
-import { Child, childExitText } from '../../../src/base/system/child.js';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import type { Reply, Run } from './protocol.js';
+import { Child, childExitText } from '../../../src/base/system/child.ts';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import type { Reply, Run } from './protocol.ts';
 
-const PROGRAM = join(import.meta.dirname, 'row-program.js');
+const PROGRAM = join(import.meta.dirname, 'row-program.ts');
 /** Only this many characters of a process's output are kept. */
 const KEPT_OUTPUT = 8_000;
 const LAST_OUTPUT_MS = 2_000;

@@ -7,9 +7,9 @@
 import { writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { inspect } from 'node:util';
-import { newBugFile, takeBugs } from '../../runner/bug-file.js';
-import { type Row, Unavailable } from '../search.js';
-import type { Reply, Run } from './protocol.js';
+import { newBugFile, takeBugs } from '../../runner/bug-file.ts';
+import { type Row, Unavailable } from '../search.ts';
+import type { Reply, Run } from './protocol.ts';
 
 const [table = '', name] = process.argv.splice(2);
 /** A row may replace the global timers with virtual ones. */

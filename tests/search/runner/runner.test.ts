@@ -5,13 +5,13 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { processInfo } from '../../../src/base/system/process-table.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { eventually } from '../../helpers/serve.js';
-import { summaryText } from './report.js';
-import { ROWS } from './sample-table.js';
-import { type Plan, shareTime } from './share-time.js';
-import { Sweep } from './sweep.js';
+import { processInfo } from '../../../src/base/system/process-table.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { summaryText } from './report.ts';
+import { ROWS } from './sample-table.ts';
+import { type Plan, shareTime } from './share-time.ts';
+import { Sweep } from './sweep.ts';
 
 const test = suite('the runner of the searches');
 const cursorFolder = mkdtempSync(join(tmpdir(), 'raftkv-cursors-'));
@@ -24,7 +24,7 @@ async function search(names: string, plan: Partial<Plan> = {}, until = /blocks/)
   const tallies = await shareTime(
     ROWS.filter(({ name }) => names.split(' ').includes(name)),
     {
-      table: new URL('./sample-table.js', import.meta.url).href,
+      table: new URL('./sample-table.ts', import.meta.url).href,
       signal: stop.signal,
       jobs: 1,
       turnMs: HANG_MS,
@@ -41,7 +41,7 @@ async function search(names: string, plan: Partial<Plan> = {}, until = /blocks/)
   return { output, summary: summaryText(tallies), failure: tallies[0]?.failure?.text ?? '' };
 }
 
-const MAIN = join(import.meta.dirname, '../main.js');
+const MAIN = join(import.meta.dirname, '../main.ts');
 const main = (...args: string[]) => spawnSync(process.execPath, [MAIN, ...args], { encoding: 'utf8' });
 
 test('each row gets a turn, and each run a new seed', async () => {

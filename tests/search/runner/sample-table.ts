@@ -9,8 +9,8 @@ import { existsSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { need, type Row, type Search, sweepOf } from '../search.js';
-import { testFile } from '../test-file.js';
+import { need, type Row, type Search, sweepOf } from '../search.ts';
+import { testFile } from '../test-file.ts';
 
 const row = (name: string, run: Search['run']): Row => ({ name, load: async () => ({ run }) });
 const say = (line: string) => writeSync(1, `${line}\n`);

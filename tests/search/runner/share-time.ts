@@ -6,12 +6,12 @@
  */
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import type { Row } from '../search.js';
-import type { Run } from './protocol.js';
-import { type ProcessOptions, RowProcess } from './row-process.js';
-import { Sweep } from './sweep.js';
-import { Tally } from './tally.js';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import type { Row } from '../search.ts';
+import type { Run } from './protocol.ts';
+import { type ProcessOptions, RowProcess } from './row-process.ts';
+import { Sweep } from './sweep.ts';
+import { Tally } from './tally.ts';
 
 /** Leaves room for a row that counts on from its seed in 31 bits. */
 const MAX_SEED = 2 ** 30;

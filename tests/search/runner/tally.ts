@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Row } from '../search.js';
-import type { Run } from './protocol.js';
-import type { Sweep } from './sweep.js';
+import type { Row } from '../search.ts';
+import type { Run } from './protocol.ts';
+import type { Sweep } from './sweep.ts';
 
 export interface Failure {
   /** Null if the row did not load. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { incarnationOf, nodeOf } from '../../../src/store/node/peer-id.js';
-import type { Layout, Stage } from './stage.js';
+import { incarnationOf, nodeOf } from '../../../src/store/node/peer-id.ts';
+import type { Layout, Stage } from './stage.ts';
 
 const MOST_VOTERS = 5;
 /** A new host has as many nodes as the first one. */

@@ -1,7 +1,7 @@
 /** Tests that a leader which must leave does not insist on a successor that cannot take over. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { Stage } from './stage.js';
+import { Stage } from './stage.ts';
 
 /** The first voter that node 0 chooses answers its roll calls, but never gets the order to campaign. */
 function withDeafSuccessor(work: (stage: Stage) => void): Promise<void> {

@@ -1,9 +1,9 @@
 /** Tests commands that go on after another host has changed the same members. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { Stage } from './stage.js';
-import { checkMembers } from './trial.js';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import { Stage } from './stage.ts';
+import { checkMembers } from './trial.ts';
 
 /** Runs `line`. When the leader has answered its first request of this kind, another host runs `meanwhile`, and the answer is lost. */
 async function overtaken(

@@ -1,13 +1,13 @@
 /** Tests the replies to interrupted changes, and how one host follows its log when `cluster.json` says something else. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
-import { lateReplyTo } from '../../../src/cluster/chaos/open-calls.js';
-import { missingMajorityText } from '../../../src/cluster/control/status/majority-text.js';
-import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { incarnationOf } from '../../../src/store/node/peer-id.js';
-import { Stage } from './stage.js';
-import { checkMembers } from './trial.js';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import { lateReplyTo } from '../../../src/cluster/chaos/open-calls.ts';
+import { missingMajorityText } from '../../../src/cluster/control/status/majority-text.ts';
+import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
+import { incarnationOf } from '../../../src/store/node/peer-id.ts';
+import { Stage } from './stage.ts';
+import { checkMembers } from './trial.ts';
 
 async function run(stage: Stage, ...lines: readonly string[]): Promise<void> {
   for (const line of lines) {

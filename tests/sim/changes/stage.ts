@@ -5,21 +5,21 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import { connect } from '../../../src/base/client/connection.js';
-import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import { isVoter } from '../../../src/cluster/control/status/votes.js';
-import { PeerCalls } from '../../../src/cluster/hosts/peer-calls.js';
-import { HostDisk } from '../../../src/sim/hosts/host-disk.js';
-import { type Machine, MachineRoom } from '../../../src/sim/hosts/machine-room.js';
-import type { Server } from '../../../src/sim/hosts/server.js';
-import { Patches } from '../../../src/sim/mutants/mutant.js';
-import { Membership } from '../../../src/store/node/membership/membership.js';
-import { Outbox } from '../../../src/store/node/messages/outbox.js';
-import { membersOf, nodeOf } from '../../../src/store/node/peer-id.js';
-import { Raft } from '../../../src/store/raft/raft.js';
-import type { RaftId } from '../../../src/store/raft/types/ids.js';
-import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.js';
+import { connect } from '../../../src/base/client/connection.ts';
+import type { ClusterConfig } from '../../../src/base/config/cluster-config.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { isVoter } from '../../../src/cluster/control/status/votes.ts';
+import { PeerCalls } from '../../../src/cluster/hosts/peer-calls.ts';
+import { HostDisk } from '../../../src/sim/hosts/host-disk.ts';
+import { type Machine, MachineRoom } from '../../../src/sim/hosts/machine-room.ts';
+import type { Server } from '../../../src/sim/hosts/server.ts';
+import { Patches } from '../../../src/sim/mutants/mutant.ts';
+import { Membership } from '../../../src/store/node/membership/membership.ts';
+import { Outbox } from '../../../src/store/node/messages/outbox.ts';
+import { membersOf, nodeOf } from '../../../src/store/node/peer-id.ts';
+import { Raft } from '../../../src/store/raft/raft.ts';
+import type { RaftId } from '../../../src/store/raft/types/ids.ts';
+import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.ts';
 
 const TIMING = { heartbeatMs: 100, electionTimeoutMinMs: 400, electionTimeoutMaxMs: 800 };
 const LONGEST_SYNC_MS = 2;

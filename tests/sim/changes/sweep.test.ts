@@ -5,12 +5,12 @@
  */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { Patches } from '../../../src/sim/mutants/mutant.js';
-import { Raft } from '../../../src/store/raft/raft.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { planted } from '../../helpers/planted.js';
-import { CHANGES } from './changes.js';
-import { failuresOf, nameOf, trialsOf } from './trial.js';
+import { Patches } from '../../../src/sim/mutants/mutant.ts';
+import { Raft } from '../../../src/store/raft/raft.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { planted } from '../../helpers/planted.ts';
+import { CHANGES } from './changes.ts';
+import { failuresOf, nameOf, trialsOf } from './trial.ts';
 
 const SMALL_CHANGES = CHANGES.filter(({ voters }) => voters <= 3);
 

@@ -4,11 +4,11 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import { messageOf } from '../../../src/base/text/errors.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import { membersOf, nodeOf } from '../../../src/store/node/peer-id.js';
-import type { Change } from './changes.js';
-import { Stage, type Step } from './stage.js';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { membersOf, nodeOf } from '../../../src/store/node/peer-id.ts';
+import type { Change } from './changes.ts';
+import { Stage, type Step } from './stage.ts';
 
 /** A short fault outlasts an election. Each fifth one also outlasts the retries of the command. */
 const FAULT_MS = [2_000, 2_000, 2_000, 2_000, 20_000];

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CellResult, pooledFailovers } from '../../../src/harness/series/series.js';
-import { LINK_MS, ROUTER_MS } from '../../../src/sim/cluster/series-model.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { raftkv } from '../../helpers/serve.js';
+import { type CellResult, pooledFailovers } from '../../../src/harness/series/series.ts';
+import { LINK_MS, ROUTER_MS } from '../../../src/sim/cluster/series-model.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { raftkv } from '../../helpers/serve.ts';
 
 const test = suite('failover time');
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClientConnection, CommandOutcome } from '../../../src/base/client/connection.js';
-import { plain } from '../../../src/base/client/index.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import type { Habit } from './habits.js';
+import type { ClientConnection, CommandOutcome } from '../../../src/base/client/connection.ts';
+import { plain } from '../../../src/base/client/index.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import type { Habit } from './habits.ts';
 
 /** A socket of the simulator notices the end of its client only after all input, so clients with pipelines must not give up early. */
 const TIMEOUTS_MS = { habit: 600_000, probe: 3_000 };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { QueueSizes, Scene } from './scene.js';
+import type { QueueSizes, Scene } from './scene.ts';
 
 type End = () => Promise<void>;
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { getHeapCodeStatistics, getHeapSnapshot, setFlagsFromString } from 'node:v8';
-import { collectGarbage } from '../../../src/base/system/collect-garbage.js';
+import { collectGarbage } from '../../../src/base/system/collect-garbage.ts';
 
 // V8 would otherwise create and free its data about each function at any time.
 setFlagsFromString('--no-flush-bytecode');

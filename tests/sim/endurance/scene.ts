@@ -4,13 +4,13 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { DEFAULT_QUEUE_LIMITS, type QueueLimits } from '../../../src/cluster/router/link-queue.js';
-import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.js';
-import { scriptPlan } from '../../../src/sim/cluster/script-plan.js';
-import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import { setSmallThresholds } from '../../../src/store/thresholds.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { DEFAULT_QUEUE_LIMITS, type QueueLimits } from '../../../src/cluster/router/link-queue.ts';
+import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.ts';
+import { scriptPlan } from '../../../src/sim/cluster/script-plan.ts';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import { setSmallThresholds } from '../../../src/store/thresholds.ts';
 
 const CONFIG = {
   ...DEFAULT_CONFIG,

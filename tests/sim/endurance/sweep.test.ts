@@ -5,12 +5,12 @@
  */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { Patches } from '../../../src/sim/mutants/mutant.js';
-import { Successors } from '../../../src/store/node/leadership/successors.js';
-import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.js';
-import { casesOf, inLongForm } from '../../helpers/long-form.js';
-import { runTrial } from './trial.js';
-import { nameOf, TRIALS } from './trials.js';
+import { Patches } from '../../../src/sim/mutants/mutant.ts';
+import { Successors } from '../../../src/store/node/leadership/successors.ts';
+import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.ts';
+import { casesOf, inLongForm } from '../../helpers/long-form.ts';
+import { runTrial } from './trial.ts';
+import { nameOf, TRIALS } from './trials.ts';
 
 const SAMPLE = TRIALS.filter((_, at) => at % 47 === 2);
 

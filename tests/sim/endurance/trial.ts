@@ -4,12 +4,12 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import { MAX_EVENTS } from '../../../src/cluster/control/status/status-board.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import { bodyBytes } from '../../../src/store/node/wire/frame.js';
-import { Clients, type Pace } from './clients.js';
-import { type Fault, NO_FAULT } from './faults.js';
-import type { Habit } from './habits.js';
+import { MAX_EVENTS } from '../../../src/cluster/control/status/status-board.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import { bodyBytes } from '../../../src/store/node/wire/frame.ts';
+import { Clients, type Pace } from './clients.ts';
+import { type Fault, NO_FAULT } from './faults.ts';
+import type { Habit } from './habits.ts';
 import {
   BUFFERS,
   estimateMemory,
@@ -17,9 +17,9 @@ import {
   type Memory,
   measureMemory,
   withoutCompiler,
-} from './memory.js';
-import { inScene, limitQueues, RESUME_MS, type Scene } from './scene.js';
-import type { Victim } from './victims.js';
+} from './memory.ts';
+import { inScene, limitQueues, RESUME_MS, type Scene } from './scene.ts';
+import type { Victim } from './victims.ts';
 
 const SHORT_MS = 6_600;
 const TIMES_LONGER = 10;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { FAULTS, FULL_STORE, NO_FAULT } from './faults.js';
-import { type Habit, NEW_NAMES, READS, VISITS, WRITES } from './habits.js';
-import type { Load, Trial } from './trial.js';
-import { LEADER, VICTIMS } from './victims.js';
+import { FAULTS, FULL_STORE, NO_FAULT } from './faults.ts';
+import { type Habit, NEW_NAMES, READS, VISITS, WRITES } from './habits.ts';
+import type { Load, Trial } from './trial.ts';
+import { LEADER, VICTIMS } from './victims.ts';
 
 const LOADS: readonly Load[] = [
   { name: 'idle', habits: [], everyMs: 0, times: 0, connections: 0, writesNothing: true },

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { nodeIndex, nodeOf, raftIdOf } from '../../../src/store/node/peer-id.js';
-import type { Scene } from './scene.js';
+import { nodeIndex, nodeOf, raftIdOf } from '../../../src/store/node/peer-id.ts';
+import type { Scene } from './scene.ts';
 
 export interface Victim {
   readonly name: string;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { pick, type Random } from '../../../src/sim/random.js';
-import { type ConfChange, type Message, raftId } from '../../../src/store/raft/index.js';
-import { Cluster, type ClusterNode } from '../../store/raft/cluster.js';
-import type { Parcel, Subject } from './subject.js';
+import { pick, type Random } from '../../../src/sim/random.ts';
+import { type ConfChange, type Message, raftId } from '../../../src/store/raft/index.ts';
+import { Cluster, type ClusterNode } from '../../store/raft/cluster.ts';
+import type { Parcel, Subject } from './subject.ts';
 
 function drawCluster(random: Random): Cluster {
   const size = pick(random, [3, 3, 4, 5]);

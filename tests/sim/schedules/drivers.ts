@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { Replicas } from '../../../src/sim/checks/replicas.js';
-import { Violation } from '../../../src/sim/checks/violation.js';
-import type { Judge } from '../../../src/sim/judge/judge.js';
-import { JudgedDrivers } from '../../../src/sim/judge/judged-drivers.js';
-import { pick, type Random } from '../../../src/sim/random.js';
-import { incarnationOf, nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
-import type { TraceEvent } from '../../../src/store/node/trace/trace.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import type { RaftId } from '../../../src/store/raft/types/ids.js';
-import type { FileUse } from '../../../src/store/storage/disk/disk.js';
-import { batchOf, type NodeOptions, type Request, ScriptNode } from '../../store/node/script/script-node.js';
-import type { Action, Frozen, Parcel, Recovery, Subject } from './subject.js';
+import { Replicas } from '../../../src/sim/checks/replicas.ts';
+import { Violation } from '../../../src/sim/checks/violation.ts';
+import type { Judge } from '../../../src/sim/judge/judge.ts';
+import { JudgedDrivers } from '../../../src/sim/judge/judged-drivers.ts';
+import { pick, type Random } from '../../../src/sim/random.ts';
+import { incarnationOf, nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.ts';
+import type { TraceEvent } from '../../../src/store/node/trace/trace.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import type { RaftId } from '../../../src/store/raft/types/ids.ts';
+import type { FileUse } from '../../../src/store/storage/disk/disk.ts';
+import { batchOf, type NodeOptions, type Request, ScriptNode } from '../../store/node/script/script-node.ts';
+import type { Action, Frozen, Parcel, Recovery, Subject } from './subject.ts';
 
 const TICK_MS = 50;
 /** The fastest clock that a lease must tolerate. */

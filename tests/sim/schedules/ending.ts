@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { Violation } from '../../../src/sim/checks/violation.js';
-import { pick, type Random, sample } from '../../../src/sim/random.js';
-import { isQuorum } from '../../../src/sim/spec/log.js';
-import type { World } from '../../../src/sim/spec/protocol.js';
-import type { Rounds } from './rounds.js';
-import type { Subject } from './subject.js';
+import { Violation } from '../../../src/sim/checks/violation.ts';
+import { pick, type Random, sample } from '../../../src/sim/random.ts';
+import { isQuorum } from '../../../src/sim/spec/log.ts';
+import type { World } from '../../../src/sim/spec/protocol.ts';
+import type { Rounds } from './rounds.ts';
+import type { Subject } from './subject.ts';
 
 /** Sixty election timeouts. With slow disks, several split votes and a failed transfer of a snapshot may come first. */
 const DEADLINE_TICKS = 600;

@@ -1,10 +1,10 @@
-import { asViolation, type Violation } from '../../../src/sim/checks/violation.js';
-import { type Random, randomFor } from '../../../src/sim/random.js';
-import type { World } from '../../../src/sim/spec/protocol.js';
-import { setSmallThresholds } from '../../../src/store/thresholds.js';
-import { drawCores } from './cores.js';
-import { Drivers } from './drivers.js';
-import { Schedule } from './schedule.js';
+import { asViolation, type Violation } from '../../../src/sim/checks/violation.ts';
+import { type Random, randomFor } from '../../../src/sim/random.ts';
+import type { World } from '../../../src/sim/spec/protocol.ts';
+import { setSmallThresholds } from '../../../src/store/thresholds.ts';
+import { drawCores } from './cores.ts';
+import { Drivers } from './drivers.ts';
+import { Schedule } from './schedule.ts';
 
 const SUBJECTS = { cores: drawCores, drivers: (random: Random) => new Drivers(random) };
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Patches } from '../../../src/sim/mutants/mutant.js';
-import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.js';
-import { Rounds } from '../../../src/store/node/writes/rounds.js';
-import { slowVoteTicks } from '../../../src/store/raft/election.js';
-import { type Message, Raft, type RaftId } from '../../../src/store/raft/index.js';
+import type { Patches } from '../../../src/sim/mutants/mutant.ts';
+import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.ts';
+import { Rounds } from '../../../src/store/node/writes/rounds.ts';
+import { slowVoteTicks } from '../../../src/store/raft/election.ts';
+import { type Message, Raft, type RaftId } from '../../../src/store/raft/index.ts';
 
 const OF_BOTH = [
   'snapshot over a longer, conflicting log',

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { pick, type Random } from '../../../src/sim/random.js';
-import type { Frozen, Parcel, Subject } from './subject.js';
+import { pick, type Random } from '../../../src/sim/random.ts';
+import type { Frozen, Parcel, Subject } from './subject.ts';
 
 /** Beyond this number, the oldest messages are lost. */
 const MAX_IN_FLIGHT = 300;

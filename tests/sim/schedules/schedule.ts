@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { pick, type Random } from '../../../src/sim/random.js';
-import { isQuorum } from '../../../src/sim/spec/log.js';
-import { demandProgress } from './ending.js';
-import { Rounds } from './rounds.js';
-import type { Action, Frozen, Subject } from './subject.js';
+import { pick, type Random } from '../../../src/sim/random.ts';
+import { isQuorum } from '../../../src/sim/spec/log.ts';
+import { demandProgress } from './ending.ts';
+import { Rounds } from './rounds.ts';
+import type { Action, Frozen, Subject } from './subject.ts';
 
 const PHASES = 60;
 /** A schedule has fewer phases if its actions take many rounds. */

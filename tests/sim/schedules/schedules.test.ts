@@ -1,14 +1,14 @@
 /** Tests that the store keeps the rules in hostile schedules, and that the judge names the rule which a mutant breaks. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isExpected } from '../../../src/sim/mutants/expected-kinds.js';
-import { Patches, withMutant } from '../../../src/sim/mutants/mutant.js';
-import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
-import { Snapshots } from '../../../src/store/node/snapshots/snapshots.js';
-import { casesOf, inLongForm } from '../../helpers/long-form.js';
-import { MUTANTS_OF_SCHEDULES, RARE_MUTANTS } from './mutants.js';
-import { play, SUBJECT_NAMES, type SubjectName } from './play.js';
-import { RARE_STATES, type RareState, watchRareStates } from './rare-states.js';
+import { isExpected } from '../../../src/sim/mutants/expected-kinds.ts';
+import { Patches, withMutant } from '../../../src/sim/mutants/mutant.ts';
+import { mutantNamed } from '../../../src/sim/mutants/mutants.ts';
+import { Snapshots } from '../../../src/store/node/snapshots/snapshots.ts';
+import { casesOf, inLongForm } from '../../helpers/long-form.ts';
+import { MUTANTS_OF_SCHEDULES, RARE_MUTANTS } from './mutants.ts';
+import { play, SUBJECT_NAMES, type SubjectName } from './play.ts';
+import { RARE_STATES, type RareState, watchRareStates } from './rare-states.ts';
 
 const COUNTS = { cores: 1000, drivers: 100 };
 const HUNTED = { cores: 60_000, drivers: 1000 };

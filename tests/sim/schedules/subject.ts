@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Judge } from '../../../src/sim/judge/judge.js';
+import type { Judge } from '../../../src/sim/judge/judge.ts';
 
 /** `leader` is any node that takes itself for the leader. */
 export type Action = (node: number, leader: number) => void;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RuleName } from '../../../src/sim/spec/rules.js';
-import type { Bounds } from './moves.js';
+import type { RuleName } from '../../../src/sim/spec/rules.ts';
+import type { Bounds } from './moves.ts';
 
 const THREE = { nodes: 3, voters: 3, terms: 2 };
 const PAIR = { nodes: 2, voters: 1, terms: 2, changes: 2 };

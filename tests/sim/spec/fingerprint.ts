@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Log } from '../../../src/sim/spec/log.js';
-import { nodeIn, type World } from '../../../src/sim/spec/protocol.js';
-import { type Bounds, range } from './moves.js';
+import type { Log } from '../../../src/sim/spec/log.ts';
+import { nodeIn, type World } from '../../../src/sim/spec/protocol.ts';
+import { type Bounds, range } from './moves.ts';
 
 function ordersOf(nodes: readonly number[]): number[][] {
   if (nodes.length === 0) return [[]];

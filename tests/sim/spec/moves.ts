@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Log, Members } from '../../../src/sim/spec/log.js';
-import { type Leader, nodeIn, type Step, type World } from '../../../src/sim/spec/protocol.js';
+import type { Log, Members } from '../../../src/sim/spec/log.ts';
+import { type Leader, nodeIn, type Step, type World } from '../../../src/sim/spec/protocol.ts';
 
 export interface Bounds {
   readonly nodes: number;

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { RULE_NAMES, RULES } from '../../../src/sim/spec/rules.js';
-import { readProjectText } from '../../helpers/project-text.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { RULE_NAMES, RULES } from '../../../src/sim/spec/rules.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
 
 const page = readProjectText(shippedFile('src/store/SAFETY.md'));
 

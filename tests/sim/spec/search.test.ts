@@ -1,10 +1,10 @@
 /** Tests within the smallest bounds that the rules of the specification suffice, and that each is needed. `npm run search -- specification` goes further. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RULE_NAMES } from '../../../src/sim/spec/rules.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { NEEDED_WITHIN, SMALL } from './configurations.js';
-import { search } from './search.js';
+import { RULE_NAMES } from '../../../src/sim/spec/rules.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { NEEDED_WITHIN, SMALL } from './configurations.ts';
+import { search } from './search.ts';
 
 for (const [name, bounds] of casesOf(Object.entries(SMALL), 2)) {
   test(`${name}: no state has any harm`, () => {

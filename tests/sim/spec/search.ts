@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { Log } from '../../../src/sim/spec/log.js';
-import { HARMS, type Harm, newWorld, take, type World } from '../../../src/sim/spec/protocol.js';
-import { checkerOf, RULE_NAMES, type RuleName } from '../../../src/sim/spec/rules.js';
-import { stepText } from '../../../src/sim/spec/step-text.js';
-import { fingerprinter } from './fingerprint.js';
-import { type Bounds, type Move, Moves, range } from './moves.js';
+import { Log } from '../../../src/sim/spec/log.ts';
+import { HARMS, type Harm, newWorld, take, type World } from '../../../src/sim/spec/protocol.ts';
+import { checkerOf, RULE_NAMES, type RuleName } from '../../../src/sim/spec/rules.ts';
+import { stepText } from '../../../src/sim/spec/step-text.ts';
+import { fingerprinter } from './fingerprint.ts';
+import { type Bounds, type Move, Moves, range } from './moves.ts';
 
 interface Path {
   readonly before: Path | null;

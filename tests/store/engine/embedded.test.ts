@@ -5,10 +5,10 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { EmbeddedEngines, type EmbeddedNode } from '../../../src/store/engine/embedded.js';
-import type { BatchId, Outcome } from '../../../src/store/engine/engine.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { newTally } from '../../../src/store/kv/store/tally.js';
+import { EmbeddedEngines, type EmbeddedNode } from '../../../src/store/engine/embedded.ts';
+import type { BatchId, Outcome } from '../../../src/store/engine/engine.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { newTally } from '../../../src/store/kv/store/tally.ts';
 
 const embedded = suite('embedded engine');
 

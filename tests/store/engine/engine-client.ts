@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { CommandArguments, Engine, Outcome, ReadConsistency } from '../../../src/store/engine/engine.js';
-import { appendCommand } from '../../../src/store/kv/admission.js';
-import { BatchBuilder, type WatchedKey } from '../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
+import type { CommandArguments, Engine, Outcome, ReadConsistency } from '../../../src/store/engine/engine.ts';
+import { appendCommand } from '../../../src/store/kv/admission.ts';
+import { BatchBuilder, type WatchedKey } from '../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
 
 export class EngineClient {
   readonly #engine: Engine;

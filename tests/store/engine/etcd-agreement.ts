@@ -7,18 +7,18 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NOT_SUPPORTED, refusalOfCommand } from '../../../src/store/engine/etcd/supported-commands.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
-import { testSeed } from '../../helpers/test-seed.js';
-import { AGREED_COMMANDS } from '../kv/agreed-commands.js';
-import { AGREED_SCRIPTS } from '../kv/agreed-scripts.js';
-import { comparable } from '../kv/comparable.js';
-import { seededDraw } from '../kv/random/random.js';
-import { randomCommands } from '../kv/random/random-commands.js';
-import { Replica, type Words } from '../kv/replica.js';
-import { EngineClient, repliesOf } from './engine-client.js';
-import { openEngine } from './etcd-setup.js';
+import { NOT_SUPPORTED, refusalOfCommand } from '../../../src/store/engine/etcd/supported-commands.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { isErrorReply } from '../../../src/store/kv/replies/reply.ts';
+import { testSeed } from '../../helpers/test-seed.ts';
+import { AGREED_COMMANDS } from '../kv/agreed-commands.ts';
+import { AGREED_SCRIPTS } from '../kv/agreed-scripts.ts';
+import { comparable } from '../kv/comparable.ts';
+import { seededDraw } from '../kv/random/random.ts';
+import { randomCommands } from '../kv/random/random-commands.ts';
+import { Replica, type Words } from '../kv/replica.ts';
+import { EngineClient, repliesOf } from './engine-client.ts';
+import { openEngine } from './etcd-setup.ts';
 
 const test = suite('commands on etcd answer as on a replica');
 const RANDOM_COMMANDS = 800;

@@ -7,11 +7,11 @@ import { createServer, type Socket } from 'node:net';
 import { Etcd3 } from 'etcd3';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
-import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
-import { EngineClient, repliesOf } from './engine-client.js';
+import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.ts';
+import { isErrorReply } from '../../../src/store/kv/replies/reply.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.ts';
+import { EngineClient, repliesOf } from './engine-client.ts';
 
 const test = suite('answers of etcd');
 const withEtcd = hasEtcd ? test : test.skip;

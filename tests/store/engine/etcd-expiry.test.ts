@@ -7,16 +7,16 @@
 import { Etcd3, KVClient, MaintenanceClient } from 'etcd3';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Outcome } from '../../../src/store/engine/engine.js';
-import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
-import type { EtcdOptions } from '../../../src/store/engine/etcd/options.js';
-import { isErrorReply, OK, type Reply } from '../../../src/store/kv/replies/reply.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { eventually } from '../../helpers/serve.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
-import { HoldingProxy } from '../../helpers/servers/holding-proxy.js';
-import { EngineClient, repliesOf } from './engine-client.js';
+import type { Outcome } from '../../../src/store/engine/engine.ts';
+import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.ts';
+import type { EtcdOptions } from '../../../src/store/engine/etcd/options.ts';
+import { isErrorReply, OK, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.ts';
+import { HoldingProxy } from '../../helpers/servers/holding-proxy.ts';
+import { EngineClient, repliesOf } from './engine-client.ts';
 
 const test = suite('locks and expiry on etcd');
 const withEtcd = hasEtcd ? test : test.skip;

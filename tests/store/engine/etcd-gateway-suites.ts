@@ -3,23 +3,23 @@
  *
  * @module
  */
-import './etcd-setup.js';
-import '../../cluster/gateway/libraries/ioredis.test.js';
-import '../../cluster/gateway/libraries/node-redis.test.js';
-import '../../cluster/gateway/libraries/redis-cli.test.js';
-import '../../cluster/gateway/libraries/redis-comparison.test.js';
-import '../../cluster/gateway/transactions.test.js';
-import '../../cluster/gateway/limits/pipeline.test.js';
-import '../../cluster/gateway/outcomes/crosstalk.test.js';
-import './etcd-agreement.js';
+import './etcd-setup.ts';
+import '../../cluster/gateway/libraries/ioredis.test.ts';
+import '../../cluster/gateway/libraries/node-redis.test.ts';
+import '../../cluster/gateway/libraries/redis-cli.test.ts';
+import '../../cluster/gateway/libraries/redis-comparison.test.ts';
+import '../../cluster/gateway/transactions.test.ts';
+import '../../cluster/gateway/limits/pipeline.test.ts';
+import '../../cluster/gateway/outcomes/crosstalk.test.ts';
+import './etcd-agreement.ts';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { type EngineStatus, engineText, parseStatus } from '../../../src/cli/remote/gateway-status.js';
-import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { startServer } from '../../helpers/serve.js';
-import { etcdMembers, stopEtcd } from './etcd-setup.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { type EngineStatus, engineText, parseStatus } from '../../../src/cli/remote/gateway-status.ts';
+import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { startServer } from '../../helpers/serve.ts';
+import { etcdMembers, stopEtcd } from './etcd-setup.ts';
 
 const test = suite('a gateway in front of etcd');
 let server: TestGateway;

@@ -5,10 +5,10 @@
  * @module
  */
 import { suite } from 'uvu';
-import { hasEtcd } from '../../helpers/servers/etcd-members.js';
+import { hasEtcd } from '../../helpers/servers/etcd-members.ts';
 
 if (hasEtcd) {
-  await import('./etcd-gateway-suites.js');
+  await import('./etcd-gateway-suites.ts');
 } else {
   const test = suite('the gateway tests on etcd');
   process.stdout.write('skipped: needs etcd\n');

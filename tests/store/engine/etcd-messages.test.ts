@@ -3,10 +3,10 @@ import { Etcd3 } from 'etcd3';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
-import { type EtcdGateway, openEtcdGateway } from '../../../src/cli/serve/etcd-gateway.js';
-import { eventually } from '../../helpers/serve.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
+import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
+import { type EtcdGateway, openEtcdGateway } from '../../../src/cli/serve/etcd-gateway.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.ts';
 
 const test = suite('messages on etcd');
 const withEtcd = hasEtcd ? test : test.skip;

@@ -12,27 +12,27 @@ import {
   leaseOfDeadline,
   MAX_DEADLINE_MS,
   secondsToLive,
-} from '../../../src/store/engine/etcd/deadline-lease.js';
-import { ETCD_ERRORS, type FailureKind } from '../../../src/store/engine/etcd/etcd-errors.js';
-import { failureOf } from '../../../src/store/engine/etcd/etcd-failure.js';
-import { KeyRange } from '../../../src/store/engine/etcd/key-range.js';
-import { ScanCursors } from '../../../src/store/engine/etcd/keyspace.js';
-import { type PlannedStep, stepsOf } from '../../../src/store/engine/etcd/plan.js';
-import { KEYSPACE_COMMANDS, NOT_SUPPORTED } from '../../../src/store/engine/etcd/supported-commands.js';
-import { decodeValue, encodeValue } from '../../../src/store/engine/etcd/value-format.js';
-import { KeyLocks } from '../../../src/store/engine/key-locks.js';
-import { appendCommand } from '../../../src/store/kv/admission.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { batchOf, recordsOf } from '../../../src/store/kv/batch-records.js';
-import { COMMANDS, commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { ExpiringHash } from '../../../src/store/kv/values/expiring-hash.js';
-import { HashValue } from '../../../src/store/kv/values/hash-value.js';
-import { ListValue } from '../../../src/store/kv/values/list-value.js';
-import { SetValue } from '../../../src/store/kv/values/set-value.js';
-import { SortedSetValue } from '../../../src/store/kv/values/sorted-set-value.js';
-import type { Value } from '../../../src/store/kv/values/value-types.js';
-import { readProjectText } from '../../helpers/project-text.js';
-import { fc } from '../../helpers/properties.js';
+} from '../../../src/store/engine/etcd/deadline-lease.ts';
+import { ETCD_ERRORS, type FailureKind } from '../../../src/store/engine/etcd/etcd-errors.ts';
+import { failureOf } from '../../../src/store/engine/etcd/etcd-failure.ts';
+import { KeyRange } from '../../../src/store/engine/etcd/key-range.ts';
+import { ScanCursors } from '../../../src/store/engine/etcd/keyspace.ts';
+import { type PlannedStep, stepsOf } from '../../../src/store/engine/etcd/plan.ts';
+import { KEYSPACE_COMMANDS, NOT_SUPPORTED } from '../../../src/store/engine/etcd/supported-commands.ts';
+import { decodeValue, encodeValue } from '../../../src/store/engine/etcd/value-format.ts';
+import { KeyLocks } from '../../../src/store/engine/key-locks.ts';
+import { appendCommand } from '../../../src/store/kv/admission.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { batchOf, recordsOf } from '../../../src/store/kv/batch-records.ts';
+import { COMMANDS, commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { ExpiringHash } from '../../../src/store/kv/values/expiring-hash.ts';
+import { HashValue } from '../../../src/store/kv/values/hash-value.ts';
+import { ListValue } from '../../../src/store/kv/values/list-value.ts';
+import { SetValue } from '../../../src/store/kv/values/set-value.ts';
+import { SortedSetValue } from '../../../src/store/kv/values/sorted-set-value.ts';
+import type { Value } from '../../../src/store/kv/values/value-types.ts';
+import { readProjectText } from '../../helpers/project-text.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('parts of the etcd engine');
 const MARK = '\0raftkv\0';
@@ -319,7 +319,7 @@ test('only what etcd itself refused, or what never left, is certain: every row o
 });
 
 test('docs/operate/etcd.md names every command that is not offered, or that etcd serves in another way', () => {
-  const page = readProjectText(new URL('../../../../docs/operate/etcd.md', import.meta.url));
+  const page = readProjectText(new URL('../../../docs/operate/etcd.md', import.meta.url));
   for (const [name, why] of NOT_SUPPORTED) {
     assert.ok(commandNamed(name) !== undefined, `${name} is no command`);
     const row = page.split('\n').find(line => line.endsWith(`| ${why} |`)) ?? '';

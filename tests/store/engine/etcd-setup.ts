@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
-import { replaceEngine } from '../../cluster/gateway/helpers.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { EtcdMembers } from '../../helpers/servers/etcd-members.js';
+import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.ts';
+import { replaceEngine } from '../../cluster/gateway/helpers.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { EtcdMembers } from '../../helpers/servers/etcd-members.ts';
 
 let starting: Promise<EtcdMembers> | null = null;
 const engines: EtcdEngine[] = [];

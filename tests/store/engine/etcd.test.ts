@@ -7,14 +7,14 @@
 import { Etcd3 } from 'etcd3';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Outcome } from '../../../src/store/engine/engine.js';
-import { deadlineOfLease } from '../../../src/store/engine/etcd/deadline-lease.js';
-import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
-import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
-import { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
-import { EngineClient, repliesOf } from './engine-client.js';
+import type { Outcome } from '../../../src/store/engine/engine.ts';
+import { deadlineOfLease } from '../../../src/store/engine/etcd/deadline-lease.ts';
+import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.ts';
+import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.ts';
+import { FaultyProxy } from '../../helpers/servers/faulty-proxy.ts';
+import { EngineClient, repliesOf } from './engine-client.ts';
 
 const test = suite('the etcd engine');
 const withEtcd = hasEtcd ? test : test.skip;

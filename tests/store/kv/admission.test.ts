@@ -5,19 +5,19 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkCommand } from '../../../src/store/kv/admission.js';
-import { COMMANDS, commandNamed, commandOfOpcode } from '../../../src/store/kv/commands/all-commands.js';
-import { Duplicates, MAX_ORIGINS } from '../../../src/store/kv/duplicates.js';
-import type { Command } from '../../../src/store/kv/execution/command.js';
-import { keysOf } from '../../../src/store/kv/execution/command.js';
+import { checkCommand } from '../../../src/store/kv/admission.ts';
+import { COMMANDS, commandNamed, commandOfOpcode } from '../../../src/store/kv/commands/all-commands.ts';
+import { Duplicates, MAX_ORIGINS } from '../../../src/store/kv/duplicates.ts';
+import type { Command } from '../../../src/store/kv/execution/command.ts';
+import { keysOf } from '../../../src/store/kv/execution/command.ts';
 import {
   COUNTED_KEYS,
   KEY_AND_COUNTED_KEYS,
   type KeyPositions,
   keyPlaces,
-} from '../../../src/store/kv/execution/key-places.js';
-import { DEFAULT_LIMITS } from '../../../src/store/kv/limits.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
+} from '../../../src/store/kv/execution/key-places.ts';
+import { DEFAULT_LIMITS } from '../../../src/store/kv/limits.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
 
 const LIMITS = { keyBytes: 4, valueBytes: 8 };
 

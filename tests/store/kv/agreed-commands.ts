@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { AGREED_SCRIPTS } from './agreed-scripts.js';
-import type { Words } from './replica.js';
+import { AGREED_SCRIPTS } from './agreed-scripts.ts';
+import type { Words } from './replica.ts';
 
 const YEAR_2100 = '4102444800';
 const LONG_AGO = '1000000000';

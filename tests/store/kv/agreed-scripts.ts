@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Words } from './replica.js';
+import type { Words } from './replica.ts';
 
 /** Returns EVAL commands for scripts without keys. */
 function evals(...scripts: readonly string[]): Words[] {

@@ -6,12 +6,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { appendCommand } from '../../../src/store/kv/admission.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { encodePart } from '../../../src/store/kv/batch/batch-parts.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
+import { appendCommand } from '../../../src/store/kv/admission.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { encodePart } from '../../../src/store/kv/batch/batch-parts.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
 
 const test = suite('batch parts');
 const PART_BYTES = 100;

@@ -14,14 +14,14 @@ import {
   OPCODE_ONCE,
   readHeader,
   stampTime,
-} from '../../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { isWellFormed } from '../../../src/store/kv/batch/batch-check.js';
-import { ByteReader } from '../../../src/store/kv/bytes/byte-reader.js';
-import { KvError } from '../../../src/store/kv/kv-error.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { fc } from '../../helpers/properties.js';
-import { Replica } from './replica.js';
+} from '../../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { isWellFormed } from '../../../src/store/kv/batch/batch-check.ts';
+import { ByteReader } from '../../../src/store/kv/bytes/byte-reader.ts';
+import { KvError } from '../../../src/store/kv/kv-error.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { fc } from '../../helpers/properties.ts';
+import { Replica } from './replica.ts';
 
 const SET = 17;
 const latin1 = fc.uint8Array({ maxLength: 200 }).map(bytes => Buffer.from(bytes).toString('latin1'));

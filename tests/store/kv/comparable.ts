@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { formatDouble } from '../../../src/store/kv/numbers/double.js';
-import { isArrayReply, pairsOf, type Reply } from '../../../src/store/kv/replies/reply.js';
-import type { Words } from './replica.js';
+import { formatDouble } from '../../../src/store/kv/numbers/double.ts';
+import { isArrayReply, pairsOf, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import type { Words } from './replica.ts';
 
 export type Comparable =
   string | number | null | readonly Comparable[] | { readonly [name: string]: Comparable | boolean };

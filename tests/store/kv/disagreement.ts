@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Protocol, ReplyWriter } from '../../../src/cluster/gateway/resp/writer.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
-import { comparable } from './comparable.js';
-import { parseReply, type RedisProcess } from './redis-process.js';
-import { Replica, type Words } from './replica.js';
+import { type Protocol, ReplyWriter } from '../../../src/cluster/gateway/resp/writer.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
+import { comparable } from './comparable.ts';
+import { parseReply, type RedisProcess } from './redis-process.ts';
+import { Replica, type Words } from './replica.ts';
 
 export interface Disagreement {
   /** Index of the command with the different reply. */

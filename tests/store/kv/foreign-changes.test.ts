@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { appendCommand } from '../../../src/store/kv/admission.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { foreignChanges } from '../../../src/store/kv/foreign-changes.js';
+import { appendCommand } from '../../../src/store/kv/admission.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { foreignChanges } from '../../../src/store/kv/foreign-changes.ts';
 
 function batchOf(database: number, ...commands: readonly (readonly string[])[]): Uint8Array {
   const builder = new BatchBuilder();

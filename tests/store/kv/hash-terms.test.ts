@@ -1,7 +1,7 @@
 /** @module Tests the sum of the terms of the running hash. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HashTerms } from '../../../src/store/kv/store/hash-terms.js';
+import { HashTerms } from '../../../src/store/kv/store/hash-terms.ts';
 
 test('waiting terms need little memory, and give the same sum as terms that are mixed at once', () => {
   const [waiting, mixed] = [new HashTerms(), new HashTerms()];

@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OPCODE_HOLD } from '../../../src/store/kv/commands/log-commands.js';
-import { NO_SESSION, RESULT_FORGOTTEN } from '../../../src/store/kv/commands/raft-commands.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
-import type { ChangeObserver } from '../../../src/store/kv/store/change-observer.js';
-import { appendWords, Replica } from './replica.js';
+import { OPCODE_HOLD } from '../../../src/store/kv/commands/log-commands.ts';
+import { NO_SESSION, RESULT_FORGOTTEN } from '../../../src/store/kv/commands/raft-commands.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
+import type { ChangeObserver } from '../../../src/store/kv/store/change-observer.ts';
+import { appendWords, Replica } from './replica.ts';
 
 test('a held session keeps results of any size until they are released, also when other sessions overflow', () => {
   const replica = new Replica();

@@ -5,14 +5,14 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { KeyTable } from '../../../src/store/kv/store/key-table.js';
-import { Dispatcher } from '../../../src/store/kv/waiters/dispatcher.js';
-import { Gaps } from '../../../src/store/kv/waiters/gaps.js';
-import { KeyGaps } from '../../../src/store/kv/waiters/key-gaps.js';
-import { Priorities } from '../../../src/store/kv/waiters/priorities.js';
-import { WaitQueues } from '../../../src/store/kv/waiters/wait-queues.js';
-import { Replica } from './replica.js';
-import { WaitingReplica } from './waiters/waiting-replica.js';
+import type { KeyTable } from '../../../src/store/kv/store/key-table.ts';
+import { Dispatcher } from '../../../src/store/kv/waiters/dispatcher.ts';
+import { Gaps } from '../../../src/store/kv/waiters/gaps.ts';
+import { KeyGaps } from '../../../src/store/kv/waiters/key-gaps.ts';
+import { Priorities } from '../../../src/store/kv/waiters/priorities.ts';
+import { WaitQueues } from '../../../src/store/kv/waiters/wait-queues.ts';
+import { Replica } from './replica.ts';
+import { WaitingReplica } from './waiters/waiting-replica.ts';
 
 const DAMAGES: readonly (readonly [RegExp, (table: KeyTable) => void])[] = [
   [/knows its slot/, ({ log, slots }) => log.setSlot(slots.get(0), 1)],

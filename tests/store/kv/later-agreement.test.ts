@@ -6,13 +6,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { comparable } from './comparable.js';
-import { firstDisagreement } from './disagreement.js';
-import { laterCommands } from './random/later-commands.js';
-import { RECORDED_COMMANDS, readRecording } from './recorded-replies.js';
-import { isRedisInstalled, RedisProcess } from './redis-process.js';
-import { Replica } from './replica.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { comparable } from './comparable.ts';
+import { firstDisagreement } from './disagreement.ts';
+import { laterCommands } from './random/later-commands.ts';
+import { RECORDED_COMMANDS, readRecording } from './recorded-replies.ts';
+import { isRedisInstalled, RedisProcess } from './redis-process.ts';
+import { Replica } from './replica.ts';
 
 const test = suite('commands later than Redis 7.0');
 const PORT = await freePorts(10);

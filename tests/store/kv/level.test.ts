@@ -5,15 +5,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeTimeTick, levelOf } from '../../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { COMMANDS, commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { KvError } from '../../../src/store/kv/kv-error.js';
-import { FIRST_LEVEL, levelOfOpcode, levelRefusal, NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { error, OK } from '../../../src/store/kv/replies/reply.js';
-import { levelOfSnapshot } from '../../../src/store/kv/snapshot/snapshot-format.js';
-import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { Replica, takeChunks } from './replica.js';
+import { encodeTimeTick, levelOf } from '../../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { COMMANDS, commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { KvError } from '../../../src/store/kv/kv-error.ts';
+import { FIRST_LEVEL, levelOfOpcode, levelRefusal, NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { error, OK } from '../../../src/store/kv/replies/reply.ts';
+import { levelOfSnapshot } from '../../../src/store/kv/snapshot/snapshot-format.ts';
+import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { Replica, takeChunks } from './replica.ts';
 
 const opcodeOf = (name: string): number => commandNamed(name)?.opcode ?? Number.NaN;
 

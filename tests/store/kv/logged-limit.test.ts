@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ByteReader } from '../../../src/store/kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../../src/store/kv/bytes/byte-writer.js';
-import { LOGGED_LIMIT_LEVEL } from '../../../src/store/kv/level.js';
-import { LoggedLimit } from '../../../src/store/kv/logged-limit.js';
+import { ByteReader } from '../../../src/store/kv/bytes/byte-reader.ts';
+import { ByteWriter } from '../../../src/store/kv/bytes/byte-writer.ts';
+import { LOGGED_LIMIT_LEVEL } from '../../../src/store/kv/level.ts';
+import { LoggedLimit } from '../../../src/store/kv/logged-limit.ts';
 
 test('the record of the limit opens with and without its last field', () => {
   const out = new ByteWriter(64, 64);

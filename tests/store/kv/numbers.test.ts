@@ -6,12 +6,12 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { globMatcher } from '../../../src/store/kv/glob.js';
-import { addDecimals, formatDecimal, parseDecimal } from '../../../src/store/kv/numbers/decimal.js';
-import { formatDouble, parseDouble, parseLooseDouble } from '../../../src/store/kv/numbers/double.js';
-import { addIntegers, negateInteger, parseInteger } from '../../../src/store/kv/numbers/integer.js';
-import { addAt } from '../../../src/store/kv/numbers/long-double.js';
-import { fc } from '../../helpers/properties.js';
+import { globMatcher } from '../../../src/store/kv/glob.ts';
+import { addDecimals, formatDecimal, parseDecimal } from '../../../src/store/kv/numbers/decimal.ts';
+import { formatDouble, parseDouble, parseLooseDouble } from '../../../src/store/kv/numbers/double.ts';
+import { addIntegers, negateInteger, parseInteger } from '../../../src/store/kv/numbers/integer.ts';
+import { addAt } from '../../../src/store/kv/numbers/long-double.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const MAX = 2n ** 63n - 1n;
 const MIN = -(2n ** 63n);

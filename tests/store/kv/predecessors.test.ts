@@ -1,10 +1,10 @@
 /** @module Tests that a replica executes a batch only after all records of its predecessors. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { WINDOW_BATCHES } from '../../../src/store/kv/duplicates.js';
-import { DEFERRED, ENTRY_STEPS } from '../../../src/store/kv/execution/entry-budget.js';
-import { appendWords, Replica, type Words } from './replica.js';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { WINDOW_BATCHES } from '../../../src/store/kv/duplicates.ts';
+import { DEFERRED, ENTRY_STEPS } from '../../../src/store/kv/execution/entry-budget.ts';
+import { appendWords, Replica, type Words } from './replica.ts';
 
 const INCR = ['INCR', 'n'];
 /** Fills an entry at once: the insertion pays for its steps, and then fails. */

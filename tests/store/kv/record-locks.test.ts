@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { appendWords, Replica } from './replica.js';
+import { appendWords, Replica } from './replica.ts';
 
 const LOCK = "redis.call('set', 'lock', 1, 'nx', 'px', 500)";
 

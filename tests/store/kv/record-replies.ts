@@ -4,8 +4,8 @@
  * @module
  */
 import { writeFileSync } from 'node:fs';
-import { record, recordingOf } from './recorded-replies.js';
-import { isRedisInstalled, RedisProcess } from './redis-process.js';
+import { record, recordingOf } from './recorded-replies.ts';
+import { isRedisInstalled, RedisProcess } from './redis-process.ts';
 
 for (const version of [7, 8] as const) {
   if (!isRedisInstalled(version)) continue;

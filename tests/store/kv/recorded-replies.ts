@@ -7,11 +7,11 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import { AGREED_COMMANDS } from './agreed-commands.js';
-import { type Comparable, comparable } from './comparable.js';
-import { laterCommands } from './random/later-commands.js';
-import type { RedisProcess } from './redis-process.js';
-import type { Words } from './replica.js';
+import { AGREED_COMMANDS } from './agreed-commands.ts';
+import { type Comparable, comparable } from './comparable.ts';
+import { laterCommands } from './random/later-commands.ts';
+import type { RedisProcess } from './redis-process.ts';
+import type { Words } from './replica.ts';
 
 type Version = 7 | 8;
 type Commands = Readonly<Record<string, readonly Words[]>>;
@@ -26,7 +26,7 @@ export const RECORDED_COMMANDS: Readonly<Record<Version, Commands>> = {
 };
 
 export const recordingOf = (version: Version): URL =>
-  new URL(`../../../../tests/store/kv/redis-${version}-replies.json`, import.meta.url);
+  new URL(`../../../tests/store/kv/redis-${version}-replies.json`, import.meta.url);
 
 /** Replies by topic, one for each command. */
 export type Recording = Readonly<Record<string, readonly Comparable[]>>;

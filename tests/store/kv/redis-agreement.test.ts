@@ -6,15 +6,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { triesOf } from '../../helpers/long-form.js';
-import { AGREED_COMMANDS } from './agreed-commands.js';
-import { type Comparable, comparable } from './comparable.js';
-import { answerOfReplica, firstDisagreement, levelFor } from './disagreement.js';
-import { FAMILY_NAMES, type FamilyName, randomCommands } from './random/random-commands.js';
-import { readRecording, record } from './recorded-replies.js';
-import { isRedisInstalled, RedisProcess } from './redis-process.js';
-import { Replica, type Words } from './replica.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { triesOf } from '../../helpers/long-form.ts';
+import { AGREED_COMMANDS } from './agreed-commands.ts';
+import { type Comparable, comparable } from './comparable.ts';
+import { answerOfReplica, firstDisagreement, levelFor } from './disagreement.ts';
+import { FAMILY_NAMES, type FamilyName, randomCommands } from './random/random-commands.ts';
+import { readRecording, record } from './recorded-replies.ts';
+import { isRedisInstalled, RedisProcess } from './redis-process.ts';
+import { Replica, type Words } from './replica.ts';
 
 const PORT = await freePorts(10);
 const RANDOM_COMMANDS = triesOf(10_000);

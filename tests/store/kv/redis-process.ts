@@ -7,8 +7,8 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseDouble } from '../../../src/store/kv/numbers/double.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
+import { parseDouble } from '../../../src/store/kv/numbers/double.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
 
 const CONNECT_ATTEMPTS = 100;
 

@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { appendCommand, checkCommand } from '../../../src/store/kv/admission.js';
-import type { AppliedBatch } from '../../../src/store/kv/applied-batch.js';
-import { AppliedState } from '../../../src/store/kv/applied-state.js';
-import { encodeTimeTick, stampTime } from '../../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { SELECT } from '../../../src/store/kv/commands/databases.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import type { Limits } from '../../../src/store/kv/limits.js';
-import { unknownCommand } from '../../../src/store/kv/replies/error-replies.js';
-import { OK, type Reply } from '../../../src/store/kv/replies/reply.js';
-import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { DATABASE_COUNT, Databases } from '../../../src/store/kv/store/databases.js';
+import { appendCommand, checkCommand } from '../../../src/store/kv/admission.ts';
+import type { AppliedBatch } from '../../../src/store/kv/applied-batch.ts';
+import { AppliedState } from '../../../src/store/kv/applied-state.ts';
+import { encodeTimeTick, stampTime } from '../../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { SELECT } from '../../../src/store/kv/commands/databases.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import type { Limits } from '../../../src/store/kv/limits.ts';
+import { unknownCommand } from '../../../src/store/kv/replies/error-replies.ts';
+import { OK, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import { DATABASE_COUNT, Databases } from '../../../src/store/kv/store/databases.ts';
 
 export type Words = readonly string[];
 

@@ -6,13 +6,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import type { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { setSmallThresholds } from '../../../src/store/thresholds.js';
-import { isLong } from '../../helpers/long-form.js';
-import { type PlannedEntry, PlannedLog } from './random/planned-log.js';
-import { randomLog } from './random/random-log.js';
-import { Replica, takeChunks } from './replica.js';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import type { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import { setSmallThresholds } from '../../../src/store/thresholds.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import { type PlannedEntry, PlannedLog } from './random/planned-log.ts';
+import { randomLog } from './random/random-log.ts';
+import { Replica, takeChunks } from './replica.ts';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
 /** A snapshot of more data takes long, and shows nothing new. */

@@ -1,10 +1,10 @@
 /** Tests that the thresholds of the state machine choose only the path, and never the result. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { setSmallThresholds } from '../../../src/store/thresholds.js';
-import { triesOf } from '../../helpers/long-form.js';
-import { randomCommands } from './random/random-commands.js';
-import { appendWords, Replica, type Words } from './replica.js';
+import { setSmallThresholds } from '../../../src/store/thresholds.ts';
+import { triesOf } from '../../helpers/long-form.ts';
+import { randomCommands } from './random/random-commands.ts';
+import { appendWords, Replica, type Words } from './replica.ts';
 
 const RESTART_EVERY = 500;
 

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sampleData, sampleWords } from '../../../bench/loads/command-samples.js';
-import { SnapshotCheck } from '../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { Replica, takeChunks } from './replica.js';
+import { sampleData, sampleWords } from '../../../bench/loads/command-samples.ts';
+import { SnapshotCheck } from '../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { Replica, takeChunks } from './replica.ts';
 
 function check({ machine }: Replica): void {
   const snapshot = new SnapshotCheck();

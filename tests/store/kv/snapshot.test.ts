@@ -6,14 +6,14 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { KvError } from '../../../src/store/kv/kv-error.js';
-import { MAX_RESULTS_PER_SESSION } from '../../../src/store/kv/sessions.js';
-import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { fc } from '../../helpers/properties.js';
-import { seededDraw } from './random/random.js';
-import { randomCommands } from './random/random-commands.js';
-import { Replica, takeChunks, type Words } from './replica.js';
+import { KvError } from '../../../src/store/kv/kv-error.ts';
+import { MAX_RESULTS_PER_SESSION } from '../../../src/store/kv/sessions.ts';
+import { Restorer } from '../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import { fc } from '../../helpers/properties.ts';
+import { seededDraw } from './random/random.ts';
+import { randomCommands } from './random/random-commands.ts';
+import { Replica, takeChunks, type Words } from './replica.ts';
 
 function restored(chunks: readonly Uint8Array[]): StateMachine {
   const restorer = new Restorer();

@@ -10,20 +10,20 @@ import {
   FIRST_COMMAND_OPCODE,
   OPCODE_ONCE,
   stampTime,
-} from '../../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { COMMANDS } from '../../../src/store/kv/commands/all-commands.js';
-import { WINDOW_BATCHES } from '../../../src/store/kv/duplicates.js';
-import { KvError } from '../../../src/store/kv/kv-error.js';
-import { NULL_ARRAY, OK } from '../../../src/store/kv/replies/reply.js';
+} from '../../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { COMMANDS } from '../../../src/store/kv/commands/all-commands.ts';
+import { WINDOW_BATCHES } from '../../../src/store/kv/duplicates.ts';
+import { KvError } from '../../../src/store/kv/kv-error.ts';
+import { NULL_ARRAY, OK } from '../../../src/store/kv/replies/reply.ts';
 import {
   MAX_RESULT_BYTES_PER_SESSION,
   MAX_RESULTS_PER_SESSION,
   MAX_SESSIONS,
   SESSION_IDLE_MS,
-} from '../../../src/store/kv/sessions.js';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { appendWords, Replica, START_MS } from './replica.js';
+} from '../../../src/store/kv/sessions.ts';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import { appendWords, Replica, START_MS } from './replica.ts';
 
 function batchOf(origin: number, epoch: number, sequence: number): Uint8Array {
   const builder = new BatchBuilder();

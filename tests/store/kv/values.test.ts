@@ -6,12 +6,12 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resultOf } from '../../../src/store/kv/pausing.js';
-import { hashBytes, hashText, RADIX, RADIX_INVERSE } from '../../../src/store/kv/values/content-hash.js';
-import { HashValue } from '../../../src/store/kv/values/hash-value.js';
-import { ListValue } from '../../../src/store/kv/values/list-value.js';
-import { SetValue } from '../../../src/store/kv/values/set-value.js';
-import { fc } from '../../helpers/properties.js';
+import { resultOf } from '../../../src/store/kv/pausing.ts';
+import { hashBytes, hashText, RADIX, RADIX_INVERSE } from '../../../src/store/kv/values/content-hash.ts';
+import { HashValue } from '../../../src/store/kv/values/hash-value.ts';
+import { ListValue } from '../../../src/store/kv/values/list-value.ts';
+import { SetValue } from '../../../src/store/kv/values/set-value.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const latin1 = fc.uint8Array({ maxLength: 40 }).map(bytes => Buffer.from(bytes).toString('latin1'));
 

@@ -1,11 +1,11 @@
 /** @module Tests that a transaction aborts after any change of a watched key, and after no change of other keys. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import type { WatchedKey } from '../../../src/store/kv/batch/batch-builder.js';
-import { OPCODE_WATCH } from '../../../src/store/kv/commands/log-commands.js';
-import { DEFAULT_LIMITS } from '../../../src/store/kv/limits.js';
-import { isArrayReply, isErrorReply } from '../../../src/store/kv/replies/reply.js';
-import { Replica, takeChunks } from './replica.js';
+import type { WatchedKey } from '../../../src/store/kv/batch/batch-builder.ts';
+import { OPCODE_WATCH } from '../../../src/store/kv/commands/log-commands.ts';
+import { DEFAULT_LIMITS } from '../../../src/store/kv/limits.ts';
+import { isArrayReply, isErrorReply } from '../../../src/store/kv/replies/reply.ts';
+import { Replica, takeChunks } from './replica.ts';
 
 function watch(replica: Replica, ...keys: string[]): WatchedKey[] {
   replica.builder.database = 0;

@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LimitReached } from '../../../src/store/lua/machine.js';
-import { triesOf } from '../../helpers/long-form.js';
-import { testSeed } from '../../helpers/test-seed.js';
-import { seededDraw } from '../kv/random/random.js';
-import { RandomProgram } from './random-program.js';
-import { isLuaInstalled, runReference } from './reference.js';
-import { runLua } from './run-lua.js';
+import { LimitReached } from '../../../src/store/lua/machine.ts';
+import { triesOf } from '../../helpers/long-form.ts';
+import { testSeed } from '../../helpers/test-seed.ts';
+import { seededDraw } from '../kv/random/random.ts';
+import { RandomProgram } from './random-program.ts';
+import { isLuaInstalled, runReference } from './reference.ts';
+import { runLua } from './run-lua.ts';
 
 const PROGRAMS = triesOf(200);
 const LIMITS = { steps: 200_000_000, bytes: 32 * 2 ** 20 };

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runLua } from './run-lua.js';
+import { runLua } from './run-lua.ts';
 
 function prints(source: string, expected: string): void {
   const { output, error } = runLua(source);

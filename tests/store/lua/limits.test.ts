@@ -6,8 +6,8 @@
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LimitReached, type Limits, THREAD_STACK_MB } from '../../../src/store/lua/machine.js';
-import { runLua } from './run-lua.js';
+import { LimitReached, type Limits, THREAD_STACK_MB } from '../../../src/store/lua/machine.ts';
+import { runLua } from './run-lua.ts';
 
 const LIMITS: Limits = { steps: 1_000_000, bytes: 64 * 1024 * 1024 };
 const LITTLE_MEMORY: Limits = { steps: 100_000_000, bytes: 4 * 1024 * 1024 };
@@ -63,7 +63,7 @@ test('the limits are exact: one step fewer is too few', () => {
 
 test('recursion without end is an error that a program can catch', async () => {
   const source = `
-    const { runLua } = await import(${JSON.stringify(new URL('./run-lua.js', import.meta.url).href)});
+    const { runLua } = await import(${JSON.stringify(new URL('./run-lua.ts', import.meta.url).href)});
     const { parentPort } = await import('node:worker_threads');
     const programs = [
       'local function f() return 1 + f() end print(pcall(f))',

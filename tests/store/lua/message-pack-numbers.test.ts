@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StateMachine } from '../../../src/store/kv/state-machine.js';
+import { StateMachine } from '../../../src/store/kv/state-machine.ts';
 
 const machine = new StateMachine();
 const run = (script: string, argument = ''): unknown => machine.readWords(['EVAL_RO', script, '0', argument]);

@@ -4,7 +4,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 /** Reads programs as `length newline text`, and prints `length newline output` for each. */
 const DRIVER = `

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { Interpreter } from '../../../src/store/lua/interpreter.js';
-import type { Limits } from '../../../src/store/lua/machine.js';
-import { LuaError, LuaFunction, NOTHING } from '../../../src/store/lua/value.js';
+import { Interpreter } from '../../../src/store/lua/interpreter.ts';
+import type { Limits } from '../../../src/store/lua/machine.ts';
+import { LuaError, LuaFunction, NOTHING } from '../../../src/store/lua/value.ts';
 
 export interface Printed {
   readonly output: string;

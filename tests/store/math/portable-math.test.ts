@@ -6,10 +6,10 @@
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.js';
-import { powerOfTwo } from '../../../src/store/math/binary-exponent.js';
-import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../../../src/store/math/math-functions.js';
-import { Replica } from '../kv/replica.js';
+import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import { powerOfTwo } from '../../../src/store/math/binary-exponent.ts';
+import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../../../src/store/math/math-functions.ts';
+import { Replica } from '../kv/replica.ts';
 
 let seed = 1;
 function random(): number {

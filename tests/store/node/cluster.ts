@@ -5,26 +5,26 @@
  * @module
  */
 
-import { eventOf } from '../../../src/cluster/common/events/event-text.js';
-import { appendCommand } from '../../../src/store/kv/admission.js';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
-import type { StateMachine } from '../../../src/store/kv/state-machine.js';
-import type { ControlRequest, ControlResult } from '../../../src/store/node/control.js';
-import { NodeDriver } from '../../../src/store/node/driver.js';
-import type { DriverLimits } from '../../../src/store/node/driver-options.js';
-import type { DriverEvent } from '../../../src/store/node/environment.js';
-import { loadMachine } from '../../../src/store/node/load-machine.js';
-import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
-import type { Outcome, ReadConsistency } from '../../../src/store/node/requests/outcome.js';
-import type { TraceEvent } from '../../../src/store/node/trace/trace.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import type { RaftId } from '../../../src/store/raft/types/ids.js';
-import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import { NodeStorage } from '../../../src/store/storage/node-storage.js';
+import { eventOf } from '../../../src/cluster/common/events/event-text.ts';
+import { appendCommand } from '../../../src/store/kv/admission.ts';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
+import type { StateMachine } from '../../../src/store/kv/state-machine.ts';
+import type { ControlRequest, ControlResult } from '../../../src/store/node/control.ts';
+import { NodeDriver } from '../../../src/store/node/driver.ts';
+import type { DriverLimits } from '../../../src/store/node/driver-options.ts';
+import type { DriverEvent } from '../../../src/store/node/environment.ts';
+import { loadMachine } from '../../../src/store/node/load-machine.ts';
+import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.ts';
+import type { Outcome, ReadConsistency } from '../../../src/store/node/requests/outcome.ts';
+import type { TraceEvent } from '../../../src/store/node/trace/trace.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import type { RaftId } from '../../../src/store/raft/types/ids.ts';
+import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import { NodeStorage } from '../../../src/store/storage/node-storage.ts';
 
 export const TICK_MS = 10;
 export const ELECTION_TICKS = 20;

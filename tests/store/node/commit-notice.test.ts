@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, repliesOf, TICK_MS } from './cluster.js';
+import { Cluster, repliesOf, TICK_MS } from './cluster.ts';
 
 /** Counts the messages during `action`, except heartbeats. */
 function messagesOf(cluster: Cluster, action: () => void): number {

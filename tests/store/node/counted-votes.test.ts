@@ -6,7 +6,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { Cluster, PERFECT } from './cluster.js';
+import { Cluster, PERFECT } from './cluster.ts';
 
 const test = suite('counted votes');
 

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, ELECTION_TICKS, TICK_MS } from './cluster.js';
+import { Cluster, ELECTION_TICKS, TICK_MS } from './cluster.ts';
 
 test('a node with a full disk is read-only, says so, and comes back by itself', () => {
   const cluster = new Cluster({ seed: 51 });

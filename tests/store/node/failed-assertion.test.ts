@@ -1,8 +1,8 @@
 /** @module Tests that a failed assertion stops a node before a client or its disk gets anything from the wrong state. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { violated } from '../../../src/store/kv/assert.js';
-import { Cluster } from './cluster.js';
+import { violated } from '../../../src/store/kv/assert.ts';
+import { Cluster } from './cluster.ts';
 
 const SCRIPT = "pcall(redis.pcall, 'incr', KEYS[1]) return 'went on'";
 

@@ -7,13 +7,13 @@
 import { setFlagsFromString } from 'node:v8';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveOptions } from '../../../src/store/node/driver-options.js';
-import type { Environment } from '../../../src/store/node/environment.js';
-import { loadMachine } from '../../../src/store/node/load-machine.js';
-import { assembleParts } from '../../../src/store/node/loop/node-parts.js';
-import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
-import { SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.js';
-import { NodeStorage } from '../../../src/store/storage/node-storage.js';
+import { resolveOptions } from '../../../src/store/node/driver-options.ts';
+import type { Environment } from '../../../src/store/node/environment.ts';
+import { loadMachine } from '../../../src/store/node/load-machine.ts';
+import { assembleParts } from '../../../src/store/node/loop/node-parts.ts';
+import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.ts';
+import { SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.ts';
+import { NodeStorage } from '../../../src/store/storage/node-storage.ts';
 
 setFlagsFromString('--allow-natives-syntax');
 const haveSameClass = new Function('one', 'other', 'return %HaveSameMap(one, other)');

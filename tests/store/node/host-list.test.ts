@@ -6,12 +6,12 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../src/base/random.js';
-import type { HostList } from '../../../src/store/kv/host-list.js';
-import type { ControlRequest } from '../../../src/store/node/control.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { triesOf } from '../../helpers/long-form.js';
-import { Cluster } from './cluster.js';
+import { Random } from '../../../src/base/random.ts';
+import type { HostList } from '../../../src/store/kv/host-list.ts';
+import type { ControlRequest } from '../../../src/store/node/control.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { triesOf } from '../../helpers/long-form.ts';
+import { Cluster } from './cluster.ts';
 
 const LIMITS = { snapshotLogEntries: 20, logTailEntries: 2, snapshotChunkBytes: 500 } as const;
 const NODES = [0, 1, 2, 3, 4];

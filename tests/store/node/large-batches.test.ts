@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 const LARGE_BYTES = 10_000;
 const VALUE = 'v'.repeat(LARGE_BYTES + 1);

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../src/store/kv/level.js';
-import { inspectDirectory } from '../../../src/store/storage/inspect.js';
-import { Cluster } from './cluster.js';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { inspectDirectory } from '../../../src/store/storage/inspect.ts';
+import { Cluster } from './cluster.ts';
 
 const formatsOf = (cluster: Cluster, node: number): readonly (number | undefined)[] =>
   inspectDirectory(cluster.member(node).disk).segments.map(({ header }) => header?.format);

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFERRED } from '../../../src/store/kv/execution/entry-budget.js';
-import { isErrorReply, OK } from '../../../src/store/kv/replies/reply.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { Cluster, PERFECT, repliesOf } from './cluster.js';
+import { DEFERRED } from '../../../src/store/kv/execution/entry-budget.ts';
+import { isErrorReply, OK } from '../../../src/store/kv/replies/reply.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { Cluster, PERFECT, repliesOf } from './cluster.ts';
 
 const SCRIPT_TIME = ['eval', "local t = redis.call('time') return t[1] * 1000 + t[2] / 1000", '0'];
 const LONG_SCRIPT = ['eval', 'for i = 1, 12e6 do end', '0'];

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LONG_ELEMENTS } from '../../../src/store/kv/pausing.js';
-import { Cluster } from './cluster.js';
+import { LONG_ELEMENTS } from '../../../src/store/kv/pausing.ts';
+import { Cluster } from './cluster.ts';
 
 const members = Array.from({ length: 8 * LONG_ELEMENTS }, (_, number) => `m${number}`);
 

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
-import { messagesIn } from './script/messages.js';
+import { Cluster } from './cluster.ts';
+import { messagesIn } from './script/messages.ts';
 
 test('during a script, the leader sends heartbeats and the followers send replies, which confirm no read', () => {
   const cluster = new Cluster({ seed: 91 });

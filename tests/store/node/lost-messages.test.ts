@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, HEARTBEAT_TICKS, TICK_MS } from './cluster.js';
+import { Cluster, HEARTBEAT_TICKS, TICK_MS } from './cluster.ts';
 
 test('with a fifth of all messages lost, the slowest of many writes takes a few heartbeats', () => {
   const cluster = new Cluster({ seed: 71 });

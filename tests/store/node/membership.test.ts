@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { Cluster } from './cluster.js';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { Cluster } from './cluster.ts';
 
 const LIMITS = { snapshotLogEntries: 50, logTailEntries: 5, snapshotChunkBytes: 500 } as const;
 

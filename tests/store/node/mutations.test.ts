@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.js';
-import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
-import { Cluster } from './cluster.js';
+import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.ts';
+import { mutantNamed } from '../../../src/sim/mutants/mutants.ts';
+import { Cluster } from './cluster.ts';
 
 function mutant(name: string): Mutant {
   const found = mutantNamed(name);

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 test('nothing is applied twice, whatever is duplicated and reordered', () => {
   for (const seed of [21, 22, 23]) {

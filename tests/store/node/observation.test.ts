@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { Cluster } from './cluster.js';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { Cluster } from './cluster.ts';
 
 test('in an idle cluster, an audit tells a replica that it differs, also while another one is down', () => {
   const cluster = new Cluster({ seed: 84, size: 5, limits: { auditTicks: 20 } });

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 test('without any leader a write is refused: it was never exposed', () => {
   const cluster = new Cluster();

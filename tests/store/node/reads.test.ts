@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, ELECTION_TICKS, TICK_MS } from './cluster.js';
+import { Cluster, ELECTION_TICKS, TICK_MS } from './cluster.ts';
 
 /** A cluster with one node that runs only once in ten milliseconds, as if its scripts took that long. */
 class ClusterWithSlowNode extends Cluster {

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, repliesOf } from './cluster.js';
+import { Cluster, repliesOf } from './cluster.ts';
 
 test('three nodes elect one leader and replicate a write to all', () => {
   const cluster = new Cluster();

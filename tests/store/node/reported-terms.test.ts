@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 test('a report names the first index of each term that is older than the tail', () => {
   const cluster = new Cluster({ seed: 82 });

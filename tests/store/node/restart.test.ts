@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 test('after power loss of all nodes every acknowledged write is there', () => {
   const cluster = new Cluster({ seed: 31 });

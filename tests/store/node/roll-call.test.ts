@@ -1,9 +1,9 @@
 /** Tests the decisions that a leader takes after a roll call: removals and handovers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ControlResult } from '../../../src/store/node/control.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { Cluster } from './cluster.js';
+import type { ControlResult } from '../../../src/store/node/control.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { Cluster } from './cluster.ts';
 
 const test = suite('roll call');
 

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, repliesOf, TICK_MS } from './cluster.js';
+import { Cluster, repliesOf, TICK_MS } from './cluster.ts';
 
 /** Returns, for each acknowledgement, how many committed entries the follower has not applied yet when its turn is over. */
 function behindAfterTurn(sharesThread: boolean): readonly number[] {

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster, PERFECT } from './cluster.js';
+import { Cluster, PERFECT } from './cluster.ts';
 
 const LIMITS = {
   snapshotLogEntries: 50,

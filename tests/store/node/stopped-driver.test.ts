@@ -1,7 +1,7 @@
 /** Tests that a node that has ended asks its environment for no more turns. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Cluster } from './cluster.js';
+import { Cluster } from './cluster.ts';
 
 test('a pending resend ends with the node', () => {
   const cluster = new Cluster({ seed: 1 });

@@ -8,9 +8,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { testSeed } from '../../helpers/test-seed.js';
-import { Cluster, type LinkRule, PERFECT, randomFrom } from './cluster.js';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { testSeed } from '../../helpers/test-seed.ts';
+import { Cluster, type LinkRule, PERFECT, randomFrom } from './cluster.ts';
 
 const SIZE = 5;
 const STEPS = 150;

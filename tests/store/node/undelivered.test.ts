@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { WAIT_OPCODES } from '../../../src/store/kv/commands/log-commands.js';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { Cluster, type ClusterOptions, PERFECT, repliesOf } from './cluster.js';
+import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { WAIT_OPCODES } from '../../../src/store/kv/commands/log-commands.ts';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { Cluster, type ClusterOptions, PERFECT, repliesOf } from './cluster.ts';
 
 const FILE = 'undelivered';
 let lastId = 1_000_000;

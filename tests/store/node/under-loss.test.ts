@@ -6,12 +6,12 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { plain } from '../../../src/base/client/index.js';
-import type { LinkFaults } from '../../../src/contract/link-faults.js';
-import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.js';
-import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.js';
-import { faultlessPlan } from '../../../src/sim/scenarios/scenario.js';
-import { casesOf } from '../../helpers/long-form.js';
+import { plain } from '../../../src/base/client/index.ts';
+import type { LinkFaults } from '../../../src/contract/link-faults.ts';
+import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
+import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.ts';
+import { faultlessPlan } from '../../../src/sim/scenarios/scenario.ts';
+import { casesOf } from '../../helpers/long-form.ts';
 
 interface Trouble {
   readonly links?: Partial<LinkFaults>;

@@ -2,7 +2,7 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ConfChange, type ConfState, type RaftId, raftId } from '../../../src/store/raft/index.js';
+import { type ConfChange, type ConfState, type RaftId, raftId } from '../../../src/store/raft/index.ts';
 import {
   applyChange,
   changeSimply,
@@ -12,10 +12,10 @@ import {
   leaveJoint,
   type Membership,
   restoreMembership,
-} from '../../../src/store/raft/tracker/changer.js';
-import { jointVote, type VoterHalves } from '../../../src/store/raft/tracker/quorum.js';
-import { fc } from '../../helpers/properties.js';
-import { codeOf, confState, ids } from './single-node.js';
+} from '../../../src/store/raft/tracker/changer.ts';
+import { jointVote, type VoterHalves } from '../../../src/store/raft/tracker/quorum.ts';
+import { fc } from '../../helpers/properties.ts';
+import { codeOf, confState, ids } from './single-node.ts';
 
 const changer = suite('membership arithmetic');
 

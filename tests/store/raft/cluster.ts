@@ -7,11 +7,11 @@
  * @module
  */
 
-import { Violation } from '../../../src/sim/checks/violation.js';
-import { Judge, withEntries } from '../../../src/sim/judge/judge.js';
-import { JudgedCore } from '../../../src/sim/judge/judged-core.js';
-import { JudgedMember } from '../../../src/sim/judge/judged-member.js';
-import { Log } from '../../../src/sim/spec/log.js';
+import { Violation } from '../../../src/sim/checks/violation.ts';
+import { Judge, withEntries } from '../../../src/sim/judge/judge.ts';
+import { JudgedCore } from '../../../src/sim/judge/judged-core.ts';
+import { JudgedMember } from '../../../src/sim/judge/judged-member.ts';
+import { Log } from '../../../src/sim/spec/log.ts';
 import {
   type ConfChange,
   decodeConfChange,
@@ -27,9 +27,9 @@ import {
   raftId,
   type StorageAppend,
   type StorageApply,
-} from '../../../src/store/raft/index.js';
-import { MemoryLog } from './memory-log.js';
-import { confState } from './single-node.js';
+} from '../../../src/store/raft/index.ts';
+import { MemoryLog } from './memory-log.ts';
+import { confState } from './single-node.ts';
 
 export interface ClusterOptions extends Partial<Omit<RaftConfig, 'id' | 'applied'>> {
   readonly size: number;

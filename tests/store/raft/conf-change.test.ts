@@ -10,10 +10,10 @@ import {
   encodeSimpleConfChange,
   LEAVE_JOINT,
   raftId,
-} from '../../../src/store/raft/index.js';
-import { varintBytes } from '../../../src/store/raft/log/entry-size.js';
-import { fc } from '../../helpers/properties.js';
-import { codeOf } from './single-node.js';
+} from '../../../src/store/raft/index.ts';
+import { varintBytes } from '../../../src/store/raft/log/entry-size.ts';
+import { fc } from '../../helpers/properties.ts';
+import { codeOf } from './single-node.ts';
 
 const codec = suite('conf change codec');
 

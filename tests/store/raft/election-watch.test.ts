@@ -5,10 +5,10 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { resolveOptions } from '../../../src/store/node/driver-options.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { ElectionWatch } from '../../../src/store/raft/election-watch.js';
-import { raftId } from '../../../src/store/raft/types/ids.js';
+import { resolveOptions } from '../../../src/store/node/driver-options.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import { ElectionWatch } from '../../../src/store/raft/election-watch.ts';
+import { raftId } from '../../../src/store/raft/types/ids.ts';
 
 const watch = suite('election watch');
 

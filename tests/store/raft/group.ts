@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type ConfChange, type ConfChangeKind, raftId } from '../../../src/store/raft/index.js';
-import { Cluster, type ClusterNode, type ClusterOptions } from './cluster.js';
+import { type ConfChange, type ConfChangeKind, raftId } from '../../../src/store/raft/index.ts';
+import { Cluster, type ClusterNode, type ClusterOptions } from './cluster.ts';
 
 /** Creates a group with `id` as its leader. */
 export function elected(id: number, options: ClusterOptions): Cluster {

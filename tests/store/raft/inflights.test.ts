@@ -2,9 +2,9 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Inflights } from '../../../src/store/raft/tracker/inflights.js';
-import { fc } from '../../helpers/properties.js';
-import { codeOf } from './single-node.js';
+import { Inflights } from '../../../src/store/raft/tracker/inflights.ts';
+import { fc } from '../../helpers/properties.ts';
+import { codeOf } from './single-node.ts';
 
 const inflights = suite('inflights');
 const NO_LIMIT = Number.POSITIVE_INFINITY;

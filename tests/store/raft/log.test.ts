@@ -2,11 +2,11 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Entry, entryBytes, prefixWithin } from '../../../src/store/raft/index.js';
-import { RaftLog } from '../../../src/store/raft/log/log.js';
-import { fc } from '../../helpers/properties.js';
-import { MemoryLog } from './memory-log.js';
-import { codeOf, confState, entriesOf, entry } from './single-node.js';
+import { type Entry, entryBytes, prefixWithin } from '../../../src/store/raft/index.ts';
+import { RaftLog } from '../../../src/store/raft/log/log.ts';
+import { fc } from '../../helpers/properties.ts';
+import { MemoryLog } from './memory-log.ts';
+import { codeOf, confState, entriesOf, entry } from './single-node.ts';
 
 const log = suite('log');
 

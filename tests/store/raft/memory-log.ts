@@ -11,7 +11,7 @@ import {
   prefixWithin,
   RaftError,
   type Snapshot,
-} from '../../../src/store/raft/index.js';
+} from '../../../src/store/raft/index.ts';
 
 export const EMPTY_CONF_STATE: ConfState = {
   voters: [],

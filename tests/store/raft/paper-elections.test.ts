@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, NONE, type Role } from '../../../src/store/raft/index.js';
+import { type Message, NONE, type Role } from '../../../src/store/raft/index.ts';
 import {
   append,
   appendReply,
@@ -15,8 +15,8 @@ import {
   SingleNode,
   voteReply,
   voteRequest,
-} from './single-node.js';
-import { inRole } from './standing-nodes.js';
+} from './single-node.ts';
+import { inRole } from './standing-nodes.ts';
 
 const paper = suite('Raft paper');
 

@@ -3,8 +3,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Message } from '../../../src/store/raft/index.js';
-import { append, entry, ofType, rejection, SingleNode, voteReply } from './single-node.js';
+import type { Message } from '../../../src/store/raft/index.ts';
+import { append, entry, ofType, rejection, SingleNode, voteReply } from './single-node.ts';
 
 const paper = suite('Raft paper');
 

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { raftId } from '../../../src/store/raft/index.js';
+import { raftId } from '../../../src/store/raft/index.ts';
 import {
   append,
   codeOf,
@@ -17,8 +17,8 @@ import {
   snapshotMessage,
   voteReply,
   voteRequest,
-} from './single-node.js';
-import { inRole } from './standing-nodes.js';
+} from './single-node.ts';
+import { inRole } from './standing-nodes.ts';
 
 const paper = suite('Raft paper');
 

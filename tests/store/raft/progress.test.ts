@@ -1,8 +1,8 @@
 /** Tests the progress that a leader records for one member, step by step. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { raftId } from '../../../src/store/raft/index.js';
-import { Progress } from '../../../src/store/raft/tracker/progress.js';
+import { raftId } from '../../../src/store/raft/index.ts';
+import { Progress } from '../../../src/store/raft/tracker/progress.ts';
 
 const rules = suite('progress');
 

@@ -2,7 +2,7 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type RaftId, raftId } from '../../../src/store/raft/index.js';
+import { type RaftId, raftId } from '../../../src/store/raft/index.ts';
 import {
   jointCommitted,
   jointVote,
@@ -10,9 +10,9 @@ import {
   majorityOf,
   majorityVote,
   type VoteOutcome,
-} from '../../../src/store/raft/tracker/quorum.js';
-import { fc } from '../../helpers/properties.js';
-import { ids } from './single-node.js';
+} from '../../../src/store/raft/tracker/quorum.ts';
+import { fc } from '../../helpers/properties.ts';
+import { ids } from './single-node.ts';
 
 const quorum = suite('quorum');
 

@@ -6,8 +6,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ConfChange, type ConfChangeKind, raftId } from '../../../src/store/raft/index.js';
-import { Cluster, type ClusterNode, type ClusterOptions } from './cluster.js';
+import { type ConfChange, type ConfChangeKind, raftId } from '../../../src/store/raft/index.ts';
+import { Cluster, type ClusterNode, type ClusterOptions } from './cluster.ts';
 
 const runs = suite('random schedules');
 

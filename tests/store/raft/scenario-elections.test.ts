@@ -1,8 +1,8 @@
 /** Tests situations during elections that caused bugs in other implementations. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../src/store/raft/index.js';
-import { appliedBy, elected, propose } from './group.js';
+import { type Message, raftId } from '../../../src/store/raft/index.ts';
+import { appliedBy, elected, propose } from './group.ts';
 
 const scenarios = suite('scenarios: elections');
 

@@ -1,9 +1,9 @@
 /** Tests situations around commits and the log that caused bugs in other implementations. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Message } from '../../../src/store/raft/index.js';
-import { Cluster } from './cluster.js';
-import { appliedBy, elected, propose } from './group.js';
+import type { Message } from '../../../src/store/raft/index.ts';
+import { Cluster } from './cluster.ts';
+import { appliedBy, elected, propose } from './group.ts';
 
 const scenarios = suite('scenarios: log');
 

@@ -1,9 +1,9 @@
 /** Tests situations during membership changes that caused bugs in other implementations. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ConfChange, type Message, raftId } from '../../../src/store/raft/index.js';
-import { Cluster } from './cluster.js';
-import { change, elected, propose } from './group.js';
+import { type ConfChange, type Message, raftId } from '../../../src/store/raft/index.ts';
+import { Cluster } from './cluster.ts';
+import { change, elected, propose } from './group.ts';
 
 const scenarios = suite('scenarios: membership');
 

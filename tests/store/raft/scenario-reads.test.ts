@@ -1,8 +1,8 @@
 /** Tests situations during reads that caused bugs in other implementations. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Message } from '../../../src/store/raft/index.js';
-import { elected, propose } from './group.js';
+import type { Message } from '../../../src/store/raft/index.ts';
+import { elected, propose } from './group.ts';
 
 const scenarios = suite('scenarios: reads');
 

@@ -15,8 +15,8 @@ import {
   type RaftId,
   type ReadState,
   raftId,
-} from '../../../src/store/raft/index.js';
-import { MemoryLog } from './memory-log.js';
+} from '../../../src/store/raft/index.ts';
+import { MemoryLog } from './memory-log.ts';
 
 export const ELECTION_TICKS = 10;
 /** Result of every random election timeout, unless a test sets another one. */

@@ -4,8 +4,8 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { type Message, type Role, raftId } from '../../../src/store/raft/index.js';
-import { heartbeat, type NodeOptions, SingleNode } from './single-node.js';
+import { type Message, type Role, raftId } from '../../../src/store/raft/index.ts';
+import { heartbeat, type NodeOptions, SingleNode } from './single-node.ts';
 
 /** Creates the leader of term 1. Its no-op entry at index 1 is committed, and both followers replicate. */
 export function leader(options: NodeOptions = {}): SingleNode {

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type PassedTicks, ticksToTake } from '../../../src/store/raft/ticks-to-take.js';
+import { type PassedTicks, ticksToTake } from '../../../src/store/raft/ticks-to-take.ts';
 
 const GRACE = 5;
 

@@ -1,8 +1,8 @@
 /** Tests the unstable end of the log: which entries are handed out, and which acknowledgements count. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Unstable } from '../../../src/store/raft/log/log.js';
-import { codeOf, confState, entry } from './single-node.js';
+import { Unstable } from '../../../src/store/raft/log/log.ts';
+import { codeOf, confState, entry } from './single-node.ts';
 
 const unstable = suite('unstable tail');
 

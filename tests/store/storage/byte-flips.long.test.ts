@@ -6,8 +6,8 @@
  */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { changed, contentOf, diskOf, outcomeOf, richDirectory } from './damaged-directory.js';
-import { openStorage } from './fixture.js';
+import { changed, contentOf, diskOf, outcomeOf, richDirectory } from './damaged-directory.ts';
+import { openStorage } from './fixture.ts';
 
 /** Each single bit, and all bits together. */
 const MASKS = [0x01, 0x02, 0x04, 0x08, 0x10, 0x20, 0x40, 0x80, 0xff];

@@ -6,8 +6,8 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum, checksumOfRange, reseeding } from '../../../src/store/storage/checksum.js';
-import { fc } from '../../helpers/properties.js';
+import { checksum, checksumOfRange, reseeding } from '../../../src/store/storage/checksum.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('checksum');
 

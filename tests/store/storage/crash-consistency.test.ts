@@ -5,8 +5,8 @@
  * @module
  */
 import { test } from 'uvu';
-import { KEEP_UNSYNCED, LOSE_UNSYNCED } from '../../../src/store/storage/disk/memory-disk.js';
-import { checkEveryPrefix, drawnPolicy, record } from './crash-run.js';
+import { KEEP_UNSYNCED, LOSE_UNSYNCED } from '../../../src/store/storage/disk/memory-disk.ts';
+import { checkEveryPrefix, drawnPolicy, record } from './crash-run.ts';
 
 for (const preallocateBytes of [0, 2048]) {
   const run = record(preallocateBytes);

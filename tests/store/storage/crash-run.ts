@@ -4,12 +4,12 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { Disk } from '../../../src/store/storage/disk/disk.js';
-import type { CrashPolicy } from '../../../src/store/storage/disk/memory-disk.js';
-import type { Entry, HardState } from '../../../src/store/storage/model.js';
-import type { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import { entry, hardState, openStorage, snapshotAt, stateBytes, store, takeSnapshot } from './fixture.js';
-import { RecordingDisk } from './recording-disk.js';
+import type { Disk } from '../../../src/store/storage/disk/disk.ts';
+import type { CrashPolicy } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { Entry, HardState } from '../../../src/store/storage/model.ts';
+import type { NodeStorage } from '../../../src/store/storage/node-storage.ts';
+import { entry, hardState, openStorage, snapshotAt, stateBytes, store, takeSnapshot } from './fixture.ts';
+import { RecordingDisk } from './recording-disk.ts';
 
 /** The data that was reported as durable after `operations` file operations. */
 interface Promised {

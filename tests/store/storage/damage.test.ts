@@ -6,12 +6,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import { MetaFile } from '../../../src/store/storage/meta-file.js';
-import { StorageError } from '../../../src/store/storage/storage-error.js';
-import { changed, contentOf, diskOf, filesOf, outcomeOf, richDirectory } from './damaged-directory.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import { MetaFile } from '../../../src/store/storage/meta-file.ts';
+import { StorageError } from '../../../src/store/storage/storage-error.ts';
+import { changed, contentOf, diskOf, filesOf, outcomeOf, richDirectory } from './damaged-directory.ts';
 import {
   codeOf,
   dataOf,
@@ -23,7 +23,7 @@ import {
   stateBytes,
   store,
   takeSnapshot,
-} from './fixture.js';
+} from './fixture.ts';
 
 /** Tests every byte, but only some of the spaces that fill the slots of the meta file. */
 function stepAt(name: string, position: number): number {

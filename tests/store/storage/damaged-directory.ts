@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import { StorageError } from '../../../src/store/storage/storage-error.js';
-import { entriesOf, entry, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.js';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { NodeStorage } from '../../../src/store/storage/node-storage.ts';
+import { StorageError } from '../../../src/store/storage/storage-error.ts';
+import { entriesOf, entry, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.ts';
 
 export type Files = ReadonlyMap<string, Uint8Array>;
 

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EntryCache } from '../../../src/store/storage/entry-cache.js';
-import type { Entry } from '../../../src/store/storage/model.js';
+import { EntryCache } from '../../../src/store/storage/entry-cache.ts';
+import type { Entry } from '../../../src/store/storage/model.ts';
 
 const entryOf = (index: number, data: Uint8Array): Entry => ({ index, term: 1, type: 'normal', data });
 

@@ -6,9 +6,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DiskError, type DiskFile, type FileUse } from '../../../src/store/storage/disk/disk.js';
-import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
+import { DiskError, type DiskFile, type FileUse } from '../../../src/store/storage/disk/disk.ts';
+import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
 import {
   codeOf,
   dataOf,
@@ -21,7 +21,7 @@ import {
   stateBytes,
   store,
   takeSnapshot,
-} from './fixture.js';
+} from './fixture.ts';
 
 class Clock {
   readonly #due: (() => void)[] = [];

@@ -4,9 +4,9 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { Disk } from '../../../src/store/storage/disk/disk.js';
-import type { ConfState, Entry, HardState, RaftId, Snapshot } from '../../../src/store/storage/model.js';
-import { NodeStorage, type StorageOptions } from '../../../src/store/storage/node-storage.js';
+import type { Disk } from '../../../src/store/storage/disk/disk.ts';
+import type { ConfState, Entry, HardState, RaftId, Snapshot } from '../../../src/store/storage/model.ts';
+import { NodeStorage, type StorageOptions } from '../../../src/store/storage/node-storage.ts';
 
 export const MEMBERS: ConfState = {
   voters: [1, 2, 3] as RaftId[],

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RealDisk } from '../../../src/store/storage/disk/real-disk.js';
+import { RealDisk } from '../../../src/store/storage/disk/real-disk.ts';
 
 const DESCRIPTORS = '/proc/self/fd';
 const MEBIBYTE = 1024 * 1024;

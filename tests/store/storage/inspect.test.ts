@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import { inspectDirectory } from '../../../src/store/storage/inspect.js';
-import { entriesOf, entry, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.js';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import { inspectDirectory } from '../../../src/store/storage/inspect.ts';
+import { entriesOf, entry, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.ts';
 
 function lived(): MemoryDisk {
   const disk = new MemoryDisk();

@@ -1,16 +1,16 @@
 /** @module Tests that a start makes durable what a dead process has left in the system's cache, and what recovery infers. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksumOfRange } from '../../../src/store/storage/checksum.js';
+import { checksumOfRange } from '../../../src/store/storage/checksum.ts';
 import {
   DiskError,
   type DiskFile,
   type FileUse,
   ForwardingFile,
   type SyncDone,
-} from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { NodeStorage } from '../../../src/store/storage/node-storage.js';
+} from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { NodeStorage } from '../../../src/store/storage/node-storage.ts';
 import {
   dataOf,
   entriesOf,
@@ -21,7 +21,7 @@ import {
   stateBytes,
   store,
   takeSnapshot,
-} from './fixture.js';
+} from './fixture.ts';
 
 /** Fails every change after `changesLeft`, as if the process had died. */
 class MortalDisk extends MemoryDisk {

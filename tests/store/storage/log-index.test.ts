@@ -1,8 +1,8 @@
 /** @module Compares the index of the log with a plain array. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LogIndex } from '../../../src/store/storage/log-index.js';
-import { Random } from '../kv/random/random.js';
+import { LogIndex } from '../../../src/store/storage/log-index.ts';
+import { Random } from '../kv/random/random.ts';
 
 test('positions and terms stay right while the log grows, is cut, compacted and restarted', () => {
   const random = new Random(1);

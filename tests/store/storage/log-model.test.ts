@@ -7,11 +7,11 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { KEEP_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { Entry, HardState } from '../../../src/store/storage/model.js';
-import type { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import { fc } from '../../helpers/properties.js';
-import { entry, hardState, MEMBERS, openStorage, stateBytes, store, takeSnapshot } from './fixture.js';
+import { KEEP_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { Entry, HardState } from '../../../src/store/storage/model.ts';
+import type { NodeStorage } from '../../../src/store/storage/node-storage.ts';
+import { fc } from '../../helpers/properties.ts';
+import { entry, hardState, MEMBERS, openStorage, stateBytes, store, takeSnapshot } from './fixture.ts';
 
 type Action =
   | { readonly kind: 'append'; readonly count: number; readonly back: number; readonly size: number }

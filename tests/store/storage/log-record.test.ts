@@ -1,18 +1,18 @@
 /** @module Compares the records of the log with their documented bytes, and reads them back. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
 import {
   decodeEntry,
   decodeHardState,
   decodeMarker,
   entryTypeOf,
   RecordEncoder,
-} from '../../../src/store/storage/log-record.js';
-import type { Entry } from '../../../src/store/storage/model.js';
-import { RecordCursor, recordBytes } from '../../../src/store/storage/record.js';
-import { entry, hardState } from './fixture.js';
-import { ascii, flipped, joined, sealed, u32, u64 } from './stored-files.js';
+} from '../../../src/store/storage/log-record.ts';
+import type { Entry } from '../../../src/store/storage/model.ts';
+import { RecordCursor, recordBytes } from '../../../src/store/storage/record.ts';
+import { entry, hardState } from './fixture.ts';
+import { ascii, flipped, joined, sealed, u32, u64 } from './stored-files.ts';
 
 const CHAIN = 0x0102_0304;
 const SYNCED = 0x0506_0708;

@@ -1,12 +1,12 @@
 /** @module Tests the two slots of the meta file: which one counts, and which one is overwritten. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { type Meta, MetaFile } from '../../../src/store/storage/meta-file.js';
-import { MEMBERS } from './fixture.js';
-import { ascii, flipped, joined, OWNER, putFile, refusalOf, thrownBy } from './stored-files.js';
-import { diskFull, TracedDisk } from './traced-disk.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { type Meta, MetaFile } from '../../../src/store/storage/meta-file.ts';
+import { MEMBERS } from './fixture.ts';
+import { ascii, flipped, joined, OWNER, putFile, refusalOf, thrownBy } from './stored-files.ts';
+import { diskFull, TracedDisk } from './traced-disk.ts';
 
 const META: Meta = { ...OWNER, starts: 1, initialMembers: MEMBERS };
 

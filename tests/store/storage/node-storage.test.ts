@@ -1,12 +1,12 @@
 /** @module Tests the storage of a node as a whole: its defaults, its bounds, and the order of the steps of a snapshot. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { NodeStorage, type StorageOptions } from '../../../src/store/storage/node-storage.js';
-import { NEWEST_FORMAT } from '../../../src/store/storage/segment-header.js';
-import { codeOf, entriesOf, entry, hardState, MEMBERS, openStorage, store, takeSnapshot } from './fixture.js';
-import { ascii, OWNER, refusalOf, snapshotOf, thrownBy } from './stored-files.js';
-import { diskBroken, diskFull, TracedDisk } from './traced-disk.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { NodeStorage, type StorageOptions } from '../../../src/store/storage/node-storage.ts';
+import { NEWEST_FORMAT } from '../../../src/store/storage/segment-header.ts';
+import { codeOf, entriesOf, entry, hardState, MEMBERS, openStorage, store, takeSnapshot } from './fixture.ts';
+import { ascii, OWNER, refusalOf, snapshotOf, thrownBy } from './stored-files.ts';
+import { diskBroken, diskFull, TracedDisk } from './traced-disk.ts';
 
 const STATE = ascii('state');
 

@@ -1,16 +1,16 @@
 /** @module Tests how a start joins the meta file, the log and the snapshots of a directory. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { MetaFile } from '../../../src/store/storage/meta-file.js';
-import type { Snapshot, StorageIdentity } from '../../../src/store/storage/model.js';
-import { openDirectory } from '../../../src/store/storage/open-directory.js';
-import { segmentName } from '../../../src/store/storage/segment-header.js';
-import { snapshotName } from '../../../src/store/storage/snapshot-format.js';
-import { UndeliveredFile } from '../../../src/store/storage/undelivered-file.js';
-import type { LogLimits } from '../../../src/store/storage/write-ahead-log.js';
-import { id, membership } from '../../helpers/stubs.js';
-import { entriesOf, hardState, MEMBERS } from './fixture.js';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { MetaFile } from '../../../src/store/storage/meta-file.ts';
+import type { Snapshot, StorageIdentity } from '../../../src/store/storage/model.ts';
+import { openDirectory } from '../../../src/store/storage/open-directory.ts';
+import { segmentName } from '../../../src/store/storage/segment-header.ts';
+import { snapshotName } from '../../../src/store/storage/snapshot-format.ts';
+import { UndeliveredFile } from '../../../src/store/storage/undelivered-file.ts';
+import type { LogLimits } from '../../../src/store/storage/write-ahead-log.ts';
+import { id, membership } from '../../helpers/stubs.ts';
+import { entriesOf, hardState, MEMBERS } from './fixture.ts';
 import {
   ascii,
   buildSegment,
@@ -24,8 +24,8 @@ import {
   type SegmentPlan,
   snapshotOf,
   thrownBy,
-} from './stored-files.js';
-import { diskFull, TracedDisk } from './traced-disk.js';
+} from './stored-files.ts';
+import { diskFull, TracedDisk } from './traced-disk.ts';
 
 const FOUNDERS = membership([1]);
 const LIMITS: LogLimits = {

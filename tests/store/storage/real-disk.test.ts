@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RealDisk, type SyncMode } from '../../../src/store/storage/disk/real-disk.js';
-import type { Entry } from '../../../src/store/storage/model.js';
-import type { NodeStorage } from '../../../src/store/storage/node-storage.js';
+import { RealDisk, type SyncMode } from '../../../src/store/storage/disk/real-disk.ts';
+import type { Entry } from '../../../src/store/storage/model.ts';
+import type { NodeStorage } from '../../../src/store/storage/node-storage.ts';
 import {
   codeOf,
   dataOf,
@@ -20,7 +20,7 @@ import {
   openStorage,
   snapshotAt,
   stateBytes,
-} from './fixture.js';
+} from './fixture.ts';
 
 const real = suite('real disk');
 let directory = '';

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Disk, DiskFile, FileUse, SyncDone } from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
+import type { Disk, DiskFile, FileUse, SyncDone } from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
 
 type Operation = (disk: MemoryDisk, open: Map<number, DiskFile>) => void;
 

@@ -1,11 +1,11 @@
 /** @module Tests what recovery makes of given segments: the log, the repairs and the refusals. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sealRecord } from '../../../src/store/storage/record.js';
-import { type DurableMarks, recoverLog } from '../../../src/store/storage/recover-log.js';
-import { segmentName } from '../../../src/store/storage/segment-header.js';
-import type { RecoveryReport } from '../../../src/store/storage/storage-error.js';
-import { entriesOf, entry, hardState } from './fixture.js';
+import { sealRecord } from '../../../src/store/storage/record.ts';
+import { type DurableMarks, recoverLog } from '../../../src/store/storage/recover-log.ts';
+import { segmentName } from '../../../src/store/storage/segment-header.ts';
+import type { RecoveryReport } from '../../../src/store/storage/storage-error.ts';
+import { entriesOf, entry, hardState } from './fixture.ts';
 import {
   buildSegment,
   codesAndPlaces,
@@ -17,8 +17,8 @@ import {
   putSegments,
   refusalOf,
   type SegmentPlan,
-} from './stored-files.js';
-import { TracedDisk } from './traced-disk.js';
+} from './stored-files.ts';
+import { TracedDisk } from './traced-disk.ts';
 
 const FIRST = { records: entriesOf(1, 2, 1) };
 const SECOND = { firstIndex: 3, previousTerm: 1, records: entriesOf(3, 4, 1) };

@@ -1,8 +1,8 @@
 /** @module Tests a line of text with its checksum. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sealedLine, unsealedLine } from '../../../src/store/storage/sealed-line.js';
-import { ascii } from './stored-files.js';
+import { sealedLine, unsealedLine } from '../../../src/store/storage/sealed-line.ts';
+import { ascii } from './stored-files.ts';
 
 test('a line is followed by its CRC-32 in eight hexadecimal digits', () => {
   assert.equal(sealedLine('123456789'), ascii('123456789\ncbf43926\n'));

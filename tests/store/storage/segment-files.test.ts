@@ -1,13 +1,13 @@
 /** @module Tests how entries are read back from segments, and which segments compaction removes. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Entry } from '../../../src/store/storage/model.js';
-import { recoverLog } from '../../../src/store/storage/recover-log.js';
-import { SegmentFiles } from '../../../src/store/storage/segment-files.js';
-import { segmentName } from '../../../src/store/storage/segment-header.js';
-import { entriesOf, entry, hardState } from './fixture.js';
-import { flipInFile, OWNER, putSegments, refusalOf, type SegmentPlan } from './stored-files.js';
-import { TracedDisk } from './traced-disk.js';
+import type { Entry } from '../../../src/store/storage/model.ts';
+import { recoverLog } from '../../../src/store/storage/recover-log.ts';
+import { SegmentFiles } from '../../../src/store/storage/segment-files.ts';
+import { segmentName } from '../../../src/store/storage/segment-header.ts';
+import { entriesOf, entry, hardState } from './fixture.ts';
+import { flipInFile, OWNER, putSegments, refusalOf, type SegmentPlan } from './stored-files.ts';
+import { TracedDisk } from './traced-disk.ts';
 
 const STATE = hardState(1, 0, 0);
 const THREE_SEGMENTS = [1, 3, 5].map(from => ({ firstIndex: from, records: entriesOf(from, from + 1, 1) }));

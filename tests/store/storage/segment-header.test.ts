@@ -1,7 +1,7 @@
 /** @module Compares the name and the header of a segment with their documented form. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
 import {
   checkOwner,
   decodeSegmentHeader,
@@ -12,8 +12,8 @@ import {
   segmentName,
   segmentSequence,
   writeAscii,
-} from '../../../src/store/storage/segment-header.js';
-import { ascii, flipped, joined, OWNER, refusalOf, sealed, shifted, u32, u64 } from './stored-files.js';
+} from '../../../src/store/storage/segment-header.ts';
+import { ascii, flipped, joined, OWNER, refusalOf, sealed, shifted, u32, u64 } from './stored-files.ts';
 
 const FIELDS = {
   format: 2,

@@ -1,9 +1,9 @@
 /** @module Tests how a scan tells a clean end, a torn end and damage apart. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isZero, scanRecords } from '../../../src/store/storage/segment-scan.js';
-import { entry } from './fixture.js';
-import { buildSegment, flipped, joined, shifted } from './stored-files.js';
+import { isZero, scanRecords } from '../../../src/store/storage/segment-scan.ts';
+import { entry } from './fixture.ts';
+import { buildSegment, flipped, joined, shifted } from './stored-files.ts';
 
 const { salt } = buildSegment({}).header;
 

@@ -1,12 +1,12 @@
 /** @module Tests what the writer of a segment does to its file, and how writes share a sync. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { SegmentHeader } from '../../../src/store/storage/segment-header.js';
-import { GroupCommit, SegmentWriter } from '../../../src/store/storage/segment-writer.js';
-import { stub } from '../../helpers/stubs.js';
-import { codeOf } from './fixture.js';
-import { putFile, thrownBy } from './stored-files.js';
-import { diskBroken, diskFull, TracedDisk } from './traced-disk.js';
+import type { SegmentHeader } from '../../../src/store/storage/segment-header.ts';
+import { GroupCommit, SegmentWriter } from '../../../src/store/storage/segment-writer.ts';
+import { stub } from '../../helpers/stubs.ts';
+import { codeOf } from './fixture.ts';
+import { putFile, thrownBy } from './stored-files.ts';
+import { diskBroken, diskFull, TracedDisk } from './traced-disk.ts';
 
 const KIB = 1024;
 

@@ -7,13 +7,13 @@ import { once } from 'node:events';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
 import {
   applySharedChange,
   type SharedFileChange,
   SharedMemoryDisk,
-} from '../../../src/store/storage/disk/shared-memory-disk.js';
-import { codeOf, dataOf, openStorage } from './fixture.js';
+} from '../../../src/store/storage/disk/shared-memory-disk.ts';
+import { codeOf, dataOf, openStorage } from './fixture.ts';
 
 type Told = SharedFileChange | { readonly kind: 'acknowledged'; readonly index: number };
 
@@ -26,7 +26,7 @@ test('a thread that is killed while it writes loses nothing it acknowledged', as
       if (message.kind === 'acknowledged') acknowledged = message.index;
       else applySharedChange(files, message);
     };
-    const worker = new Worker(new URL('./shared-memory-writer.js', import.meta.url), {
+    const worker = new Worker(new URL('./shared-memory-writer.ts', import.meta.url), {
       workerData: { files, changes: port2 },
       transferList: [port2],
     });

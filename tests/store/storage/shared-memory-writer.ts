@@ -4,8 +4,8 @@
  * @module
  */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import { type SharedFiles, SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.js';
-import { entry, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.js';
+import { type SharedFiles, SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.ts';
+import { entry, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.ts';
 
 const { files, changes } = workerData as { files: SharedFiles; changes: MessagePort };
 const disk = new SharedMemoryDisk(files, change => changes.postMessage(change));

@@ -1,11 +1,11 @@
 /** @module Tests the life of one snapshot file: its bytes, its syncs, its failures and its end. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { SnapshotFileWriter } from '../../../src/store/storage/snapshot-file-writer.js';
-import { BLOCK_BYTES } from '../../../src/store/storage/snapshot-format.js';
-import { stateBytes } from './fixture.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { SnapshotFileWriter } from '../../../src/store/storage/snapshot-file-writer.ts';
+import { BLOCK_BYTES } from '../../../src/store/storage/snapshot-format.ts';
+import { stateBytes } from './fixture.ts';
 import {
   ascii,
   buildSnapshot,
@@ -15,8 +15,8 @@ import {
   refusalOf,
   snapshotOf,
   thrownBy,
-} from './stored-files.js';
-import { diskBroken, diskFull, TracedDisk } from './traced-disk.js';
+} from './stored-files.ts';
+import { diskBroken, diskFull, TracedDisk } from './traced-disk.ts';
 
 const SNAPSHOT = snapshotOf(5, 2);
 const STATE = stateBytes(2 * BLOCK_BYTES + 5);

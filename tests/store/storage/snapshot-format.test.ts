@@ -1,7 +1,7 @@
 /** @module Compares the name, the header and the footer of a snapshot file with their documented form. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
 import {
   blocksBytes,
   decodeSnapshotFooter,
@@ -10,8 +10,8 @@ import {
   encodeSnapshotHeader,
   snapshotIndex,
   snapshotName,
-} from '../../../src/store/storage/snapshot-format.js';
-import { MEMBERS } from './fixture.js';
+} from '../../../src/store/storage/snapshot-format.ts';
+import { MEMBERS } from './fixture.ts';
 import {
   ascii,
   flipped,
@@ -23,7 +23,7 @@ import {
   snapshotOf,
   u32,
   u64,
-} from './stored-files.js';
+} from './stored-files.ts';
 
 const SNAPSHOT = snapshotOf(2 ** 40 + 1, 2 ** 33 + 2);
 const FOOTER = { dataBytes: 2 ** 32 + 5, lastBlockChecksum: 0xf1f2_f3f4, dataChecksum: 0xe1e2_e3e4 };

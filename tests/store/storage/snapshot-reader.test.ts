@@ -1,15 +1,15 @@
 /** @module Tests what the reader of a snapshot returns, what it reads for that, and which damage it notices. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
 import {
   BLOCK_BYTES,
   encodeSnapshotFooter,
   type SnapshotFooter,
-} from '../../../src/store/storage/snapshot-format.js';
-import { SnapshotReader } from '../../../src/store/storage/snapshot-reader.js';
-import { id } from '../../helpers/stubs.js';
-import { stateBytes } from './fixture.js';
+} from '../../../src/store/storage/snapshot-format.ts';
+import { SnapshotReader } from '../../../src/store/storage/snapshot-reader.ts';
+import { id } from '../../helpers/stubs.ts';
+import { stateBytes } from './fixture.ts';
 import {
   buildSnapshot,
   flipped,
@@ -19,8 +19,8 @@ import {
   putFile,
   refusalOf,
   snapshotOf,
-} from './stored-files.js';
-import { TracedDisk } from './traced-disk.js';
+} from './stored-files.ts';
+import { TracedDisk } from './traced-disk.ts';
 
 const SNAPSHOT = snapshotOf(5, 2);
 const STATE = stateBytes(2 * BLOCK_BYTES + 100).map((byte, at) => byte ^ (at >> 16));

@@ -1,13 +1,13 @@
 /** @module Tests which chunks the receiver of a snapshot takes, and when the snapshot is complete. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { SnapshotFileWriter } from '../../../src/store/storage/snapshot-file-writer.js';
-import { SnapshotReceiver } from '../../../src/store/storage/snapshot-receiver.js';
-import { codeOf } from './fixture.js';
-import { ascii, buildSnapshot, OWNER, snapshotOf } from './stored-files.js';
-import { TracedDisk } from './traced-disk.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { SnapshotFileWriter } from '../../../src/store/storage/snapshot-file-writer.ts';
+import { SnapshotReceiver } from '../../../src/store/storage/snapshot-receiver.ts';
+import { codeOf } from './fixture.ts';
+import { ascii, buildSnapshot, OWNER, snapshotOf } from './stored-files.ts';
+import { TracedDisk } from './traced-disk.ts';
 
 const STATE = ascii('0123456789');
 const OFFER = { snapshot: snapshotOf(5, 2), dataBytes: STATE.length, dataChecksum: checksum(STATE) };

@@ -1,12 +1,12 @@
 /** @module Tests which snapshot file is the newest, and which files are begun, kept and removed. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { snapshotName } from '../../../src/store/storage/snapshot-format.js';
-import { findSnapshots, SnapshotStore } from '../../../src/store/storage/snapshot-store.js';
-import type { RecoveryReport } from '../../../src/store/storage/storage-error.js';
-import { id } from '../../helpers/stubs.js';
-import { codeOf } from './fixture.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { snapshotName } from '../../../src/store/storage/snapshot-format.ts';
+import { findSnapshots, SnapshotStore } from '../../../src/store/storage/snapshot-store.ts';
+import type { RecoveryReport } from '../../../src/store/storage/storage-error.ts';
+import { id } from '../../helpers/stubs.ts';
+import { codeOf } from './fixture.ts';
 import {
   ascii,
   codesAndPlaces,
@@ -18,8 +18,8 @@ import {
   SNAPSHOT_HEADER_BYTES,
   snapshotOf,
   thrownBy,
-} from './stored-files.js';
-import { diskBroken, diskFull, TracedDisk } from './traced-disk.js';
+} from './stored-files.ts';
+import { diskBroken, diskFull, TracedDisk } from './traced-disk.ts';
 
 const STATE = ascii('state');
 const OFFER = { snapshot: snapshotOf(9, 2), dataBytes: STATE.length, dataChecksum: checksum(STATE) };

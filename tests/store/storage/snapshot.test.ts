@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.js';
-import { KEEP_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import type { SnapshotReader } from '../../../src/store/storage/snapshot-reader.js';
+import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.ts';
+import { KEEP_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { NodeStorage } from '../../../src/store/storage/node-storage.ts';
+import type { SnapshotReader } from '../../../src/store/storage/snapshot-reader.ts';
 import {
   codeOf,
   dataOf,
@@ -21,7 +21,7 @@ import {
   stateBytes,
   store,
   takeSnapshot,
-} from './fixture.js';
+} from './fixture.ts';
 
 function opened(storage: NodeStorage): SnapshotReader {
   const reader = storage.openSnapshot();

@@ -1,7 +1,7 @@
 /** @module Tests what an error of the storage tells about the place of the problem. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type DamagePlace, StorageError } from '../../../src/store/storage/storage-error.js';
+import { type DamagePlace, StorageError } from '../../../src/store/storage/storage-error.ts';
 
 test('an error has its code and its place', () => {
   const { name, code, place } = new StorageError('log-gap', 'missing', { index: 3 });

@@ -5,24 +5,24 @@
  *
  * @module
  */
-import { checksum } from '../../../src/store/storage/checksum.js';
-import { type Disk, readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { RecordEncoder, type SnapshotMarker } from '../../../src/store/storage/log-record.js';
-import type { Entry, HardState, Snapshot, StorageIdentity } from '../../../src/store/storage/model.js';
+import { checksum } from '../../../src/store/storage/checksum.ts';
+import { type Disk, readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { RecordEncoder, type SnapshotMarker } from '../../../src/store/storage/log-record.ts';
+import type { Entry, HardState, Snapshot, StorageIdentity } from '../../../src/store/storage/model.ts';
 import {
   encodeSegmentHeader,
   type SegmentHeader,
   segmentName,
-} from '../../../src/store/storage/segment-header.js';
+} from '../../../src/store/storage/segment-header.ts';
 import {
   BLOCK_BYTES,
   encodeSnapshotFooter,
   encodeSnapshotHeader,
   snapshotName,
-} from '../../../src/store/storage/snapshot-format.js';
-import { type RecoveryReport, StorageError } from '../../../src/store/storage/storage-error.js';
-import { id } from '../../helpers/stubs.js';
-import { MEMBERS } from './fixture.js';
+} from '../../../src/store/storage/snapshot-format.ts';
+import { type RecoveryReport, StorageError } from '../../../src/store/storage/storage-error.ts';
+import { id } from '../../helpers/stubs.ts';
+import { MEMBERS } from './fixture.ts';
 
 export const OWNER: StorageIdentity = { clusterId: 'test-cluster', node: 0, incarnation: 0, raftId: id(1) };
 

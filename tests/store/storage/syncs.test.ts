@@ -1,9 +1,9 @@
 /** @module Tests which appends wait for a sync, and what is durable after a snapshot. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { Entry, HardState } from '../../../src/store/storage/model.js';
-import { entriesOf, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.js';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { Entry, HardState } from '../../../src/store/storage/model.ts';
+import { entriesOf, hardState, openStorage, stateBytes, store, takeSnapshot } from './fixture.ts';
 
 /** Returns the hard state after an append and a loss of power. */
 function afterCrash(entries: Entry[], state: HardState): HardState | null {

@@ -9,9 +9,9 @@ import {
   type DiskFile,
   type FileUse,
   type SyncDone,
-} from '../../../src/store/storage/disk/disk.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { StoreDone } from '../../../src/store/storage/segment-writer.js';
+} from '../../../src/store/storage/disk/disk.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { StoreDone } from '../../../src/store/storage/segment-writer.ts';
 
 export const diskFull = (): DiskError => new DiskError('disk-full', 'file', 'no space');
 export const diskBroken = (): DiskError => new DiskError('disk-io', 'file', 'broken');

@@ -1,12 +1,12 @@
 /** @module Tests which `undelivered` files a start accepts. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftId } from '../../../src/store/raft/types/ids.js';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import type { RecoveryReport } from '../../../src/store/storage/storage-error.js';
-import { UndeliveredFile } from '../../../src/store/storage/undelivered-file.js';
-import { codesAndPlaces, thrownBy } from './stored-files.js';
-import { diskFull, TracedDisk } from './traced-disk.js';
+import type { RaftId } from '../../../src/store/raft/types/ids.ts';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import type { RecoveryReport } from '../../../src/store/storage/storage-error.ts';
+import { UndeliveredFile } from '../../../src/store/storage/undelivered-file.ts';
+import { codesAndPlaces, thrownBy } from './stored-files.ts';
+import { diskFull, TracedDisk } from './traced-disk.ts';
 
 const OWNER = { clusterId: 'test', raftId: 2 as RaftId };
 const LIST = { epoch: 5, waits: [7, 9] };

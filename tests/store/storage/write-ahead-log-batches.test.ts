@@ -1,10 +1,10 @@
 /** @module Tests what one batch does to the segments of the log: writes, syncs, new segments and failures. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DiskError, readWholeFile } from '../../../src/store/storage/disk/disk.js';
-import { LogIndex } from '../../../src/store/storage/log-index.js';
-import { segmentName } from '../../../src/store/storage/segment-header.js';
-import { StorageError } from '../../../src/store/storage/storage-error.js';
+import { DiskError, readWholeFile } from '../../../src/store/storage/disk/disk.ts';
+import { LogIndex } from '../../../src/store/storage/log-index.ts';
+import { segmentName } from '../../../src/store/storage/segment-header.ts';
+import { StorageError } from '../../../src/store/storage/storage-error.ts';
 import {
   applyMarker,
   createSegment,
@@ -12,10 +12,10 @@ import {
   type LogLimits,
   restartsLog,
   WriteAheadLog,
-} from '../../../src/store/storage/write-ahead-log.js';
-import { entriesOf, entry, hardState } from './fixture.js';
-import { buildSegment, FIRST_SEGMENT, OWNER, refusalOf, thrownBy } from './stored-files.js';
-import { diskBroken, diskFull, TracedDisk } from './traced-disk.js';
+} from '../../../src/store/storage/write-ahead-log.ts';
+import { entriesOf, entry, hardState } from './fixture.ts';
+import { buildSegment, FIRST_SEGMENT, OWNER, refusalOf, thrownBy } from './stored-files.ts';
+import { diskBroken, diskFull, TracedDisk } from './traced-disk.ts';
 
 const LIMITS: LogLimits = {
   segmentBytes: 1 << 20,

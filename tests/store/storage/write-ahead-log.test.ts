@@ -6,8 +6,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
-import { dataOf, entriesOf, entry, hardState, openStorage, store } from './fixture.js';
+import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
+import { dataOf, entriesOf, entry, hardState, openStorage, store } from './fixture.ts';
 
 test('what was appended is read back after a restart', () => {
   const disk = new MemoryDisk();

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasProgram, RAFTKV } from '../../helpers/serve.js';
-import { RAFT_PY } from './scenes/planted-bugs.js';
+import { hasProgram, RAFTKV } from '../../helpers/serve.ts';
+import { RAFT_PY } from './scenes/planted-bugs.ts';
 
 const test = suite('command lines for own nodes');
 const run = hasProgram('python3') ? test : test.skip;

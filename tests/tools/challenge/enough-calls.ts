@@ -1,6 +1,6 @@
 /** Ends a load by its replies, not by the clock. A fixed time gives too few replies for a verdict on a busy machine. */
-import { isOk } from '../../../tools/challenge/checkers/call.js';
-import type { WorkloadOptions } from '../../../tools/challenge/workloads/run-workload.js';
+import { isOk } from '../../../tools/challenge/checkers/call.ts';
+import type { WorkloadOptions } from '../../../tools/challenge/workloads/run-workload.ts';
 
 const MIN_ACKNOWLEDGED = 100;
 const MIN_OF_A_KIND = 10;

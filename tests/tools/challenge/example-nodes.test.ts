@@ -5,16 +5,16 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { faultText } from '../../../tools/challenge/checkers/check-result.js';
-import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
-import { runWorkload } from '../../../tools/challenge/workloads/run-workload.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { untilEnoughCalls } from './enough-calls.js';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { faultText } from '../../../tools/challenge/checkers/check-result.ts';
+import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.ts';
+import { runWorkload } from '../../../tools/challenge/workloads/run-workload.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { untilEnoughCalls } from './enough-calls.ts';
 
 const test = suite('example nodes');
-const EXAMPLES = resolve(import.meta.dirname, '../../../../examples/nodes');
+const EXAMPLES = resolve(import.meta.dirname, '../../../examples/nodes');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-examples-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -7,14 +7,14 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { commandLines } from '../../helpers/processes.js';
-import { eventually, RAFTKV } from '../../helpers/serve.js';
+import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { commandLines } from '../../helpers/processes.ts';
+import { eventually, RAFTKV } from '../../helpers/serve.ts';
 
 const test = suite('processes of own nodes');
 const check = process.platform === 'linux' ? test : test.skip;
-const PROGRAM = join(import.meta.dirname, '../../helpers/own-node.js');
+const PROGRAM = join(import.meta.dirname, '../../helpers/own-node.ts');
 
 /** Starts a shell that waits for the node program. */
 const programMarked = (mark: string): string => `sh -c 'node ${PROGRAM} ${mark}; true'`;

@@ -1,6 +1,6 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LogTerms } from '../../../tools/challenge/state/log-terms.js';
+import { LogTerms } from '../../../tools/challenge/state/log-terms.ts';
 
 const test = suite('terms of a log');
 

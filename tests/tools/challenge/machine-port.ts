@@ -1,9 +1,9 @@
 /** Simulates nodes without processes. One state machine answers for all of them, correctly unless a test adds a bug. */
 
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { createServices } from '../../../tools/challenge/nodes/services.js';
-import type { Answer, ClientPort } from '../../../tools/challenge/protocol/client-port.js';
-import { isDefinite, type Json, type RpcBody } from '../../../tools/challenge/protocol/message.js';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { createServices } from '../../../tools/challenge/nodes/services.ts';
+import type { Answer, ClientPort } from '../../../tools/challenge/protocol/client-port.ts';
+import { isDefinite, type Json, type RpcBody } from '../../../tools/challenge/protocol/message.ts';
 
 /** Returns the answer of a node to a request; null if there is none. */
 export type Machine = (body: RpcBody, node: string) => RpcBody | null;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OutputThrottle } from '../../../tools/challenge/nodes/output-throttle.js';
+import { OutputThrottle } from '../../../tools/challenge/nodes/output-throttle.ts';
 
 /** Passes ten chunks, and returns whether the gate reported a flood. */
 async function floods(lines: number, readMs: number, restMs: number): Promise<boolean> {

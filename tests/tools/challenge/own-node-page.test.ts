@@ -5,19 +5,19 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { CHALLENGES } from '../../../tools/challenge/challenge/challenges.js';
-import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
-import { runWorkload } from '../../../tools/challenge/workloads/run-workload.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { untilEnoughCalls } from './enough-calls.js';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { CHALLENGES } from '../../../tools/challenge/challenge/challenges.ts';
+import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.ts';
+import { runWorkload } from '../../../tools/challenge/workloads/run-workload.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { untilEnoughCalls } from './enough-calls.ts';
 
 const test = suite('the page about own nodes');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-page-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 const PROGRAM = join(folder, 'node.py');
-const page = readFileSync(resolve(import.meta.dirname, '../../../../docs/learn/own-node.md'), 'utf8');
+const page = readFileSync(resolve(import.meta.dirname, '../../../docs/learn/own-node.md'), 'utf8');
 const steps = [...page.matchAll(/```python\n(.*?)```/gs)].map(([, code = '']) => code);
 writeFileSync(PROGRAM, steps.join(''));
 chmodSync(PROGRAM, 0o755);
@@ -66,7 +66,7 @@ test('every command works when it is pasted: the programs that it names exist', 
   const commands = [...page.matchAll(/npx raftkv(?:-tui)? [^`#|\n]+/g)].map(([command]) => command);
   const programs = commands.flatMap(command => /--(?:node|bin) (\S+)/.exec(command)?.[1] ?? []);
   const missing = programs.filter(
-    program => !OF_READER.test(program) && !existsSync(resolve(import.meta.dirname, '../../../..', program)),
+    program => !OF_READER.test(program) && !existsSync(resolve(import.meta.dirname, '../../..', program)),
   );
   assert.equal(missing, []);
 });
@@ -76,7 +76,7 @@ test('the page names a solution for every challenge', () => {
     [...page.matchAll(/^\| (\d\w?) .*?\| `(\S+)` \|/gm)].map(([, id, file]) => [id, file]),
   );
   const isThere = (id: string): boolean =>
-    existsSync(resolve(import.meta.dirname, '../../../../examples', rows.get(id) ?? 'missing'));
+    existsSync(resolve(import.meta.dirname, '../../../examples', rows.get(id) ?? 'missing'));
   assert.equal(
     CHALLENGES.filter(({ id }) => !isThere(id)),
     [],

@@ -5,16 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { isAnswered } from '../../../tools/challenge/checkers/check-result.js';
-import type { Json } from '../../../tools/challenge/protocol/message.js';
-import { type OwnNodes, startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
-import { eventually } from '../../helpers/serve.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { isAnswered } from '../../../tools/challenge/checkers/check-result.ts';
+import type { Json } from '../../../tools/challenge/protocol/message.ts';
+import { type OwnNodes, startOwnNodes } from '../../../tools/challenge/start-own-nodes.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
+import { eventually } from '../../helpers/serve.ts';
 
 const test = suite('own nodes');
-const PROGRAM = join(import.meta.dirname, '../../helpers/own-node.js');
+const PROGRAM = join(import.meta.dirname, '../../helpers/own-node.ts');
 const LIMIT_MS = 20_000;
 const SCRIPT_STEPS = 50_000;
 let nodes: OwnNodes;
@@ -223,7 +223,7 @@ test('a node that ends by itself stays down, with its last words', async () => {
 });
 
 test('messages between nodes and with services take the latency, those with clients none', async () => {
-  const proxy = join(import.meta.dirname, '../../helpers/servers/service-proxy.js');
+  const proxy = join(import.meta.dirname, '../../helpers/servers/service-proxy.ts');
   const { cluster, clients } = await startOwnNodes({
     program: `node ${proxy}`,
     nodes: 2,
@@ -254,7 +254,7 @@ test('judge passes no run without calls, and names the workloads for an unknown 
 });
 
 test('the timeout of a workload grows with the latency, in a test and beside commands', async () => {
-  const proxy = join(import.meta.dirname, '../../helpers/servers/service-proxy.js');
+  const proxy = join(import.meta.dirname, '../../helpers/servers/service-proxy.ts');
   // A reply takes 1.2 s. The usual timeout of lin-kv is 1 s.
   const slow = await startOwnNodes({
     program: `node ${proxy}`,

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../../tools/challenge/program/program.js';
-import { WRAPPER_PREFIX } from '../../../tools/challenge/program/without-network.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { findProgram } from '../../../tools/challenge/program/program.ts';
+import { WRAPPER_PREFIX } from '../../../tools/challenge/program/without-network.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('the program of --node');
 const here = mkdtempSync(join(tmpdir(), 'program-'));

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasBrowser, openBrowser } from '../../helpers/browser.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-moment-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));

@@ -4,23 +4,23 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftStatus } from '../../../src/contract/status/status.js';
-import type { NodeCall } from '../../../tools/challenge/checkers/call.js';
-import { faultText } from '../../../tools/challenge/checkers/check-result.js';
-import { checkLinKv } from '../../../tools/challenge/checkers/lin-kv.js';
-import type { Answer } from '../../../tools/challenge/protocol/client-port.js';
-import { type OwnNodes, startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
-import { runWorkload, type WorkloadResult } from '../../../tools/challenge/workloads/run-workload.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { eventually, hasProgram } from '../../helpers/serve.js';
-import { COMMITS_OLD_TERMS, RAFT_MUTANTS, type RaftMutant } from './raft-mutants.js';
+import type { RaftStatus } from '../../../src/contract/status/status.ts';
+import type { NodeCall } from '../../../tools/challenge/checkers/call.ts';
+import { faultText } from '../../../tools/challenge/checkers/check-result.ts';
+import { checkLinKv } from '../../../tools/challenge/checkers/lin-kv.ts';
+import type { Answer } from '../../../tools/challenge/protocol/client-port.ts';
+import { type OwnNodes, startOwnNodes } from '../../../tools/challenge/start-own-nodes.ts';
+import { runWorkload, type WorkloadResult } from '../../../tools/challenge/workloads/run-workload.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { eventually, hasProgram } from '../../helpers/serve.ts';
+import { COMMITS_OLD_TERMS, RAFT_MUTANTS, type RaftMutant } from './raft-mutants.ts';
 
 const test = suite('a Raft with a mistake');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-mutants-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
-const RIGHT = readFileSync(resolve(import.meta.dirname, '../../../../examples/nodes/raft.py'), 'utf8');
+const RIGHT = readFileSync(resolve(import.meta.dirname, '../../../examples/nodes/raft.py'), 'utf8');
 const MAX_TURNS = 20;
 
 function programOf({ name, changes }: Pick<RaftMutant, 'name' | 'changes'>): string {

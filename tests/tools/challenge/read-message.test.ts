@@ -1,9 +1,9 @@
 /** Tests that a line that is no message is reported with its likely cause. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { outcomeText } from '../../../tools/challenge/challenge/outcome-text.js';
-import type { ProtocolErrorCode } from '../../../tools/challenge/protocol/protocol-errors.js';
-import { readMessage } from '../../../tools/challenge/protocol/read-message.js';
+import { outcomeText } from '../../../tools/challenge/challenge/outcome-text.ts';
+import type { ProtocolErrorCode } from '../../../tools/challenge/protocol/protocol-errors.ts';
+import { readMessage } from '../../../tools/challenge/protocol/read-message.ts';
 
 const test = suite('lines of a node');
 

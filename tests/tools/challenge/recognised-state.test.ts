@@ -1,7 +1,7 @@
 /** Tests log lines of well-known libraries. Some clearly contain the role and the term, and others only look similar. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recogniseState } from '../../../tools/challenge/nodes/program-node.js';
+import { recogniseState } from '../../../tools/challenge/nodes/program-node.ts';
 
 const seen = (line: string) => {
   const state = recogniseState(line, 'n1', null);

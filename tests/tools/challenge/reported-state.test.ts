@@ -1,8 +1,8 @@
 /** Tests that a program may report only a part of its Raft state, in the words of its own language, without being accused of anything. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RaftRules } from '../../../tools/challenge/checkers/raft-rules.js';
-import { ProgramNode } from '../../../tools/challenge/nodes/program-node.js';
+import { RaftRules } from '../../../tools/challenge/checkers/raft-rules.ts';
+import { ProgramNode } from '../../../tools/challenge/nodes/program-node.ts';
 
 const test = suite('reported state');
 

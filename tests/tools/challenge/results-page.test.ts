@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tagsOfBody, tagsOfLine } from '../../../tools/challenge/report/lamport.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { tagsOfBody, tagsOfLine } from '../../../tools/challenge/report/lamport.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
 const test = suite('results page');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-results-'));

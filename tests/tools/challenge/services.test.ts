@@ -1,8 +1,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createServices } from '../../../tools/challenge/nodes/services.js';
-import { parseExactly, writeExactly } from '../../../tools/challenge/protocol/exact-json.js';
-import type { RpcBody } from '../../../tools/challenge/protocol/message.js';
+import { createServices } from '../../../tools/challenge/nodes/services.ts';
+import { parseExactly, writeExactly } from '../../../tools/challenge/protocol/exact-json.ts';
+import type { RpcBody } from '../../../tools/challenge/protocol/message.ts';
 
 const test = suite('services');
 

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { traceOfLog } from '../../../tools/challenge/trace-of-log.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { traceOfLog } from '../../../tools/challenge/trace-of-log.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
 const test = suite('logs as traces');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-log-'));

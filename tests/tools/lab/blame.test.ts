@@ -1,7 +1,7 @@
 /** Tests the sentence that says which client was misled, and the line numbers of the calls that it names. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkText } from '../../../tools/lab/session/check-text.js';
+import { checkText } from '../../../tools/lab/session/check-text.ts';
 
 const test = suite('who was misled');
 

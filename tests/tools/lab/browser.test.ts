@@ -5,11 +5,11 @@
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Act } from '../../../tools/lab/experiment/experiment.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { skipFile } from '../../helpers/skip-file.js';
-import { atRest, hasLabBrowser, LabBrowser, secondsOf, textOf, until } from './page.js';
-import { play } from './sessions.js';
+import type { Act } from '../../../tools/lab/experiment/experiment.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { skipFile } from '../../helpers/skip-file.ts';
+import { atRest, hasLabBrowser, LabBrowser, secondsOf, textOf, until } from './page.ts';
+import { play } from './sessions.ts';
 
 const test = suite('lab page');
 let browser: LabBrowser;

@@ -3,9 +3,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf } from '../../helpers/long-form.js';
-import { skipFile } from '../../helpers/skip-file.js';
-import { firstPictureMs, hasLabBrowser, LabBrowser, until } from './page.js';
+import { casesOf } from '../../helpers/long-form.ts';
+import { skipFile } from '../../helpers/skip-file.ts';
+import { firstPictureMs, hasLabBrowser, LabBrowser, until } from './page.ts';
 
 const test = suite('the moving picture of the lab');
 const PICTURES = 20;

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CHALLENGES } from '../../../tools/challenge/challenge/challenges.js';
-import { TASKS } from '../../../tools/lab/editor/tasks.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { RAFTKV } from '../../helpers/serve.js';
-import { skipFile } from '../../helpers/skip-file.js';
-import { hasLabBrowser, LabBrowser, until } from './page.js';
+import { CHALLENGES } from '../../../tools/challenge/challenge/challenges.ts';
+import { TASKS } from '../../../tools/lab/editor/tasks.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
+import { skipFile } from '../../helpers/skip-file.ts';
+import { hasLabBrowser, LabBrowser, until } from './page.ts';
 
 const test = suite('editor of the lab');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-editor-'));

@@ -1,12 +1,12 @@
 /** Tests that the essay can be read from zero: no term and no sign appears before the text has defined it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OPENING } from '../../../tools/lab/essay/basic-chapters.js';
-import type { Chapter } from '../../../tools/lab/essay/chapter.js';
-import { ALL_CHAPTERS, chapterNamed, ESSAY, partsKnownIn } from '../../../tools/lab/essay/chapters.js';
-import { INTRODUCTION, LEAD } from '../../../tools/lab/essay/frame-texts.js';
-import { spansOf } from '../../../tools/lab/essay/prose.js';
-import { namedLinkOf } from '../../../tools/lab/experiment/named-link.js';
+import { OPENING } from '../../../tools/lab/essay/basic-chapters.ts';
+import type { Chapter } from '../../../tools/lab/essay/chapter.ts';
+import { ALL_CHAPTERS, chapterNamed, ESSAY, partsKnownIn } from '../../../tools/lab/essay/chapters.ts';
+import { INTRODUCTION, LEAD } from '../../../tools/lab/essay/frame-texts.ts';
+import { spansOf } from '../../../tools/lab/essay/prose.ts';
+import { namedLinkOf } from '../../../tools/lab/experiment/named-link.ts';
 
 const test = suite('the text of the essay');
 

@@ -2,12 +2,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Chapter } from '../../../tools/lab/essay/chapter.js';
-import { ALL_CHAPTERS, CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters.js';
-import { chapterLink, namedLinkOf } from '../../../tools/lab/experiment/named-link.js';
-import { type Playback, recordPlayback } from '../../../tools/lab/session/playback.js';
-import { endsOf, figureText } from './figure-text.js';
-import { nextRound, play, sessionOf } from './sessions.js';
+import type { Chapter } from '../../../tools/lab/essay/chapter.ts';
+import { ALL_CHAPTERS, CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters.ts';
+import { chapterLink, namedLinkOf } from '../../../tools/lab/experiment/named-link.ts';
+import { type Playback, recordPlayback } from '../../../tools/lab/session/playback.ts';
+import { endsOf, figureText } from './figure-text.ts';
+import { nextRound, play, sessionOf } from './sessions.ts';
 
 const test = suite('essay');
 
@@ -54,7 +54,7 @@ test('every chapter has its readable link, and the manual lists it', () => {
     CHAPTERS.map(({ name }) => name),
     Object.keys(EXPECTED),
   );
-  const manual = readFileSync(new URL('../../../../docs/learn/lab.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../docs/learn/lab.md', import.meta.url), 'utf8');
   const moment = { atMs: 120.5, isRuleOn: true };
   for (const chapter of ALL_CHAPTERS.slice(1)) {
     const { name } = chapter;
@@ -97,7 +97,7 @@ test('each caption stands over the state that it describes (UPDATE_GOLDENS=1 wri
         `${chapter.name}, rule ${isRuleOn ? 'on' : 'off'}\n${figureText(playback)}\n`,
     )
     .join('\n');
-  const file = new URL('../../../../tests/tools/lab/figures.txt', import.meta.url);
+  const file = new URL('../../../tests/tools/lab/figures.txt', import.meta.url);
   if (process.env.UPDATE_GOLDENS === '1') writeFileSync(file, text);
   assert.fixture(text, readFileSync(file, 'utf8'));
 });

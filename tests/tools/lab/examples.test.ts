@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runOnNewCluster } from '../../../src/cli/run/script-run.js';
-import { readScriptText } from '../../../tools/lab/session/script-file.js';
-import { sessionOf } from './sessions.js';
+import { runOnNewCluster } from '../../../src/cli/run/script-run.ts';
+import { readScriptText } from '../../../tools/lab/session/script-file.ts';
+import { sessionOf } from './sessions.ts';
 
 const test = suite('scripts in the lab');
 
-const ROOT = resolve(import.meta.dirname, '../../../..');
+const ROOT = resolve(import.meta.dirname, '../../..');
 const filesIn = (folder: string, ending: string, recursive = true): readonly (readonly [string, string])[] =>
   readdirSync(join(ROOT, folder), { recursive, encoding: 'utf8' })
     .filter(name => name.endsWith(ending))

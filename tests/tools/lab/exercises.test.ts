@@ -2,19 +2,19 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { chapterNamed } from '../../../tools/lab/essay/chapters.js';
-import { type Condition, nodeIn, onItsWay } from '../../../tools/lab/essay/story.js';
+import { chapterNamed } from '../../../tools/lab/essay/chapters.ts';
+import { type Condition, nodeIn, onItsWay } from '../../../tools/lab/essay/story.ts';
 import {
   EXERCISE_BEGIN_MS,
   EXERCISES,
   type Exercise,
   exerciseNamed,
   experimentOfExercise,
-} from '../../../tools/lab/exercises/exercises.js';
-import type { Act } from '../../../tools/lab/experiment/experiment.js';
-import { exerciseLink, namedLinkOf, repairedLink } from '../../../tools/lab/experiment/named-link.js';
-import type { ExerciseState } from '../../../tools/lab/session/story/referee.js';
-import { play, sessionOf } from './sessions.js';
+} from '../../../tools/lab/exercises/exercises.ts';
+import type { Act } from '../../../tools/lab/experiment/experiment.ts';
+import { exerciseLink, namedLinkOf, repairedLink } from '../../../tools/lab/experiment/named-link.ts';
+import type { ExerciseState } from '../../../tools/lab/session/story/referee.ts';
+import { play, sessionOf } from './sessions.ts';
 
 const test = suite('exercises');
 
@@ -235,7 +235,7 @@ test('a link says that it is damaged if it is cut anywhere after the name, or if
 });
 
 test('every exercise has a chapter, a name of its own, and a place in the lesson plan', () => {
-  const plan = readFileSync(new URL('../../../../docs/learn/lesson.md', import.meta.url), 'utf8');
+  const plan = readFileSync(new URL('../../../docs/learn/lesson.md', import.meta.url), 'utf8');
   for (const { name, chapter } of EXERCISES) {
     assert.ok(chapterNamed(chapter), name);
     assert.not.ok(chapterNamed(name), name);

@@ -1,7 +1,7 @@
 /** Describes the end of each step of a figure in a few lines of text. */
-import { termIn } from '../../../src/explain/view/log-columns.js';
-import type { LiveNode, LiveView } from '../../../tools/lab/session/lab-view.js';
-import type { Playback } from '../../../tools/lab/session/playback.js';
+import { termIn } from '../../../src/explain/view/log-columns.ts';
+import type { LiveNode, LiveView } from '../../../tools/lab/session/lab-view.ts';
+import type { Playback } from '../../../tools/lab/session/playback.ts';
 
 /** Returns the picture at the end of each step. */
 export const endsOf = ({ steps, views }: Playback): readonly LiveView[] =>

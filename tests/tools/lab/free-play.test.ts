@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { skipFile } from '../../helpers/skip-file.js';
-import { atRest, hasLabBrowser, LabBrowser, secondsOf, textOf, until } from './page.js';
+import { skipFile } from '../../helpers/skip-file.ts';
+import { atRest, hasLabBrowser, LabBrowser, secondsOf, textOf, until } from './page.ts';
 
 const test = suite('free play in the lab');
 let browser: LabBrowser;
@@ -316,7 +316,7 @@ test('an exercise counts no move at a missing node, and Undo takes back one move
 test('the menu has each rule under the name that the manual gives it', async () => {
   const page = await browser.page();
   await page.click('#rules');
-  const manual = readFileSync(new URL('../../../../docs/learn/lab.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../docs/learn/lab.md', import.meta.url), 'utf8');
   const rules = [...manual.matchAll(/^- `#rule=(.*)`: (.*)\.$/gm)];
   assert.is(rules.length, 15);
   for (const [, rule, name] of rules) assert.is(await page.textContent(`[data-rule="${rule}"] b`), name);

@@ -1,11 +1,11 @@
 /** Tests that a link can contain a complete run, and that the error for a damaged link names the problem. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { drawPlan } from '../../../src/sim/plan/draw-plan.js';
-import { asScript, whyNoScript } from '../../../tools/lab/experiment/as-script.js';
-import { codeOf, LinkError, momentOf } from '../../../tools/lab/experiment/link.js';
-import { experimentOf } from './sessions.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { drawPlan } from '../../../src/sim/plan/draw-plan.ts';
+import { asScript, whyNoScript } from '../../../tools/lab/experiment/as-script.ts';
+import { codeOf, LinkError, momentOf } from '../../../tools/lab/experiment/link.ts';
+import { experimentOf } from './sessions.ts';
 
 const test = suite('lab link');
 

@@ -1,11 +1,11 @@
 /** Tests what the picture knows about the background load: its clients, and the log entries of writes that misled them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { termIn } from '../../../src/explain/view/log-columns.js';
-import { experimentWithout, ruleNamed } from '../../../tools/lab/rules/rules.js';
-import { type LiveView, Projector } from '../../../tools/lab/session/lab-view.js';
-import type { LabSession } from '../../../tools/lab/session/session.js';
-import { sessionOf } from './sessions.js';
+import { termIn } from '../../../src/explain/view/log-columns.ts';
+import { experimentWithout, ruleNamed } from '../../../tools/lab/rules/rules.ts';
+import { type LiveView, Projector } from '../../../tools/lab/session/lab-view.ts';
+import type { LabSession } from '../../../tools/lab/session/session.ts';
+import { sessionOf } from './sessions.ts';
 
 const test = suite('background load in the picture');
 

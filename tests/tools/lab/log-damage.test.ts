@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Replicas } from '../../../src/sim/checks/replicas.js';
-import { Violation, type ViolationKind } from '../../../src/sim/checks/violation.js';
-import type { TraceEvent } from '../../../src/store/node/trace/trace.js';
-import { LogDamage, type RecoveredLog } from '../../../tools/lab/session/damage/log-damage.js';
+import { Replicas } from '../../../src/sim/checks/replicas.ts';
+import { Violation, type ViolationKind } from '../../../src/sim/checks/violation.ts';
+import type { TraceEvent } from '../../../src/store/node/trace/trace.ts';
+import { LogDamage, type RecoveredLog } from '../../../tools/lab/session/damage/log-damage.ts';
 
 const VOTERS = [0, 1, 2];
 const EMPTY: RecoveredLog = { base: 0, snapshotIndex: 0, entries: [] };

@@ -1,10 +1,10 @@
 /** Opens the page of the lab from the disk in a real browser. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
-import { hasBrowser, openBrowser } from '../../helpers/browser.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
+import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 
-const PAGE = new URL('../../../page/lab.html', import.meta.url);
+const PAGE = new URL('../../../dist/page/lab.html', import.meta.url);
 
 export const hasLabBrowser = (): boolean => hasBrowser();
 

@@ -1,8 +1,8 @@
 /** Tests Redis commands to the nodes of a session. They pass through real gateways with virtual connections and timers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LabSession } from '../../../tools/lab/session/session.js';
-import { sessionOf } from './sessions.js';
+import type { LabSession } from '../../../tools/lab/session/session.ts';
+import { sessionOf } from './sessions.ts';
 
 const test = suite('Redis in the lab');
 

@@ -1,10 +1,10 @@
 /** The runs in which the lab turns a rule off, and the damage that each run must show. */
-import type { ViolationKind } from '../../../src/sim/checks/violation.js';
-import type { Experiment } from '../../../tools/lab/experiment/experiment.js';
-import { KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.js';
-import { experimentWithMutant } from '../../../tools/lab/rules/mutant-experiment.js';
-import { experimentWithout, RULES, type Rule } from '../../../tools/lab/rules/rules.js';
-import { sessionOf } from './sessions.js';
+import type { ViolationKind } from '../../../src/sim/checks/violation.ts';
+import type { Experiment } from '../../../tools/lab/experiment/experiment.ts';
+import { KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.ts';
+import { experimentWithMutant } from '../../../tools/lab/rules/mutant-experiment.ts';
+import { experimentWithout, RULES, type Rule } from '../../../tools/lab/rules/rules.ts';
+import { sessionOf } from './sessions.ts';
 
 export const LIMIT_MS = 10_000;
 const MISLED = 'clients are misled';

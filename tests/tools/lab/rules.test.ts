@@ -3,10 +3,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
-import { RULES } from '../../../tools/lab/rules/rules.js';
-import { damageIn, expectedDamage, LIMIT_MS, MUTANT_RUNS, RULE_RUNS } from './rule-runs.js';
-import { sessionOf } from './sessions.js';
+import { mutantNamed } from '../../../src/sim/mutants/mutants.ts';
+import { RULES } from '../../../tools/lab/rules/rules.ts';
+import { damageIn, expectedDamage, LIMIT_MS, MUTANT_RUNS, RULE_RUNS } from './rule-runs.ts';
+import { sessionOf } from './sessions.ts';
 
 const test = suite('rules that can be turned off');
 

@@ -1,10 +1,10 @@
 /** Plays the scenes of the terminal's tour in virtual time. Each reaches its stated end, with the same events every time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SCENES } from '../../../src/explain/tour/scenes.js';
-import { Projector } from '../../../tools/lab/session/lab-view.js';
-import { mustBeRead, type SceneCard } from '../../../tools/lab/session/scene-play.js';
-import { experimentOf, sessionOf } from './sessions.js';
+import { SCENES } from '../../../src/explain/tour/scenes.ts';
+import { Projector } from '../../../tools/lab/session/lab-view.ts';
+import { mustBeRead, type SceneCard } from '../../../tools/lab/session/scene-play.ts';
+import { experimentOf, sessionOf } from './sessions.ts';
 
 const test = suite('scenes in virtual time');
 

@@ -6,12 +6,12 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ALL_CHAPTERS } from '../../../tools/lab/essay/chapters.js';
-import { codeOf } from '../../../tools/lab/experiment/link.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { skipFile } from '../../helpers/skip-file.js';
-import { atRest, hasLabBrowser, LabBrowser, textOf, until } from './page.js';
-import { experimentOf } from './sessions.js';
+import { ALL_CHAPTERS } from '../../../tools/lab/essay/chapters.ts';
+import { codeOf } from '../../../tools/lab/experiment/link.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { skipFile } from '../../helpers/skip-file.ts';
+import { atRest, hasLabBrowser, LabBrowser, textOf, until } from './page.ts';
+import { experimentOf } from './sessions.ts';
 
 const test = suite('lab screen');
 let browser: LabBrowser;

@@ -1,7 +1,7 @@
 /** Tests a session in virtual time. The same seed and the same actions cause the same events, however often the session is paused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { play, sessionOf } from './sessions.js';
+import { play, sessionOf } from './sessions.ts';
 
 const test = suite('lab session');
 

@@ -1,8 +1,8 @@
 /** Creates sessions of experiments in Node.js. */
 // Virtual time replaces only the global function.
 import { setImmediate } from 'node:timers';
-import { DEFAULT_EXPERIMENT, type Experiment } from '../../../tools/lab/experiment/experiment.js';
-import { LabSession } from '../../../tools/lab/session/session.js';
+import { DEFAULT_EXPERIMENT, type Experiment } from '../../../tools/lab/experiment/experiment.ts';
+import { LabSession } from '../../../tools/lab/session/session.ts';
 
 export const nextRound = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 

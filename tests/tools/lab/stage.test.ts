@@ -1,14 +1,14 @@
 /** Tests the requests of the page: links to violations, steps back, and single messages. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters.js';
-import { codeOf, momentOf } from '../../../tools/lab/experiment/link.js';
-import { KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.js';
-import { experimentWithout, RULES } from '../../../tools/lab/rules/rules.js';
-import type { Request } from '../../../tools/lab/session/stage.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { experimentOf } from './sessions.js';
-import { type Shown, Tab } from './tab.js';
+import { CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters.ts';
+import { codeOf, momentOf } from '../../../tools/lab/experiment/link.ts';
+import { KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.ts';
+import { experimentWithout, RULES } from '../../../tools/lab/rules/rules.ts';
+import type { Request } from '../../../tools/lab/session/stage.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { experimentOf } from './sessions.ts';
+import { type Shown, Tab } from './tab.ts';
 
 const test = suite('lab stage');
 

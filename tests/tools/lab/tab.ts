@@ -1,7 +1,7 @@
 /** A stage with the frames that it has sent, as a page would get them. */
 import * as assert from 'uvu/assert';
-import { type Request, Stage, type StageReply } from '../../../tools/lab/session/stage.js';
-import { experimentOf, nextRound } from './sessions.js';
+import { type Request, Stage, type StageReply } from '../../../tools/lab/session/stage.ts';
+import { experimentOf, nextRound } from './sessions.ts';
 
 export type Shown = StageReply & { readonly kind: 'frame' };
 

@@ -1,13 +1,13 @@
 /** Tests that the checker sees what a user types, or says that it does not. It never blames a cluster that keeps all rules. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
-import type { Act, Experiment } from '../../../tools/lab/experiment/experiment.js';
-import { Projector } from '../../../tools/lab/session/lab-view.js';
-import { isLong } from '../../helpers/long-form.js';
-import { fc } from '../../helpers/properties.js';
-import { play } from './sessions.js';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.ts';
+import type { Act, Experiment } from '../../../tools/lab/experiment/experiment.ts';
+import { Projector } from '../../../tools/lab/session/lab-view.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import { fc } from '../../helpers/properties.ts';
+import { play } from './sessions.ts';
 
 const test = suite('typed commands');
 

@@ -2,14 +2,14 @@
 import { deepStrictEqual } from 'node:assert';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { pick, type Random, randomFor } from '../../../src/sim/random.js';
-import { CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters.js';
-import type { Experiment } from '../../../tools/lab/experiment/experiment.js';
-import { codeOf, momentOf } from '../../../tools/lab/experiment/link.js';
-import type { Request } from '../../../tools/lab/session/stage.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { experimentOf, play } from './sessions.js';
-import { type Shown, Tab } from './tab.js';
+import { pick, type Random, randomFor } from '../../../src/sim/random.ts';
+import { CHAPTERS, experimentOfChapter } from '../../../tools/lab/essay/chapters.ts';
+import type { Experiment } from '../../../tools/lab/experiment/experiment.ts';
+import { codeOf, momentOf } from '../../../tools/lab/experiment/link.ts';
+import type { Request } from '../../../tools/lab/session/stage.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { experimentOf, play } from './sessions.ts';
+import { type Shown, Tab } from './tab.ts';
 
 const test = suite('watching a run of the lab');
 

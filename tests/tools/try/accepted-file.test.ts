@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inLongForm } from '../../helpers/long-form.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
 const test = suite('accepted findings');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
 test.after(() => rmSync(folder, { recursive: true }));
-symlinkSync(resolve(import.meta.dirname, '../../../../node_modules'), join(folder, 'node_modules'));
+symlinkSync(resolve(import.meta.dirname, '../../../node_modules'), join(folder, 'node_modules'));
 const FILE = join(folder, 'raftkv-accepted.txt');
 
 function tryWith(lines: readonly string[], flags: readonly string[] = [], env = {}) {

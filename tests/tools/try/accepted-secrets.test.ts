@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addSecret, forgetSecrets } from '../../../src/base/text/secrets.js';
-import { codeReader, readAccepted, updateAccepted } from '../../../tools/try/session/accepted-file.js';
+import { addSecret, forgetSecrets } from '../../../src/base/text/secrets.ts';
+import { codeReader, readAccepted, updateAccepted } from '../../../tools/try/session/accepted-file.ts';
 
 const test = suite('secrets and accepted findings');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-accepted-'));

@@ -7,12 +7,12 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type HookNote, withNotes } from '../../../tools/try/hook-notes.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { tryResult } from '../../helpers/try-result.js';
-import { Recording } from './verdict/findings/recording.js';
+import { type HookNote, withNotes } from '../../../tools/try/hook-notes.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { tryResult } from '../../helpers/try-result.ts';
+import { Recording } from './verdict/findings/recording.ts';
 
-const PROGRAMS = resolve(import.meta.dirname, '../../../../tests/e2e/programs');
+const PROGRAMS = resolve(import.meta.dirname, '../../../tests/e2e/programs');
 const PYTHON = '/usr/bin/python3';
 const hasRedisPy = spawnSync(PYTHON, ['-c', 'import redis']).status === 0;
 

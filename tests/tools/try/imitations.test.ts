@@ -11,9 +11,9 @@ import { Redis } from 'ioredis';
 import { ExploreError, type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import { freePort } from './proxy/redis-setup.js';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
+import { freePort } from './proxy/redis-setup.ts';
 
 const tests = suite('imitated faults');
 const test = isRedisInstalled(7) ? tests : tests.skip;

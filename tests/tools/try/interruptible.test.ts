@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('interruptible search');
 
 function outputOf(statements: string): string {
   const program = `
-    import { interruptibly } from ${JSON.stringify(import.meta.resolve('../../../tools/try/session/interruptible.js'))};
+    import { interruptibly } from ${JSON.stringify(import.meta.resolve('../../../tools/try/session/interruptible.ts'))};
     const calling = new AbortController();
     process.on('SIGINT', signal => { console.log(signal); calling.abort(); });
     const run = work => interruptibly(work, calling.signal);

@@ -6,12 +6,12 @@
 import { resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TryResult } from '../../../tools/try/session/try-result.js';
-import { isLong } from '../../helpers/long-form.js';
-import { tryResult } from '../../helpers/try-result.js';
+import type { TryResult } from '../../../tools/try/session/try-result.ts';
+import { isLong } from '../../helpers/long-form.ts';
+import { tryResult } from '../../helpers/try-result.ts';
 
 const test = suite('late replies');
-const ROOT = resolve(import.meta.dirname, '../../../..');
+const ROOT = resolve(import.meta.dirname, '../../..');
 const example = (name: string): readonly string[] => [process.execPath, `${ROOT}/examples/programs/${name}`];
 const program = (name: string): readonly string[] => [
   process.execPath,

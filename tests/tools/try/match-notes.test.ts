@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../src/base/random.js';
-import { matchNotes } from '../../../tools/try/match-notes.js';
-import { Recording } from './verdict/findings/recording.js';
+import { Random } from '../../../src/base/random.ts';
+import { matchNotes } from '../../../tools/try/match-notes.ts';
+import { Recording } from './verdict/findings/recording.ts';
 
 /** Merges the lists at random, and keeps the order within each. */
 function merged<Item>(random: Random, lists: readonly (readonly Item[])[]): readonly Item[] {

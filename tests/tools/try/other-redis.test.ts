@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../src/base/client/index.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { RAFTKV } from '../../helpers/serve.js';
+import { connect, plain } from '../../../src/base/client/index.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { RAFTKV } from '../../helpers/serve.ts';
 
 const test = suite('a program that uses another Redis');
 const CLIENT = JSON.stringify(fileURLToPath(import.meta.resolve('ioredis')));

@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ProgramMissing, type ProgramOptions, runProgram } from '../../../tools/try/program.js';
-import { environmentOf } from '../../../tools/try/program-environment.js';
-import { exitText } from '../../../tools/try/verdict/exit-text.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
-import { isRunning } from '../../helpers/processes.js';
-import { hasPrograms } from '../../helpers/system-programs.js';
+import { ProgramMissing, type ProgramOptions, runProgram } from '../../../tools/try/program.ts';
+import { environmentOf } from '../../../tools/try/program-environment.ts';
+import { exitText } from '../../../tools/try/verdict/exit-text.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
+import { isRunning } from '../../helpers/processes.ts';
+import { hasPrograms } from '../../helpers/system-programs.ts';
 
 const test = suite('the program under test');
 

@@ -5,12 +5,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { raceIn } from '../../../tools/try/search/race.js';
-import { replayFaults } from '../../../tools/try/search/replay.js';
-import { Recording } from './verdict/findings/recording.js';
+import { parse } from '../../../src/cluster/chaos/language/parse.ts';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { raceIn } from '../../../tools/try/search/race.ts';
+import { replayFaults } from '../../../tools/try/search/replay.ts';
+import { Recording } from './verdict/findings/recording.ts';
 
 function faultsOf(line: string): readonly ClientFault[] {
   const action = parse(`clients ${line}`);

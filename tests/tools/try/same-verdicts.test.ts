@@ -14,12 +14,12 @@ import { promisify } from 'node:util';
 import { ExploreError, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { tryResult } from '../../helpers/try-result.js';
-import { isRedisInstalled } from '../../store/kv/redis-process.js';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { tryResult } from '../../helpers/try-result.ts';
+import { isRedisInstalled } from '../../store/kv/redis-process.ts';
 
-const ROOT = resolve(import.meta.dirname, '../../../..');
+const ROOT = resolve(import.meta.dirname, '../../..');
 const HELPERS = ['patiently.mjs', 'plain-connection.mjs'];
 
 /** A file of `examples/programs` or a program of `verdicts.mjs`, the name or prefix of its key, its fault, and its verdict. */

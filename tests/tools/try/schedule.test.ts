@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { scheduleOf, scriptOf } from '../../../tools/try/schedule.js';
-import { profilesIn } from '../../../tools/try/session/command-profile.js';
-import { Recording } from './verdict/findings/recording.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { scheduleOf, scriptOf } from '../../../tools/try/schedule.ts';
+import { profilesIn } from '../../../tools/try/session/command-profile.ts';
+import { Recording } from './verdict/findings/recording.ts';
 
 const recording = new Recording().call(0, 'client setinfo LIB-NAME ioredis').call(1, 'get k');
 for (let n = 0; n < 5; n++) recording.call(10 + n, `lpush jobs ${n}`);

@@ -5,19 +5,19 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
-import { print } from '../../../src/cluster/chaos/language/print.js';
-import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { coverageText, partialText } from '../../../tools/try/search/coverage.js';
-import { FAULT_KINDS, type FaultKind } from '../../../tools/try/search/fault-kinds.js';
-import { replayFaults } from '../../../tools/try/search/replay.js';
-import { Search } from '../../../tools/try/search/search.js';
-import { Sites } from '../../../tools/try/search/sites.js';
-import { repeatCommand } from '../../../tools/try/session/repeat-command.js';
-import { causesIn } from '../../../tools/try/verdict/causes.js';
-import { lastErrorIn } from '../../../tools/try/verdict/exit-text.js';
-import { expiringKeysIn } from '../../../tools/try/verdict/findings/expiry.js';
-import { Recording } from './verdict/findings/recording.js';
+import { parse } from '../../../src/cluster/chaos/language/parse.ts';
+import { print } from '../../../src/cluster/chaos/language/print.ts';
+import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { coverageText, partialText } from '../../../tools/try/search/coverage.ts';
+import { FAULT_KINDS, type FaultKind } from '../../../tools/try/search/fault-kinds.ts';
+import { replayFaults } from '../../../tools/try/search/replay.ts';
+import { Search } from '../../../tools/try/search/search.ts';
+import { Sites } from '../../../tools/try/search/sites.ts';
+import { repeatCommand } from '../../../tools/try/session/repeat-command.ts';
+import { causesIn } from '../../../tools/try/verdict/causes.ts';
+import { lastErrorIn } from '../../../tools/try/verdict/exit-text.ts';
+import { expiringKeysIn } from '../../../tools/try/verdict/findings/expiry.ts';
+import { Recording } from './verdict/findings/recording.ts';
 
 /** Runs all steps as if the program survived them. */
 function linesFor(

@@ -6,9 +6,9 @@
 import { resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HookNote } from '../../../tools/try/hook-notes.js';
-import { SourceFiles } from '../../../tools/try/source-files.js';
-import { runOnPosix } from '../../helpers/needs-posix.js';
+import type { HookNote } from '../../../tools/try/hook-notes.ts';
+import { SourceFiles } from '../../../tools/try/source-files.ts';
+import { runOnPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('source files');
 

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../src/base/config/load-config.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { hasRunners, programFile } from '../../helpers/packed-project.js';
-import { tryResult } from '../../helpers/try-result.js';
+import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { hasRunners, programFile } from '../../helpers/packed-project.ts';
+import { tryResult } from '../../helpers/try-result.ts';
 
 const test = suite('source lines');
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'raftkv-test-')));

@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SourceLines } from '../../../tools/try/source-lines.js';
+import { SourceLines } from '../../../tools/try/source-lines.ts';
 
 test('a process is stuck on a call only if it has no timer, also none that is unreferenced', async () => {
   const server = createServer(socket => socket.resume().on('error', () => {}));

@@ -5,15 +5,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { startCluster } from '../../../src/cluster/library/start-cluster.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import type { ProgramEnd } from '../../../tools/try/program.js';
-import { scheduleOf } from '../../../tools/try/schedule.js';
-import { ProgramRunner } from '../../../tools/try/session/program-runner.js';
-import { RunProgress } from '../../../tools/try/session/run-progress.js';
-import { TimeLimits } from '../../../tools/try/time-limits.js';
-import { needsPosix } from '../../helpers/needs-posix.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import { startCluster } from '../../../src/cluster/library/start-cluster.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import type { ProgramEnd } from '../../../tools/try/program.ts';
+import { scheduleOf } from '../../../tools/try/schedule.ts';
+import { ProgramRunner } from '../../../tools/try/session/program-runner.ts';
+import { RunProgress } from '../../../tools/try/session/run-progress.ts';
+import { TimeLimits } from '../../../tools/try/time-limits.ts';
+import { needsPosix } from '../../helpers/needs-posix.ts';
 
 const test = suite('time limits of try');
 const programTest = needsPosix(test, 'try needs process groups');

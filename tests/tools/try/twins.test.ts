@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { needsRace, type Runner, type Twins, twinsOf } from '../../../bench/try/twins/generate.js';
-import { brokenRules, judgeTwins, pairText, processRunners } from '../../../bench/try/twins/judge-twins.js';
-import { inLongForm, isLong } from '../../helpers/long-form.js';
+import { needsRace, type Runner, type Twins, twinsOf } from '../../../bench/try/twins/generate.ts';
+import { brokenRules, judgeTwins, pairText, processRunners } from '../../../bench/try/twins/judge-twins.ts';
+import { inLongForm, isLong } from '../../helpers/long-form.ts';
 
 function firstTwins(runner: Runner, isMeant: (twins: Twins) => boolean): Twins {
   for (let seed = 0; ; seed++) if (isMeant(twinsOf(seed, runner))) return twinsOf(seed, runner);

@@ -1,15 +1,15 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addSecret, forgetSecrets } from '../../../src/base/text/secrets.js';
-import { FINDING_KINDS } from '../../../src/contract/calls/finding.js';
-import { USUAL_FAULTS } from '../../../tools/try/search/fault-kinds.js';
-import { Search } from '../../../tools/try/search/search.js';
-import { fitted, folded } from '../../../tools/try/session/summary-text.js';
-import type { TryResult } from '../../../tools/try/session/try-result.js';
-import { restText, verdictText } from '../../../tools/try/session/verdict-text.js';
-import { KIND_TITLES } from '../../../tools/try/verdict/titles.js';
-import { fc } from '../../helpers/properties.js';
-import { Recording } from './verdict/findings/recording.js';
+import { addSecret, forgetSecrets } from '../../../src/base/text/secrets.ts';
+import { FINDING_KINDS } from '../../../src/contract/calls/finding.ts';
+import { USUAL_FAULTS } from '../../../tools/try/search/fault-kinds.ts';
+import { Search } from '../../../tools/try/search/search.ts';
+import { fitted, folded } from '../../../tools/try/session/summary-text.ts';
+import type { TryResult } from '../../../tools/try/session/try-result.ts';
+import { restText, verdictText } from '../../../tools/try/session/verdict-text.ts';
+import { KIND_TITLES } from '../../../tools/try/verdict/titles.ts';
+import { fc } from '../../helpers/properties.ts';
+import { Recording } from './verdict/findings/recording.ts';
 
 test('the summary fits 100 columns, and its first line says that the search was partial', () => {
   const { events } = new Recording().call(0, 'get a', { told: '"1"' }).call(5, 'set a 2');

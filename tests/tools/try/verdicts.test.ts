@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { annotationsOf } from '../../../tools/try/session/annotations.js';
-import { wholeText } from '../../../tools/try/session/verdict-text.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { casesOf, inLongForm } from '../../helpers/long-form.js';
-import { tryResult } from '../../helpers/try-result.js';
-import { isRedisInstalled } from '../../store/kv/redis-process.js';
+import { annotationsOf } from '../../../tools/try/session/annotations.ts';
+import { wholeText } from '../../../tools/try/session/verdict-text.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { casesOf, inLongForm } from '../../helpers/long-form.ts';
+import { tryResult } from '../../helpers/try-result.ts';
+import { isRedisInstalled } from '../../store/kv/redis-process.ts';
 
 const test = suite('the search of raftkv try');
-const FILE = resolve(import.meta.dirname, '../../../../tests/e2e/programs/deployed.mjs');
+const FILE = resolve(import.meta.dirname, '../../../tests/e2e/programs/deployed.mjs');
 const program = (...words: readonly string[]): readonly string[] => [process.execPath, FILE, ...words];
 const QUICK = ['--shorten', '0', '--nodes', '1'];
 /** WAIT confirms nothing in a store of one node. */

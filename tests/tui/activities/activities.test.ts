@@ -1,19 +1,19 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import type { LiveView, ScriptView, TourView } from '../../../src/explain/view/activity-views.js';
-import type { Operation } from '../../../src/harness/check.js';
-import { Round } from '../../../tui/activities/live/live-load.js';
-import { ScriptSession } from '../../../tui/activities/script-session.js';
-import { CHAOS_LANGUAGE } from '../../../tui/prompt/chaos-language.js';
-import { parseLocal } from '../../../tui/prompt/local-commands.js';
-import { update } from '../../../tui/session/update.js';
-import type { State } from '../../../tui/state/state.js';
-import { andThen } from '../../../tui/state/step.js';
-import { FakeControl } from '../../cluster/chaos/fake-control.js';
-import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
-import { screenLines } from '../screen-lines.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import type { LiveView, ScriptView, TourView } from '../../../src/explain/view/activity-views.ts';
+import type { Operation } from '../../../src/harness/check.ts';
+import { Round } from '../../../tui/activities/live/live-load.ts';
+import { ScriptSession } from '../../../tui/activities/script-session.ts';
+import { CHAOS_LANGUAGE } from '../../../tui/prompt/chaos-language.ts';
+import { parseLocal } from '../../../tui/prompt/local-commands.ts';
+import { update } from '../../../tui/session/update.ts';
+import type { State } from '../../../tui/state/state.ts';
+import { andThen } from '../../../tui/state/step.ts';
+import { FakeControl } from '../../cluster/chaos/fake-control.ts';
+import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.ts';
+import { screenLines } from '../screen-lines.ts';
 
 const test = suite('activities');
 

@@ -7,19 +7,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { EndedCall } from '../../../src/cluster/control/handle.js';
-import { wholeReply } from '../../../src/contract/calls/recorded-reply.js';
-import { type LiveReport, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
-import type { Operation } from '../../../src/harness/check.js';
-import { type Cluster, startCluster } from '../../../src/index.js';
-import { clockNs } from '../../../tui/activities/live/clock.js';
-import { LiveLoad } from '../../../tui/activities/live/live-load.js';
-import { isChangedSince } from '../../../tui/activities/live/logged-changes.js';
-import { userCommand } from '../../../tui/activities/live/user-command.js';
-import { type UserCommand, UserKeys } from '../../../tui/activities/live/user-keys.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { mutantNode } from '../../helpers/mutant-node.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
+import type { EndedCall } from '../../../src/cluster/control/handle.ts';
+import { wholeReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { type LiveReport, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.ts';
+import type { Operation } from '../../../src/harness/check.ts';
+import { type Cluster, startCluster } from '../../../src/index.ts';
+import { clockNs } from '../../../tui/activities/live/clock.ts';
+import { LiveLoad } from '../../../tui/activities/live/live-load.ts';
+import { isChangedSince } from '../../../tui/activities/live/logged-changes.ts';
+import { userCommand } from '../../../tui/activities/live/user-command.ts';
+import { type UserCommand, UserKeys } from '../../../tui/activities/live/user-keys.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { mutantNode } from '../../helpers/mutant-node.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
 
 const test = suite('live proof');
 

@@ -6,12 +6,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../../src/base/client/index.js';
-import { startCluster } from '../../../src/index.js';
-import { KeySources } from '../../../tui/activities/key-sources.js';
-import { StoreBrowser } from '../../../tui/activities/store-browser.js';
-import { sizeText } from '../../../tui/layout/key-columns.js';
-import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
+import { connect } from '../../../src/base/client/index.ts';
+import { startCluster } from '../../../src/index.ts';
+import { KeySources } from '../../../tui/activities/key-sources.ts';
+import { StoreBrowser } from '../../../tui/activities/store-browser.ts';
+import { sizeText } from '../../../tui/layout/key-columns.ts';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.ts';
 
 test('each type shows its size and some of its content', async () => {
   const cluster = await startCluster({ nodes: 1 });

@@ -4,9 +4,9 @@
  * @module
  */
 import { test } from 'uvu';
-import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.js';
-import { explainClient } from '../../../tui/explain/explain-client.js';
-import { has, say } from './said.js';
+import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.ts';
+import { explainClient } from '../../../tui/explain/explain-client.ts';
+import { has, say } from './said.ts';
 
 const FAULT = {
   id: 3,

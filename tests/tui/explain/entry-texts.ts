@@ -5,12 +5,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import { entryHolders, explainEntry } from '../../../tui/explain/explain-entry.js';
-import { readEntry } from '../../../tui/explain/read-entry.js';
-import type { EntryContent } from '../../../tui/state/entry-content.js';
-import { NOW_MS, type StatusOptions, statusOf } from '../fixtures.js';
-import { has, said, say } from './said.js';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { entryHolders, explainEntry } from '../../../tui/explain/explain-entry.ts';
+import { readEntry } from '../../../tui/explain/read-entry.ts';
+import type { EntryContent } from '../../../tui/state/entry-content.ts';
+import { NOW_MS, type StatusOptions, statusOf } from '../fixtures.ts';
+import { has, said, say } from './said.ts';
 
 const CONTENT: EntryContent = {
   index: 1284,

@@ -6,11 +6,11 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { EventDetail } from '../../../src/contract/status/event-detail.js';
-import type { ClusterEvent, ClusterStatus } from '../../../src/contract/status/status.js';
-import { explainEvent } from '../../../tui/explain/explain-event.js';
-import { eventsOf, stateWith, statusOf } from '../fixtures.js';
-import { has, say } from './said.js';
+import type { EventDetail } from '../../../src/contract/status/event-detail.ts';
+import type { ClusterEvent, ClusterStatus } from '../../../src/contract/status/status.ts';
+import { explainEvent } from '../../../tui/explain/explain-event.ts';
+import { eventsOf, stateWith, statusOf } from '../fixtures.ts';
+import { has, say } from './said.ts';
 
 type Told = readonly [kind: ClusterEvent['kind'], node: number | null, text: string, detail?: EventDetail];
 

@@ -7,22 +7,22 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { explainNode } from '../../../src/explain/texts/explain-node.js';
-import { explain, selectedSubject } from '../../../tui/explain/explain.js';
-import { explainEntry } from '../../../tui/explain/explain-entry.js';
-import type { State } from '../../../tui/state/state.js';
-import { unsaidPieces } from '../../helpers/text-pieces.js';
-import { stateWith, statusOf } from '../fixtures.js';
+import { explainNode } from '../../../src/explain/texts/explain-node.ts';
+import { explain, selectedSubject } from '../../../tui/explain/explain.ts';
+import { explainEntry } from '../../../tui/explain/explain-entry.ts';
+import type { State } from '../../../tui/state/state.ts';
+import { unsaidPieces } from '../../helpers/text-pieces.ts';
+import { stateWith, statusOf } from '../fixtures.ts';
 // These tests run first, because they cover most of the texts.
-import './node-texts.js';
-import './entry-texts.js';
-import './message-texts.js';
-import './event-texts.js';
-import './write-texts.js';
-import './program-texts.js';
-import './client-texts.js';
-import { has, said, say, withNode } from './said.js';
-import { SITUATIONS } from './situations.js';
+import './node-texts.ts';
+import './entry-texts.ts';
+import './message-texts.ts';
+import './event-texts.ts';
+import './write-texts.ts';
+import './program-texts.ts';
+import './client-texts.ts';
+import { has, said, say, withNode } from './said.ts';
+import { SITUATIONS } from './situations.ts';
 
 test('each panel explains what it has selected', () => {
   const select = (change: Partial<State>, status = statusOf()): string => {
@@ -68,7 +68,7 @@ test('every text of the folder has been said', () => {
         say(explainEntry({ node, index }, status, { kind: 'asking' }));
     }
   }
-  const folder = join(import.meta.dirname, '../../../../tui/explain');
+  const folder = join(import.meta.dirname, '../../../tui/explain');
   const unsaid = readdirSync(folder).flatMap(file =>
     unsaidPieces(readFileSync(join(folder, file), 'utf8'), said).map(piece => `${file}: ${piece}`),
   );

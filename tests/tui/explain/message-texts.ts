@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { explainMessage } from '../../../src/explain/texts/explain-message.js';
-import type { SeenMessage } from '../../../src/explain/view/messages.js';
-import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.js';
-import { messageOf, NOW_MS, type StatusOptions, statusOf } from '../fixtures.js';
-import { has, say } from './said.js';
+import { explainMessage } from '../../../src/explain/texts/explain-message.ts';
+import type { SeenMessage } from '../../../src/explain/view/messages.ts';
+import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.ts';
+import { messageOf, NOW_MS, type StatusOptions, statusOf } from '../fixtures.ts';
+import { has, say } from './said.ts';
 
 function messageText(at: number, messages: readonly SeenMessage[], options: StatusOptions = {}): string {
   const message = messages[at];

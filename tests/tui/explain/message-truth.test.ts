@@ -5,12 +5,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftStatus } from '../../../src/contract/status/status.js';
-import { requestOf } from '../../../src/explain/texts/exchange.js';
-import { explainMessage } from '../../../src/explain/texts/explain-message.js';
-import type { SeenMessage } from '../../../src/explain/view/messages.js';
-import type { ObservedCluster } from './observed-cluster.js';
-import { SITUATIONS } from './situations.js';
+import type { RaftStatus } from '../../../src/contract/status/status.ts';
+import { requestOf } from '../../../src/explain/texts/exchange.ts';
+import { explainMessage } from '../../../src/explain/texts/explain-message.ts';
+import type { SeenMessage } from '../../../src/explain/view/messages.ts';
+import type { ObservedCluster } from './observed-cluster.ts';
+import { SITUATIONS } from './situations.ts';
 
 const test = suite('explanations of messages compared with what nodes did');
 

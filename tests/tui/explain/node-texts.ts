@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { explainNode } from '../../../src/explain/texts/explain-node.js';
-import { explainLink } from '../../../tui/explain/explain-link.js';
-import { statusOf } from '../fixtures.js';
-import { has, say, withNode } from './said.js';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { explainNode } from '../../../src/explain/texts/explain-node.ts';
+import { explainLink } from '../../../tui/explain/explain-link.ts';
+import { statusOf } from '../fixtures.ts';
+import { has, say, withNode } from './said.ts';
 
 function nodeText(node: number, status: ClusterStatus): string {
   const found = status.nodes[node];

@@ -5,21 +5,21 @@
  * @module
  */
 
-import { StatusBoard } from '../../../src/cluster/control/status/status-board.js';
-import { Router } from '../../../src/cluster/router/router.js';
-import type { LinkFaults } from '../../../src/contract/link-faults.js';
-import type { ClusterStatus, NodeState, RaftStatus } from '../../../src/contract/status/status.js';
-import type { LinkMessages } from '../../../src/explain/view/link-messages.js';
-import type { ControlRequest } from '../../../src/store/node/control.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame, MessageKind } from '../../../src/store/node/wire/frame.js';
+import { StatusBoard } from '../../../src/cluster/control/status/status-board.ts';
+import { Router } from '../../../src/cluster/router/router.ts';
+import type { LinkFaults } from '../../../src/contract/link-faults.ts';
+import type { ClusterStatus, NodeState, RaftStatus } from '../../../src/contract/status/status.ts';
+import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import type { ControlRequest } from '../../../src/store/node/control.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame, MessageKind } from '../../../src/store/node/wire/frame.ts';
 import {
   Cluster,
   type ClusterOptions,
   ELECTION_TICKS,
   HEARTBEAT_TICKS,
   TICK_MS,
-} from '../../store/node/cluster.js';
+} from '../../store/node/cluster.ts';
 
 const LATENCY_MS = 1;
 const WRITE_LIMIT_MS = 3_000;

@@ -5,12 +5,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeStatus } from '../../../src/contract/status/status.js';
-import { explainMessage } from '../../../src/explain/texts/explain-message.js';
-import { explainNode } from '../../../src/explain/texts/explain-node.js';
-import { explainLink } from '../../../tui/explain/explain-link.js';
-import { answer, ask, messages, programStatus } from '../program-fixtures.js';
-import { has, say, withNode } from './said.js';
+import type { NodeStatus } from '../../../src/contract/status/status.ts';
+import { explainMessage } from '../../../src/explain/texts/explain-message.ts';
+import { explainNode } from '../../../src/explain/texts/explain-node.ts';
+import { explainLink } from '../../../tui/explain/explain-link.ts';
+import { answer, ask, messages, programStatus } from '../program-fixtures.ts';
+import { has, say, withNode } from './said.ts';
 
 test('a message is shown with its JSON, and with what answered it', () => {
   const { lines } = explainMessage(ask, messages, programStatus());

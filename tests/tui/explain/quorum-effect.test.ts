@@ -4,8 +4,8 @@ import {
   effectOfCutting,
   effectOfLosing,
   reachableVoters,
-} from '../../../src/explain/texts/quorum-effect.js';
-import { statusOf } from '../fixtures.js';
+} from '../../../src/explain/texts/quorum-effect.ts';
+import { statusOf } from '../fixtures.ts';
 
 const test = suite('what a fault would do to the quorum');
 

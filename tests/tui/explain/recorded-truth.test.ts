@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Past } from '../../../src/explain/replay/past.js';
-import { parseTrace, type TracedEvent } from '../../../src/explain/replay/trace-events.js';
-import { drawPlan } from '../../../src/sim/plan/draw-plan.js';
-import { simulate } from '../../../src/sim/simulation.js';
-import { explainEntry } from '../../../tui/explain/explain-entry.js';
+import { Past } from '../../../src/explain/replay/past.ts';
+import { parseTrace, type TracedEvent } from '../../../src/explain/replay/trace-events.ts';
+import { drawPlan } from '../../../src/sim/plan/draw-plan.ts';
+import { simulate } from '../../../src/sim/simulation.ts';
+import { explainEntry } from '../../../tui/explain/explain-entry.ts';
 
 const SEEDS = [3, 7, 11, 18];
 /** Number of events between two checks of all logs. */

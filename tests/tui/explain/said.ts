@@ -4,8 +4,8 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { ClusterStatus, NodeStatus } from '../../../src/contract/status/status.js';
-import type { Explanation } from '../../../src/explain/texts/explanation.js';
+import type { ClusterStatus, NodeStatus } from '../../../src/contract/status/status.ts';
+import type { Explanation } from '../../../src/explain/texts/explanation.ts';
 
 export const said = new Set<string>();
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ObservedCluster } from './observed-cluster.js';
+import { ObservedCluster } from './observed-cluster.ts';
 
 export interface Situation {
   readonly name: string;

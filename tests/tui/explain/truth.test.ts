@@ -6,14 +6,14 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nodeNames } from '../../../src/base/display/format.js';
-import { copiesOf } from '../../../src/cluster/router/message-tap.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { explainNode } from '../../../src/explain/texts/explain-node.js';
-import { decodeMessage } from '../../../src/store/node/wire/codec.js';
-import { explainEntry } from '../../../tui/explain/explain-entry.js';
-import type { ObservedCluster } from './observed-cluster.js';
-import { SITUATIONS, type Situation } from './situations.js';
+import { nodeNames } from '../../../src/base/display/format.ts';
+import { copiesOf } from '../../../src/cluster/router/message-tap.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { explainNode } from '../../../src/explain/texts/explain-node.ts';
+import { decodeMessage } from '../../../src/store/node/wire/codec.ts';
+import { explainEntry } from '../../../tui/explain/explain-entry.ts';
+import type { ObservedCluster } from './observed-cluster.ts';
+import { SITUATIONS, type Situation } from './situations.ts';
 
 const test = suite('explanations compared with what happens');
 

@@ -1,12 +1,12 @@
 /** The texts of the fates of a write. `tests/tui/write-fates.test.ts` checks the fates themselves on real nodes. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Doubt, WriteFate } from '../../../src/cluster/common/actions/write-fate.js';
-import { explainEvent } from '../../../tui/explain/explain-event.js';
-import { shortFate } from '../../../tui/explain/explain-write.js';
-import type { EventLine } from '../../../tui/state/event-lines.js';
-import { statusOf } from '../fixtures.js';
-import { has, said, say, withNode } from './said.js';
+import type { Doubt, WriteFate } from '../../../src/cluster/common/actions/write-fate.ts';
+import { explainEvent } from '../../../tui/explain/explain-event.ts';
+import { shortFate } from '../../../tui/explain/explain-write.ts';
+import type { EventLine } from '../../../tui/state/event-lines.ts';
+import { statusOf } from '../fixtures.ts';
+import { has, said, say, withNode } from './said.ts';
 
 const OLD = { index: 7, term: 1 };
 const LINE: EventLine = {

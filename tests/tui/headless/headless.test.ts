@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseArguments } from '../../../tui/start/arguments.js';
-import { until } from '../../cluster/echo-process.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { inLongForm } from '../../helpers/long-form.js';
+import { parseArguments } from '../../../tui/start/arguments.ts';
+import { until } from '../../cluster/echo-process.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
 
 const test = suite('without a terminal');
 
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-headless-'));
 const PORT = await freePorts(40);
 

@@ -1,10 +1,10 @@
 /** Tests that the reports and messages of the user's own node program can be viewed again in its trace. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseTrace } from '../../../src/explain/replay/trace-events.js';
-import { changesOf } from '../../../tools/challenge/state/node-trace.js';
-import { type ReportedState, readReportedState } from '../../../tools/challenge/state/reported-state.js';
-import { Replay } from '../../../tui/activities/replay/replay.js';
+import { parseTrace } from '../../../src/explain/replay/trace-events.ts';
+import { changesOf } from '../../../tools/challenge/state/node-trace.ts';
+import { type ReportedState, readReportedState } from '../../../tools/challenge/state/reported-state.ts';
+import { Replay } from '../../../tui/activities/replay/replay.ts';
 
 const SECOND_NS = 1e9;
 

@@ -3,17 +3,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseTrace, readTrace } from '../../../src/explain/replay/trace-events.js';
-import { startCluster } from '../../../src/index.js';
-import { ReplayPlayer } from '../../../tui/activities/replay/recorded-cluster.js';
-import { Replay } from '../../../tui/activities/replay/replay.js';
-import { update } from '../../../tui/session/update.js';
-import type { SessionEvent } from '../../../tui/state/session-event.js';
-import { initialState, type State } from '../../../tui/state/state.js';
-import { PATIENTLY } from '../../helpers/hang-limit.js';
-import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
-import { SMALL_LANGUAGE } from '../fixtures.js';
-import { screenLines } from '../screen-lines.js';
+import { parseTrace, readTrace } from '../../../src/explain/replay/trace-events.ts';
+import { startCluster } from '../../../src/index.ts';
+import { ReplayPlayer } from '../../../tui/activities/replay/recorded-cluster.ts';
+import { Replay } from '../../../tui/activities/replay/replay.ts';
+import { update } from '../../../tui/session/update.ts';
+import type { SessionEvent } from '../../../tui/state/session-event.ts';
+import { initialState, type State } from '../../../tui/state/state.ts';
+import { PATIENTLY } from '../../helpers/hang-limit.ts';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
+import { SMALL_LANGUAGE } from '../fixtures.ts';
+import { screenLines } from '../screen-lines.ts';
 
 const test = suite('time travel');
 

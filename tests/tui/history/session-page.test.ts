@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Moments } from '../../../src/explain/page/recording/moments.js';
-import type { Recording } from '../../../src/explain/page/recording/recording.js';
-import { captionAt } from '../../../src/explain/page/recording/words.js';
-import type { TourView } from '../../../src/explain/view/activity-views.js';
-import { pageOfPast } from '../../../tui/activities/page/past-page.js';
-import { TimeLine } from '../../../tui/activities/timeline/time-line.js';
-import { addClusterEvents, addCommand, answerCommand, NO_EVENTS } from '../../../tui/state/event-lines.js';
-import { NO_PICTURE, nextPicture } from '../../../tui/state/picture.js';
-import { FIGURE_8 } from '../../explain/page/figure-8.js';
-import { eventsOf, NOW_MS, stateWith, statusOf } from '../fixtures.js';
-import { User } from '../user.js';
+import { Moments } from '../../../src/explain/page/recording/moments.ts';
+import type { Recording } from '../../../src/explain/page/recording/recording.ts';
+import { captionAt } from '../../../src/explain/page/recording/words.ts';
+import type { TourView } from '../../../src/explain/view/activity-views.ts';
+import { pageOfPast } from '../../../tui/activities/page/past-page.ts';
+import { TimeLine } from '../../../tui/activities/timeline/time-line.ts';
+import { addClusterEvents, addCommand, answerCommand, NO_EVENTS } from '../../../tui/state/event-lines.ts';
+import { NO_PICTURE, nextPicture } from '../../../tui/state/picture.ts';
+import { FIGURE_8 } from '../../explain/page/figure-8.ts';
+import { eventsOf, NOW_MS, stateWith, statusOf } from '../fixtures.ts';
+import { User } from '../user.ts';
 
 const test = suite('page of the past');
 

@@ -5,18 +5,18 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TourView } from '../../../src/explain/view/activity-views.js';
-import { Player } from '../../../tui/activities/replay/player.js';
-import { listPacker, valuePacker } from '../../../tui/activities/timeline/packing.js';
-import { Recall } from '../../../tui/activities/timeline/recall.js';
-import { TimeLine } from '../../../tui/activities/timeline/time-line.js';
-import { update } from '../../../tui/session/update.js';
-import type { SessionEvent } from '../../../tui/state/session-event.js';
-import type { State } from '../../../tui/state/state.js';
-import { fc } from '../../helpers/properties.js';
-import { eventsOf, NOW_MS, SMALL_LANGUAGE, type StatusOptions, stateWith, statusOf } from '../fixtures.js';
-import { assertGolden } from '../golden.js';
-import { screenLines } from '../screen-lines.js';
+import type { TourView } from '../../../src/explain/view/activity-views.ts';
+import { Player } from '../../../tui/activities/replay/player.ts';
+import { listPacker, valuePacker } from '../../../tui/activities/timeline/packing.ts';
+import { Recall } from '../../../tui/activities/timeline/recall.ts';
+import { TimeLine } from '../../../tui/activities/timeline/time-line.ts';
+import { update } from '../../../tui/session/update.ts';
+import type { SessionEvent } from '../../../tui/state/session-event.ts';
+import type { State } from '../../../tui/state/state.ts';
+import { fc } from '../../helpers/properties.ts';
+import { eventsOf, NOW_MS, SMALL_LANGUAGE, type StatusOptions, stateWith, statusOf } from '../fixtures.ts';
+import { assertGolden } from '../golden.ts';
+import { screenLines } from '../screen-lines.ts';
 
 const test = suite('time line');
 

@@ -6,11 +6,11 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bytesOfText } from '../../../src/base/stored-text.js';
-import { fc } from '../../helpers/properties.js';
-import { eventsOf } from '../fixtures.js';
-import { assertFits } from '../screen-lines.js';
-import { User } from '../user.js';
+import { bytesOfText } from '../../../src/base/stored-text.ts';
+import { fc } from '../../helpers/properties.ts';
+import { eventsOf } from '../fixtures.ts';
+import { assertFits } from '../screen-lines.ts';
+import { User } from '../user.ts';
 
 const NAMES = ['日本語', 'cafe\u0301', '👨‍👩‍👧‍👦', 'हिन्दी', 'a\x1b[2J', 'plain'];
 

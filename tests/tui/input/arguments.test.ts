@@ -1,6 +1,6 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isProven, parseArguments } from '../../../tui/start/arguments.js';
+import { isProven, parseArguments } from '../../../tui/start/arguments.ts';
 
 const test = suite('arguments');
 

@@ -1,7 +1,7 @@
 /** The question before a typed command that deletes all keys. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { User } from '../user.js';
+import { User } from '../user.ts';
 
 function userOf(kind: 'durable' | 'attached' | 'own'): User {
   const user = new User();

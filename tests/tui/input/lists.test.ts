@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bytesOfText } from '../../../src/base/stored-text.js';
-import { betweenOf, clipboardSequence, TooLong } from '../../../tui/terminal/clipboard.js';
-import { eventsOf, statusOf } from '../fixtures.js';
-import { User } from '../user.js';
+import { bytesOfText } from '../../../src/base/stored-text.ts';
+import { betweenOf, clipboardSequence, TooLong } from '../../../tui/terminal/clipboard.ts';
+import { eventsOf, statusOf } from '../fixtures.ts';
+import { User } from '../user.ts';
 
 const test = suite('lists');
 

@@ -1,7 +1,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { scriptOf } from '../../../tui/prompt/command-lines.js';
-import { mistakeIn } from '../../../tui/prompt/mistakes.js';
+import { scriptOf } from '../../../tui/prompt/command-lines.ts';
+import { mistakeIn } from '../../../tui/prompt/mistakes.ts';
 
 const test = suite('mistakes in a typed line');
 

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { User } from '../user.js';
+import { User } from '../user.ts';
 
 const test = suite('mouse');
 

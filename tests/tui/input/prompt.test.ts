@@ -1,14 +1,14 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { update } from '../../../tui/session/update.js';
-import { historyOf, MAX_HISTORY, remember } from '../../../tui/state/prompt/command-history.js';
-import { MAX_LINE } from '../../../tui/state/prompt/line-editor.js';
-import { MAX_RUNNING } from '../../../tui/state/send.js';
-import type { State } from '../../../tui/state/state.js';
-import type { Effect, Transition } from '../../../tui/state/step.js';
-import { suggestionFor } from '../../../tui/state/suggestion.js';
-import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
-import { KeyReader } from '../key-reader.js';
+import { update } from '../../../tui/session/update.ts';
+import { historyOf, MAX_HISTORY, remember } from '../../../tui/state/prompt/command-history.ts';
+import { MAX_LINE } from '../../../tui/state/prompt/line-editor.ts';
+import { MAX_RUNNING } from '../../../tui/state/send.ts';
+import type { State } from '../../../tui/state/state.ts';
+import type { Effect, Transition } from '../../../tui/state/step.ts';
+import { suggestionFor } from '../../../tui/state/suggestion.ts';
+import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.ts';
+import { KeyReader } from '../key-reader.ts';
 
 const test = suite('command line');
 

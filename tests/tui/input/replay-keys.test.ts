@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PANELS, type PanelId } from '../../../tui/state/state.js';
-import { NOW_MS } from '../fixtures.js';
-import { User } from '../user.js';
+import { PANELS, type PanelId } from '../../../tui/state/state.ts';
+import { NOW_MS } from '../fixtures.ts';
+import { User } from '../user.ts';
 
 const REPLAY = { atMs: 500, endMs: 9_000, position: 3, events: 90, isPlaying: false, speed: 1 };
 

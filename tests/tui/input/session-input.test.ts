@@ -5,14 +5,14 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SessionInput } from '../../../tui/session/session-input.js';
-import { update } from '../../../tui/session/update.js';
-import { MAX_LINE } from '../../../tui/state/prompt/line-editor.js';
-import { MAX_RUNNING } from '../../../tui/state/send.js';
-import type { SessionEvent } from '../../../tui/state/session-event.js';
-import { InputSplitter } from '../../../tui/terminal/input.js';
-import { SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
-import { runApp } from '../screen-lines.js';
+import { SessionInput } from '../../../tui/session/session-input.ts';
+import { update } from '../../../tui/session/update.ts';
+import { MAX_LINE } from '../../../tui/state/prompt/line-editor.ts';
+import { MAX_RUNNING } from '../../../tui/state/send.ts';
+import type { SessionEvent } from '../../../tui/state/session-event.ts';
+import { InputSplitter } from '../../../tui/terminal/input.ts';
+import { SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.ts';
+import { runApp } from '../screen-lines.ts';
 
 const test = suite('keys and pastes');
 

@@ -1,7 +1,7 @@
 /** Tests the options that start a real etcd instead of this project's nodes. The two options require each other. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseArguments } from '../../../tui/start/arguments.js';
+import { parseArguments } from '../../../tui/start/arguments.ts';
 
 const test = suite('arguments: spawned etcd');
 

@@ -1,11 +1,11 @@
 /** Tests that keys do what their hints say, and that typing cannot harm an attached cluster. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { layoutFor } from '../../../tui/layout/screen-layout.js';
-import { summaryOf } from '../../../tui/session/summary.js';
-import { parseArguments } from '../../../tui/start/arguments.js';
-import { PANELS, type State, VIEW_NAMES } from '../../../tui/state/state.js';
-import { User, type UserOptions } from '../user.js';
+import { layoutFor } from '../../../tui/layout/screen-layout.ts';
+import { summaryOf } from '../../../tui/session/summary.ts';
+import { parseArguments } from '../../../tui/start/arguments.ts';
+import { PANELS, type State, VIEW_NAMES } from '../../../tui/state/state.ts';
+import { User, type UserOptions } from '../user.ts';
 
 const facts = { store: 'db1:5001', nodes: 5, version: '1', isAttached: true, isReadOnly: false };
 const attached = (options: UserOptions = {}, changed: Partial<State> = {}): User =>

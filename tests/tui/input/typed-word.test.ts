@@ -1,13 +1,13 @@
 /** Tests that a command runs without the colon, and that single keys still do their jobs. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_NAMES } from '../../../src/cluster/chaos/language/command-table.js';
-import { KEYS } from '../../../tui/keys/keys.js';
-import { LOCAL_NAMES } from '../../../tui/prompt/local-commands.js';
-import { REDIS_NAMES } from '../../../tui/state/prompt/redis-lines.js';
-import { PANELS } from '../../../tui/state/state.js';
-import { NOW_MS } from '../fixtures.js';
-import { User } from '../user.js';
+import { COMMAND_NAMES } from '../../../src/cluster/chaos/language/command-table.ts';
+import { KEYS } from '../../../tui/keys/keys.ts';
+import { LOCAL_NAMES } from '../../../tui/prompt/local-commands.ts';
+import { REDIS_NAMES } from '../../../tui/state/prompt/redis-lines.ts';
+import { PANELS } from '../../../tui/state/state.ts';
+import { NOW_MS } from '../fixtures.ts';
+import { User } from '../user.ts';
 
 /** Presses the keys in quick succession, and does not pause after the last one. */
 function quickly(user: User, keys: Iterable<string>): User {

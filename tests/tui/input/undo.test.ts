@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMANDS } from '../../../src/cluster/chaos/language/command-table.js';
-import { changeOf } from '../../../tui/state/command-changes.js';
-import { User } from '../user.js';
+import { COMMANDS } from '../../../src/cluster/chaos/language/command-table.ts';
+import { changeOf } from '../../../tui/state/command-changes.ts';
+import { User } from '../user.ts';
 
 const test = suite('undo');
 

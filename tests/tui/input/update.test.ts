@@ -1,11 +1,11 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { update } from '../../../tui/session/update.js';
-import { MAX_EVENT_LINES, selectLines } from '../../../tui/state/event-lines.js';
-import { selectedEvent } from '../../../tui/state/lists/selection.js';
-import { ACTIVITIES, MAX_SAMPLES } from '../../../tui/state/samples.js';
-import type { State } from '../../../tui/state/state.js';
-import { andThen, type Effect } from '../../../tui/state/step.js';
+import { update } from '../../../tui/session/update.ts';
+import { MAX_EVENT_LINES, selectLines } from '../../../tui/state/event-lines.ts';
+import { selectedEvent } from '../../../tui/state/lists/selection.ts';
+import { ACTIVITIES, MAX_SAMPLES } from '../../../tui/state/samples.ts';
+import type { State } from '../../../tui/state/state.ts';
+import { andThen, type Effect } from '../../../tui/state/step.ts';
 import {
   eventsOf,
   messageOf,
@@ -14,7 +14,7 @@ import {
   type StatusOptions,
   stateWith,
   statusOf,
-} from '../fixtures.js';
+} from '../fixtures.ts';
 
 const test = suite('keys and snapshots');
 

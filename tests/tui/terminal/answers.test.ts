@@ -10,13 +10,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { hasTmux, TmuxTerminal } from '../tmux-terminal.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { hasTmux, TmuxTerminal } from '../tmux-terminal.ts';
 
 const test = suite('answers of a terminal');
 const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
 
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-answers-'));
 let terminal: TmuxTerminal | null = null;
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addSecret } from '../../../src/base/text/secrets.js';
-import { CastFile } from '../../../tui/terminal/cast-file.js';
+import { addSecret } from '../../../src/base/text/secrets.ts';
+import { CastFile } from '../../../tui/terminal/cast-file.ts';
 
 test('a recording is asciicast 2: what was written without secrets, when, and each new size', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-cast-'));

@@ -6,9 +6,9 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clusterAfter, clusterBefore, clustersOf, textWidth } from '../../../src/base/display/clusters.js';
-import { asciiText, fit, fitRight, printable, wrap } from '../../../src/base/display/text.js';
-import { fc } from '../../helpers/properties.js';
+import { clusterAfter, clusterBefore, clustersOf, textWidth } from '../../../src/base/display/clusters.ts';
+import { asciiText, fit, fitRight, printable, wrap } from '../../../src/base/display/text.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('clusters');
 

@@ -9,15 +9,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SCENE_NAMES } from '../../../src/explain/tour/scenes.js';
-import { freePorts } from '../../helpers/free-ports.js';
-import { HANG_MS } from '../../helpers/hang-limit.js';
-import { casesOf } from '../../helpers/long-form.js';
-import { hasTmux, TmuxTerminal } from '../tmux-terminal.js';
+import { SCENE_NAMES } from '../../../src/explain/tour/scenes.ts';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { casesOf } from '../../helpers/long-form.ts';
+import { hasTmux, TmuxTerminal } from '../tmux-terminal.ts';
 
 const test = suite('first minutes');
 const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
 /** A separate port. Programs that search for a cluster at the default ports could write to this one. */
 const PORT = await freePorts(70);
 

@@ -7,9 +7,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { Chalk } from 'chalk';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameOutput } from '../../../tui/ink-workarounds/frame-output.js';
-import { stringWidth } from '../../../tui/ink-workarounds/string-width.js';
-import { fc } from '../../helpers/properties.js';
+import { FrameOutput } from '../../../tui/ink-workarounds/frame-output.ts';
+import { stringWidth } from '../../../tui/ink-workarounds/string-width.ts';
+import { fc } from '../../helpers/properties.ts';
 
 const test = suite('frame output');
 
@@ -88,7 +88,7 @@ test('a text is as wide as Ink measures it', async () => {
 });
 
 test('the bundle has the replacements and not Ink’s parts', () => {
-  const folder = new URL('../../../program/', import.meta.url);
+  const folder = new URL('../../../dist/program/', import.meta.url);
   const bundle = readdirSync(folder)
     .filter(name => name.startsWith('mount-'))
     .map(name => readFileSync(new URL(name, folder), 'utf8'))

@@ -1,7 +1,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fc } from '../../helpers/properties.js';
-import { KeyReader, type ReadEvent } from '../key-reader.js';
+import { fc } from '../../helpers/properties.ts';
+import { KeyReader, type ReadEvent } from '../key-reader.ts';
 
 const test = suite('input decoder');
 

@@ -3,22 +3,22 @@ import { stripVTControlCharacters } from 'node:util';
 import type { ReactElement } from 'react';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FullScreen } from '../../../tui/ink-workarounds/full-screen.js';
-import { fitRow, plainText, span } from '../../../tui/pictures/rows.js';
-import type { State } from '../../../tui/state/state.js';
-import { type Cause, StateStore } from '../../../tui/state/store.js';
-import { STYLE_NAMES } from '../../../tui/theme/palettes.js';
-import { createTheme } from '../../../tui/theme/theme.js';
-import { eventually } from '../../helpers/serve.js';
-import { eventsOf, stateWith, statusOf } from '../fixtures.js';
-import { FakeTerminal, type RunningApp, runApp, screenLines } from '../screen-lines.js';
+import { FullScreen } from '../../../tui/ink-workarounds/full-screen.ts';
+import { fitRow, plainText, span } from '../../../tui/pictures/rows.ts';
+import type { State } from '../../../tui/state/state.ts';
+import { type Cause, StateStore } from '../../../tui/state/store.ts';
+import { STYLE_NAMES } from '../../../tui/theme/palettes.ts';
+import { createTheme } from '../../../tui/theme/theme.ts';
+import { eventually } from '../../helpers/serve.ts';
+import { eventsOf, stateWith, statusOf } from '../fixtures.ts';
+import { FakeTerminal, type RunningApp, runApp, screenLines } from '../screen-lines.ts';
 
 // These modules load Ink, which `screen-lines.js` must do first.
 const { renderToString } = await import('ink');
 const { createElement } = await import('react');
-const { Spans } = await import('../../../tui/ink-workarounds/spans.js');
-const { Styled } = await import('../../../tui/components/styled.js');
-const { ThemeContext } = await import('../../../tui/hooks/use-app-state.js');
+const { Spans } = await import('../../../tui/ink-workarounds/spans.tsx');
+const { Styled } = await import('../../../tui/components/styled.tsx');
+const { ThemeContext } = await import('../../../tui/hooks/use-app-state.ts');
 
 const test = suite('screen');
 

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { storedText } from '../../../src/base/display/text.js';
-import { bytesOfText } from '../../../src/base/stored-text.js';
+import { storedText } from '../../../src/base/display/text.ts';
+import { bytesOfText } from '../../../src/base/stored-text.ts';
 
 test('text in UTF-8 is shown as text, also when its last character is cut', () => {
   assert.is(storedText(bytesOfText('Zürich 東京')), 'Zürich 東京');

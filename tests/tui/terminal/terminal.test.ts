@@ -5,17 +5,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../helpers/free-ports.js';
-import { inLongForm } from '../../helpers/long-form.js';
-import { explainedEntry } from '../explained-entry.js';
-import { hasTmux, TmuxTerminal } from '../tmux-terminal.js';
+import { freePorts } from '../../helpers/free-ports.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
+import { explainedEntry } from '../explained-entry.ts';
+import { hasTmux, TmuxTerminal } from '../tmux-terminal.ts';
 
 const test = suite('real terminal');
 const isPossible = process.platform === 'linux' && hasTmux();
 const check = isPossible ? test : test.skip;
 if (!isPossible) process.stdout.write('no tmux here: the tests in a real terminal are skipped\n');
 
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-tui-'));
 const history = join(folder, 'raftkv', 'history');
 const PORT = await freePorts(40);

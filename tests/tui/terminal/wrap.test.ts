@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { textWidth } from '../../../src/base/display/clusters.js';
-import { wrap } from '../../../src/base/display/text.js';
+import { textWidth } from '../../../src/base/display/clusters.ts';
+import { wrap } from '../../../src/base/display/text.ts';
 
 test('lines are wrapped at words and never wider than asked', () => {
   assert.equal(wrap('one two three', 7), ['one two', 'three']);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { quantile } from '../checkers/check-result.js';
+import { quantile } from '../checkers/check-result.ts';
 
 const INTERVAL_MS = 20;
 /** If one in a hundred waits is this long, the waits add up over the hops of a message. */

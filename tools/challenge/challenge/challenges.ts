@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { FIGURES } from '../checkers/check-result.js';
-import { type Limit, MAXIMUM_LATENCY } from './limits.js';
+import { FIGURES } from '../checkers/check-result.ts';
+import { type Limit, MAXIMUM_LATENCY } from './limits.ts';
 
 export interface Challenge {
   readonly id: string;

@@ -5,16 +5,16 @@
  */
 
 import { availableParallelism, loadavg } from 'node:os';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { controlsOf } from '../../../src/cluster/chaos/harness-controls.js';
-import { possibleKinds } from '../../../src/contract/faults/fault-kinds.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { Nemesis } from '../../../src/harness/nemesis.js';
-import type { NodeCall } from '../checkers/call.js';
-import { type OwnNodes, startOwnNodes } from '../start-own-nodes.js';
-import { BusyMeter } from './busy-meter.js';
-import { MAXIMUM_LATENCY, type Measured, measure } from './limits.js';
-import { type NodeTest, type NodeTestResult, withoutFaults } from './node-test.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { controlsOf } from '../../../src/cluster/chaos/harness-controls.ts';
+import { possibleKinds } from '../../../src/contract/faults/fault-kinds.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { Nemesis } from '../../../src/harness/nemesis.ts';
+import type { NodeCall } from '../checkers/call.ts';
+import { type OwnNodes, startOwnNodes } from '../start-own-nodes.ts';
+import { BusyMeter } from './busy-meter.ts';
+import { MAXIMUM_LATENCY, type Measured, measure } from './limits.ts';
+import { type NodeTest, type NodeTestResult, withoutFaults } from './node-test.ts';
 
 export interface TestEvents {
   readonly onNotice: (text: string) => void;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { EXIT_BUG } from '../../../src/base/console/cli-error.js';
-import { printError, printJson } from '../../../src/base/console/terminal.js';
-import { BugWatch } from '../../../src/base/text/bug-log.js';
+import { EXIT_BUG } from '../../../src/base/console/cli-error.ts';
+import { printError, printJson } from '../../../src/base/console/terminal.ts';
+import { BugWatch } from '../../../src/base/text/bug-log.ts';
 
 /** The program has printed the bug by then. The watchdog ends the nodes, and removes their files. */
 export function endAtBug(json: boolean): void {

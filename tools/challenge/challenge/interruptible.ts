@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { onInterrupt } from '../../../src/base/system/interrupts.js';
+import { onInterrupt } from '../../../src/base/system/interrupts.ts';
 
 export const interruptible = async (work: (signal: AbortSignal) => Promise<unknown>): Promise<void> => {
   const cancelling = new AbortController();

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Figure } from '../checkers/check-result.js';
+import type { Figure } from '../checkers/check-result.ts';
 
 /** A limit on the sum of the figures with these names. */
 export interface Limit {

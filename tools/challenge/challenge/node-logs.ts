@@ -5,8 +5,8 @@
  */
 import { cpSync, lstatSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { printError } from '../../../src/base/console/terminal.js';
-import { messageOf } from '../../../src/base/text/errors.js';
+import { printError } from '../../../src/base/console/terminal.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
 
 export const LOG_FOLDER = 'node-logs';
 const STORE = 'store';

@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.js';
-import type { FaultPeriod } from '../../../src/contract/faults/fault-period.js';
-import { inForceMs } from '../../../src/harness/nemesis.js';
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import type { LevelName } from '../checkers/transactions/levels.js';
-import type { Latency } from '../nodes/latency.js';
-import type { ProtocolError } from '../protocol/protocol-errors.js';
-import type { WorkloadResult } from '../workloads/run-workload.js';
-import type { TopologyName } from '../workloads/topology.js';
-import type { Limit, Measured } from './limits.js';
+import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.ts';
+import type { FaultPeriod } from '../../../src/contract/faults/fault-period.ts';
+import { inForceMs } from '../../../src/harness/nemesis.ts';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import type { LevelName } from '../checkers/transactions/levels.ts';
+import type { Latency } from '../nodes/latency.ts';
+import type { ProtocolError } from '../protocol/protocol-errors.ts';
+import type { WorkloadResult } from '../workloads/run-workload.ts';
+import type { TopologyName } from '../workloads/topology.ts';
+import type { Limit, Measured } from './limits.ts';
 
 export interface NodeTest {
   readonly program: string;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { plainCount } from '../../../src/base/text/count.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
-import { inForceMs } from '../../../src/harness/nemesis.js';
-import { type Figure, faultText } from '../checkers/check-result.js';
-import { measuredText } from './limits.js';
-import { isGood, type NodeTestResult, verdictOf } from './node-test.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
+import { inForceMs } from '../../../src/harness/nemesis.ts';
+import { type Figure, faultText } from '../checkers/check-result.ts';
+import { measuredText } from './limits.ts';
+import { isGood, type NodeTestResult, verdictOf } from './node-test.ts';
 
 /** Returns the command line that repeats the run. */
 export const commandAgain = (seed: number): string => {

@@ -5,14 +5,14 @@
  * @module
  */
 
-import { orElse } from '../../../src/base/text/bug-log.js';
-import { plainCount } from '../../../src/base/text/count.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
-import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
-import type { FaultPeriod } from '../../../src/contract/faults/fault-period.js';
-import { DEFAULT_LEVEL } from '../checkers/transactions/levels.js';
-import { checkProgram } from './check-program.js';
-import type { NodeTest, NodeTestResult } from './node-test.js';
+import { orElse } from '../../../src/base/text/bug-log.ts';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
+import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
+import type { FaultPeriod } from '../../../src/contract/faults/fault-period.ts';
+import { DEFAULT_LEVEL } from '../checkers/transactions/levels.ts';
+import { checkProgram } from './check-program.ts';
+import type { NodeTest, NodeTestResult } from './node-test.ts';
 
 export interface ShrinkOptions {
   readonly withinMs: number;

@@ -7,7 +7,7 @@
  * @module
  */
 import { cpus, freemem, totalmem } from 'node:os';
-import { BusyMeter } from './busy-meter.js';
+import { BusyMeter } from './busy-meter.ts';
 
 const INTERVAL_MS = 2_000;
 const FIRST_PER_PROCESSOR = 3;

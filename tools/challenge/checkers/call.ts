@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { writeExactly } from '../protocol/exact-json.js';
-import type { Json } from '../protocol/message.js';
+import { writeExactly } from '../protocol/exact-json.ts';
+import type { Json } from '../protocol/message.ts';
 
 export interface NodeCall {
   /** Number of the client, which sends one request at a time. After an unknown outcome the client continues with a new number. */

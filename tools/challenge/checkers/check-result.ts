@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { areTooFew, MIN_ANSWERS } from '../../../src/harness/load/thin-evidence.js';
-import { isOk, type NodeCall, sentence } from './call.js';
+import { areTooFew, MIN_ANSWERS } from '../../../src/harness/load/thin-evidence.ts';
+import { isOk, type NodeCall, sentence } from './call.ts';
 
 /** A broken rule, with one example. */
 export interface RuleViolation {

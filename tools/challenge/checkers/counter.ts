@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { isOk, type NodeCall } from './call.js';
+import { isOk, type NodeCall } from './call.ts';
 import {
   type Before,
   type Figure,
@@ -12,7 +12,7 @@ import {
   result,
   silentNodes,
   type WorkloadCheck,
-} from './check-result.js';
+} from './check-result.ts';
 
 const deltaOf = ({ value }: NodeCall): number => value as number;
 const sum = (calls: readonly NodeCall[]): number => calls.reduce((total, call) => total + deltaOf(call), 0);

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { faultOf, result, type WorkloadCheck } from './check-result.js';
+import { brief, canonical, isOk, type NodeCall } from './call.ts';
+import { faultOf, result, type WorkloadCheck } from './check-result.ts';
 
 /** @param hadFaults whether there were faults, so that requests may stay without a reply */
 export function checkEcho(calls: readonly NodeCall[], hadFaults: boolean): WorkloadCheck {

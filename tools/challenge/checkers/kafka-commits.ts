@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { isOk, type NodeCall } from './call.js';
-import { faultOf, type RuleViolation } from './check-result.js';
+import { isOk, type NodeCall } from './call.ts';
+import { faultOf, type RuleViolation } from './check-result.ts';
 
 /** Number of lookups that must all miss a commit. */
 const MIN_LOOKUPS = 3;

@@ -5,10 +5,10 @@
  *
  * @module
  */
-import type { Json } from '../protocol/message.js';
-import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { faultOf, result, type WorkloadCheck } from './check-result.js';
-import { commitFaults } from './kafka-commits.js';
+import type { Json } from '../protocol/message.ts';
+import { brief, canonical, isOk, type NodeCall } from './call.ts';
+import { faultOf, result, type WorkloadCheck } from './check-result.ts';
+import { commitFaults } from './kafka-commits.ts';
 
 interface Sent {
   readonly key: string;

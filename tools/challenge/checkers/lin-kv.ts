@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { checkLinearizable } from '../../../src/harness/check.js';
-import type { Operation, OperationOutcome } from '../../../src/harness/history/history.js';
-import type { Json } from '../protocol/message.js';
-import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { faultOf, type RuleViolation, result, unavailable, type WorkloadCheck } from './check-result.js';
+import { checkLinearizable } from '../../../src/harness/check.ts';
+import type { Operation, OperationOutcome } from '../../../src/harness/history/history.ts';
+import type { Json } from '../protocol/message.ts';
+import { brief, canonical, isOk, type NodeCall } from './call.ts';
+import { faultOf, type RuleViolation, result, unavailable, type WorkloadCheck } from './check-result.ts';
 
 const KEY_DOES_NOT_EXIST = 20;
 /** Time limit for keys that are hard to decide. */

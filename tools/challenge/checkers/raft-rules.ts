@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { ReportedState } from '../state/reported-state.js';
+import type { ReportedState } from '../state/reported-state.ts';
 
 /** Last known state of a node, across restarts of its process. */
 interface Memory {

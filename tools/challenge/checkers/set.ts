@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { Json } from '../protocol/message.js';
-import { brief, canonical, isOk, type NodeCall } from './call.js';
+import type { Json } from '../protocol/message.ts';
+import { brief, canonical, isOk, type NodeCall } from './call.ts';
 import {
   type Before,
   type Figure,
@@ -17,7 +17,7 @@ import {
   result,
   silentNodes,
   type WorkloadCheck,
-} from './check-result.js';
+} from './check-result.ts';
 
 interface Element {
   readonly value: Json;

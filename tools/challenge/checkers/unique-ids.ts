@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { faultOf, result, type WorkloadCheck } from './check-result.js';
+import { brief, canonical, isOk, type NodeCall } from './call.ts';
+import { faultOf, result, type WorkloadCheck } from './check-result.ts';
 
 export function checkUniqueIds(calls: readonly NodeCall[]): WorkloadCheck {
   const given = new Map<string, NodeCall>();

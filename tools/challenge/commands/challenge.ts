@@ -5,14 +5,14 @@
  */
 
 import { Argument, Command, Option } from 'commander';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { print } from '../../../src/base/console/terminal.js';
-import { namesIn, wholeNumber } from '../../../src/flags/arguments.js';
-import { CHALLENGES, type Challenge } from '../challenge/challenges.js';
-import { endAtBug } from '../challenge/end-at-bug.js';
-import { networkWrapper } from '../program/without-network.js';
-import { RULES } from '../scenes/diagnosis/rules.js';
-import { RAFT_CHALLENGE, SCENES } from '../scenes/scenes.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { print } from '../../../src/base/console/terminal.ts';
+import { namesIn, wholeNumber } from '../../../src/flags/arguments.ts';
+import { CHALLENGES, type Challenge } from '../challenge/challenges.ts';
+import { endAtBug } from '../challenge/end-at-bug.ts';
+import { networkWrapper } from '../program/without-network.ts';
+import { RULES } from '../scenes/diagnosis/rules.ts';
+import { RAFT_CHALLENGE, SCENES } from '../scenes/scenes.ts';
 import {
   checkMaelstromFlags,
   loggedKindsOf,
@@ -22,16 +22,16 @@ import {
   seedOf,
   withMaelstromOptions,
   withRunOptions,
-} from './maelstrom-options.js';
-import { startTimeoutOption } from './own-node-flags.js';
-import { challengeOf, idsOf, publishedFlags } from './published.js';
+} from './maelstrom-options.ts';
+import { startTimeoutOption } from './own-node-flags.ts';
+import { challengeOf, idsOf, publishedFlags } from './published.ts';
 import {
   isRaftChallenge,
   refuseTyped,
   type SceneFlags,
   scenesOf,
   withSceneOptions,
-} from './scene-options.js';
+} from './scene-options.ts';
 
 interface ChallengeFlags extends RunFlags, SceneFlags {
   readonly jobs?: number;
@@ -79,8 +79,8 @@ export const challengeCommand = (): Command => {
     const challenge = challengeOf(id);
     refuseTyped(command, name => SCENE_OPTIONS.includes(name), 'only the challenge raft has scenes');
     const node = programOf(typed);
-    const { interruptible } = await import('../challenge/interruptible.js');
-    const { runNodeTestRepeatedly } = await import('./run-node-test.js');
+    const { interruptible } = await import('../challenge/interruptible.ts');
+    const { runNodeTestRepeatedly } = await import('./run-node-test.ts');
     const flags = changed(command, typed, challenge);
     checkMaelstromFlags(flags, true);
     const { seed, history, report, trace, shrink, json = false } = typed;
@@ -141,7 +141,7 @@ const challengeRaft = async (command: Command, flags: MaelstromFlags & Challenge
   const reason = 'each scene of the challenge raft has its own nodes, requests and faults';
   refuseTyped(command, name => !RAFT_OPTIONS.includes(name), reason);
   const { jobs, seed = 1, startTimeout, report, json = false, realTime = false, interruptNote } = flags;
-  const { findLab } = await import('../course/lab.js');
+  const { findLab } = await import('../course/lab.ts');
   if (flags.node === undefined && findLab('.') === null)
     throw new InvalidOperation(
       '--node: expected the program to test. This folder has no Raft of MIT’s course, such as src/raft1/raft.go or src/raft/raft.go',
@@ -154,8 +154,8 @@ const challengeRaft = async (command: Command, flags: MaelstromFlags & Challenge
   const lab = { parts, only, testsOnly, rounds, hasChosenScenes };
   const tests = flags.tests ?? (!hasChosenScenes || only !== null || testsOnly || rounds > 1);
   const challenge = { program, realTime, lab, tests, wrapper: wrapperOf(flags), scenes: scenesOf(flags) };
-  const { interruptible } = await import('../challenge/interruptible.js');
-  const { runRaftChallenge } = await import('./raft-challenge.js');
+  const { interruptible } = await import('../challenge/interruptible.ts');
+  const { runRaftChallenge } = await import('./raft-challenge.ts');
   if (!json) print(`challenge ${RAFT_CHALLENGE.id}: ${RAFT_CHALLENGE.title}`);
   endAtBug(json);
   await interruptible(signal =>

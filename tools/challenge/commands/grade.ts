@@ -8,27 +8,27 @@ import { mkdtempSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { programVersion } from '../../../src/base/config/program-version.js';
-import { EXIT_FAILED, InvalidOperation, UnusableFile } from '../../../src/base/console/cli-error.js';
-import { print, printError, printJson } from '../../../src/base/console/terminal.js';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import { wholeNumber } from '../../../src/flags/arguments.js';
-import { makeDirectory } from '../../../src/store/storage/disk/make-directory.js';
-import { CHALLENGES, type Challenge } from '../challenge/challenges.js';
-import { interruptible } from '../challenge/interruptible.js';
-import { sideBySide } from '../challenge/side-by-side.js';
-import { digestOf, GradeBook } from '../grade/grade-book.js';
-import { type GradeOptions, gradeOne } from '../grade/grade-one.js';
-import { gradesText } from '../grade/grades-table.js';
-import { type ClassFolder, type HandIn, readClassFolder } from '../grade/hand-ins.js';
-import { unenforcedText } from '../grade/limited-run.js';
-import { UNPACKED } from '../grade/unpack.js';
-import { networkWrapper } from '../program/without-network.js';
-import { RAFT_CHALLENGE } from '../scenes/scenes.js';
-import { startTimeoutOption } from './own-node-flags.js';
-import { challengeOf, idsOf, publishedFlags } from './published.js';
+import { programVersion } from '../../../src/base/config/program-version.ts';
+import { EXIT_FAILED, InvalidOperation, UnusableFile } from '../../../src/base/console/cli-error.ts';
+import { print, printError, printJson } from '../../../src/base/console/terminal.ts';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { wholeNumber } from '../../../src/flags/arguments.ts';
+import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
+import { CHALLENGES, type Challenge } from '../challenge/challenges.ts';
+import { interruptible } from '../challenge/interruptible.ts';
+import { sideBySide } from '../challenge/side-by-side.ts';
+import { digestOf, GradeBook } from '../grade/grade-book.ts';
+import { type GradeOptions, gradeOne } from '../grade/grade-one.ts';
+import { gradesText } from '../grade/grades-table.ts';
+import { type ClassFolder, type HandIn, readClassFolder } from '../grade/hand-ins.ts';
+import { unenforcedText } from '../grade/limited-run.ts';
+import { UNPACKED } from '../grade/unpack.ts';
+import { networkWrapper } from '../program/without-network.ts';
+import { RAFT_CHALLENGE } from '../scenes/scenes.ts';
+import { startTimeoutOption } from './own-node-flags.ts';
+import { challengeOf, idsOf, publishedFlags } from './published.ts';
 import {
   isRaftChallenge,
   refuseTyped,
@@ -36,7 +36,7 @@ import {
   scenesOf,
   testsIn,
   withSceneOptions,
-} from './scene-options.js';
+} from './scene-options.ts';
 
 interface GradeFlags extends SceneFlags {
   readonly challenge: string;

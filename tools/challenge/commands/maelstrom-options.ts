@@ -7,18 +7,18 @@
  */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { RefusedOption } from '../../../src/base/console/cli-error.js';
-import { found } from '../../../src/base/text/found.js';
-import { outputFileOf, reportFolder } from '../../../src/base/text/output-file.js';
-import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.js';
-import { namesIn, wholeNumber } from '../../../src/flags/arguments.js';
-import { traceFileOf } from '../../../src/flags/trace-output.js';
-import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.js';
-import type { LoggedKinds } from '../challenge/follow-trace.js';
-import type { NodeTest } from '../challenge/node-test.js';
-import { LEVEL_NAMES, type LevelName } from '../checkers/transactions/levels.js';
-import { LATENCY_DISTRIBUTIONS, type Latency } from '../nodes/latency.js';
-import { TOPOLOGIES, type TopologyName } from '../workloads/topology.js';
+import { RefusedOption } from '../../../src/base/console/cli-error.ts';
+import { found } from '../../../src/base/text/found.ts';
+import { outputFileOf, reportFolder } from '../../../src/base/text/output-file.ts';
+import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.ts';
+import { namesIn, wholeNumber } from '../../../src/flags/arguments.ts';
+import { traceFileOf } from '../../../src/flags/trace-output.ts';
+import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.ts';
+import type { LoggedKinds } from '../challenge/follow-trace.ts';
+import type { NodeTest } from '../challenge/node-test.ts';
+import { LEVEL_NAMES, type LevelName } from '../checkers/transactions/levels.ts';
+import { LATENCY_DISTRIBUTIONS, type Latency } from '../nodes/latency.ts';
+import { TOPOLOGIES, type TopologyName } from '../workloads/topology.ts';
 
 /** Flags of a run that do not change what is tested. */
 export interface RunFlags {

@@ -6,10 +6,10 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { Command } from 'commander';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { quotedWord } from '../../../src/base/text/shell.js';
-import { endAtBug } from '../challenge/end-at-bug.js';
-import { interruptible } from '../challenge/interruptible.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { quotedWord } from '../../../src/base/text/shell.ts';
+import { endAtBug } from '../challenge/end-at-bug.ts';
+import { interruptible } from '../challenge/interruptible.ts';
 import {
   checkMaelstromFlags,
   loggedKindsOf,
@@ -19,8 +19,8 @@ import {
   seedOf,
   withMaelstromOptions,
   withRunOptions,
-} from './maelstrom-options.js';
-import { startTimeoutOption } from './own-node-flags.js';
+} from './maelstrom-options.ts';
+import { startTimeoutOption } from './own-node-flags.ts';
 
 interface OwnFlags extends RunFlags {
   readonly bin: string;
@@ -48,7 +48,7 @@ export const maelstromTestCommand = (): Command =>
     ).addOption(startTimeoutOption()),
   ).action(async (words: readonly string[], flags: MaelstromFlags & OwnFlags) => {
     checkMaelstromFlags(flags);
-    const { runNodeTestRepeatedly } = await import('./run-node-test.js');
+    const { runNodeTestRepeatedly } = await import('./run-node-test.ts');
     const { bin, seed, history, report, trace, shrink, json = false } = flags;
     const misspelt = words.find(word => /^[\u2010-\u2015]/.test(word));
     if (misspelt !== undefined)

@@ -5,14 +5,14 @@
  */
 
 import { type Command, Option } from 'commander';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { outputFileOf } from '../../../src/base/text/output-file.js';
-import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.js';
-import { wholeNumber } from '../../../src/flags/arguments.js';
-import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.js';
-import { LEVEL_NAMES, type LevelName } from '../checkers/transactions/levels.js';
-import { TOPOLOGIES, type TopologyName } from '../workloads/topology.js';
-import { availabilityIn } from './maelstrom-options.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { outputFileOf } from '../../../src/base/text/output-file.ts';
+import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.ts';
+import { wholeNumber } from '../../../src/flags/arguments.ts';
+import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.ts';
+import { LEVEL_NAMES, type LevelName } from '../checkers/transactions/levels.ts';
+import { TOPOLOGIES, type TopologyName } from '../workloads/topology.ts';
+import { availabilityIn } from './maelstrom-options.ts';
 
 export interface OwnNodeFlags {
   readonly node?: string;

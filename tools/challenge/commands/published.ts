@@ -4,9 +4,9 @@
  * @module
  */
 import { Command } from 'commander';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { CHALLENGES, type Challenge } from '../challenge/challenges.js';
-import { type MaelstromFlags, withMaelstromOptions } from './maelstrom-options.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { CHALLENGES, type Challenge } from '../challenge/challenges.ts';
+import { type MaelstromFlags, withMaelstromOptions } from './maelstrom-options.ts';
 
 export const idsOf = (challenges: readonly Challenge[]): string => challenges.map(({ id }) => id).join(', ');
 

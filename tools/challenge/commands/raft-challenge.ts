@@ -7,30 +7,30 @@
 import { copyFileSync, createReadStream, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { EXIT_FAILED, InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { print, printError, printJson } from '../../../src/base/console/terminal.js';
-import { untilRejectionsSeen } from '../../../src/base/text/bug-log.js';
-import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
-import { makeDirectory } from '../../../src/store/storage/disk/make-directory.js';
-import { findLab } from '../course/lab.js';
-import type { LabChoice } from '../course-tests/check-lab.js';
-import { findTests } from '../course-tests/test-suite.js';
-import { findProgram } from '../program/program.js';
-import { scenesPage } from '../report/scenes-page.js';
-import type { SceneResult } from '../scenes/challenge-result.js';
-import { DEFAULT_JOBS, type PlayOptions, playScenes } from '../scenes/play-scenes.js';
-import { withProcessHosts } from '../scenes/process-host.js';
-import type { Scene } from '../scenes/scene.js';
-import { NO_FAULTS } from '../scenes/scenes.js';
+import { EXIT_FAILED, InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { print, printError, printJson } from '../../../src/base/console/terminal.ts';
+import { untilRejectionsSeen } from '../../../src/base/text/bug-log.ts';
+import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
+import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
+import { findLab } from '../course/lab.ts';
+import type { LabChoice } from '../course-tests/check-lab.ts';
+import { findTests } from '../course-tests/test-suite.ts';
+import { findProgram } from '../program/program.ts';
+import { scenesPage } from '../report/scenes-page.ts';
+import type { SceneResult } from '../scenes/challenge-result.ts';
+import { DEFAULT_JOBS, type PlayOptions, playScenes } from '../scenes/play-scenes.ts';
+import { withProcessHosts } from '../scenes/process-host.ts';
+import type { Scene } from '../scenes/scene.ts';
+import { NO_FAULTS } from '../scenes/scenes.ts';
 import {
   type ScenesRun,
   type ScenesSummary,
   sceneLine,
   scenesSummary,
   scenesText,
-} from '../scenes/scenes-report.js';
-import { testsIn } from './scene-options.js';
+} from '../scenes/scenes-report.ts';
+import { testsIn } from './scene-options.ts';
 
 export interface RaftChallenge {
   readonly program: string;
@@ -53,7 +53,7 @@ export interface RaftChallenge {
 
 const START_TIMEOUT_S = 10;
 /** The build creates this file. */
-const LAB_PAGE = new URL('../../../page/lab.html', import.meta.url);
+const LAB_PAGE = new URL('../../../dist/page/lab.html', import.meta.url);
 
 /** Chooses how the nodes run, and plays the scenes on them. */
 async function playOnHosts(
@@ -62,7 +62,7 @@ async function playOnHosts(
 ): Promise<Pick<ScenesRun, 'results' | 'notes' | 'isVirtual' | 'notRun' | 'rounds'>> {
   const lab = findLab(program);
   if (lab !== null) {
-    const { checkLab } = await import('../course-tests/check-lab.js');
+    const { checkLab } = await import('../course-tests/check-lab.ts');
     const suite = typeof tests === 'string' ? testsIn(tests) : tests ? findTests(lab) : null;
     if (suite === null && (choice.only !== null || choice.testsOnly || choice.rounds > 1))
       throw new InvalidOperation(

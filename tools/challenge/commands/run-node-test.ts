@@ -8,22 +8,22 @@ import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } fr
 import { tmpdir } from 'node:os';
 import { join, parse } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { EXIT_FAILED } from '../../../src/base/console/cli-error.js';
-import { progressLine, SILENT } from '../../../src/base/console/progress-line.js';
-import { print, printError, printJson } from '../../../src/base/console/terminal.js';
-import { untilRejectionsSeen } from '../../../src/base/text/bug-log.js';
-import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
-import { formatOperation } from '../../../src/harness/history/history.js';
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { makeDirectory } from '../../../src/store/storage/disk/make-directory.js';
-import { checkProgram } from '../challenge/check-program.js';
-import { type LoggedKinds, TraceFollower } from '../challenge/follow-trace.js';
-import { keepLogs, LOG_FOLDER, storeLogs } from '../challenge/node-logs.js';
-import { isGood, type NodeTest, type NodeTestResult } from '../challenge/node-test.js';
-import { commandAgain, outcomeText, summaryOf } from '../challenge/outcome-text.js';
-import type { NodeCall } from '../checkers/call.js';
-import { linearHistory } from '../checkers/lin-kv.js';
+import { EXIT_FAILED } from '../../../src/base/console/cli-error.ts';
+import { progressLine, SILENT } from '../../../src/base/console/progress-line.ts';
+import { print, printError, printJson } from '../../../src/base/console/terminal.ts';
+import { untilRejectionsSeen } from '../../../src/base/text/bug-log.ts';
+import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
+import { formatOperation } from '../../../src/harness/history/history.ts';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
+import { checkProgram } from '../challenge/check-program.ts';
+import { type LoggedKinds, TraceFollower } from '../challenge/follow-trace.ts';
+import { keepLogs, LOG_FOLDER, storeLogs } from '../challenge/node-logs.ts';
+import { isGood, type NodeTest, type NodeTestResult } from '../challenge/node-test.ts';
+import { commandAgain, outcomeText, summaryOf } from '../challenge/outcome-text.ts';
+import type { NodeCall } from '../checkers/call.ts';
+import { linearHistory } from '../checkers/lin-kv.ts';
 
 export interface TestFiles {
   readonly history?: string | undefined;
@@ -130,7 +130,7 @@ const tailOf = async (trace: string, startsAt: number, folder: string): Promise<
 const SHRINK_MS = 180_000;
 
 const writeSmaller = async (outcome: NodeTestResult, path: string, signal: AbortSignal): Promise<void> => {
-  const { scriptOf, shrink, unscriptable } = await import('../challenge/shrink.js');
+  const { scriptOf, shrink, unscriptable } = await import('../challenge/shrink.ts');
   printError('searching for a smaller failing run, for at most three minutes');
   const onSmaller = (text: string): void => printError(`fails with ${text}, too`);
   const smallest = await shrink(outcome, { withinMs: SHRINK_MS, signal, onSmaller });
@@ -149,9 +149,9 @@ const writeRunPages = async (
   startedAt: Date,
   title = outcome.test.workload as string,
 ): Promise<void> => {
-  const { programPage } = await import('../report/program-page.js');
-  const { readRun } = await import('../report/read-run.js');
-  const { writePage } = await import('../../../src/explain/write-page.js');
+  const { programPage } = await import('../report/program-page.ts');
+  const { readRun } = await import('../report/read-run.ts');
+  const { writePage } = await import('../../../src/explain/write-page.ts');
   makeDirectory(report);
   const html = join(report, 'replay.html');
   await writePage({ trace, html, title, source: outcome.test.program, isQuiet: true });

@@ -4,14 +4,14 @@
  * @module
  */
 import { type Command, InvalidArgumentError } from 'commander';
-import { RefusedOption } from '../../../src/base/console/cli-error.js';
-import { found } from '../../../src/base/text/found.js';
-import { namesIn, wholeNumber } from '../../../src/flags/arguments.js';
-import { findLab } from '../course/lab.js';
-import { findTests, type TestSuite } from '../course-tests/test-suite.js';
-import { LAB_PARTS, type LabPart, SCENE_LEVELS } from '../scenes/levels.js';
-import type { Scene } from '../scenes/scene.js';
-import { RAFT_CHALLENGE, SCENES } from '../scenes/scenes.js';
+import { RefusedOption } from '../../../src/base/console/cli-error.ts';
+import { found } from '../../../src/base/text/found.ts';
+import { namesIn, wholeNumber } from '../../../src/flags/arguments.ts';
+import { findLab } from '../course/lab.ts';
+import { findTests, type TestSuite } from '../course-tests/test-suite.ts';
+import { LAB_PARTS, type LabPart, SCENE_LEVELS } from '../scenes/levels.ts';
+import type { Scene } from '../scenes/scene.ts';
+import { RAFT_CHALLENGE, SCENES } from '../scenes/scenes.ts';
 
 export interface SceneFlags {
   readonly scene?: readonly string[];

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { deriveSeed } from '../../../src/base/random.js';
-import { RaftRules } from '../checkers/raft-rules.js';
-import { idOf } from '../protocol/message.js';
-import { readMessage } from '../protocol/read-message.js';
-import type { SceneResult } from '../scenes/challenge-result.js';
-import type { OpenHost } from '../scenes/node-host.js';
-import { type ReportedState, readReportedState } from '../state/reported-state.js';
+import { deriveSeed } from '../../../src/base/random.ts';
+import { RaftRules } from '../checkers/raft-rules.ts';
+import { idOf } from '../protocol/message.ts';
+import { readMessage } from '../protocol/read-message.ts';
+import type { SceneResult } from '../scenes/challenge-result.ts';
+import type { OpenHost } from '../scenes/node-host.ts';
+import { type ReportedState, readReportedState } from '../state/reported-state.ts';
 
 const NODES = Array.from({ length: 5 }, (_, node) => idOf(node));
 const PARTITIONS = 20;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LineReader } from '../protocol/line-reader.js';
+import type { LineReader } from '../protocol/line-reader.ts';
 
 const HEADER = /\0\0PB[\s\S]{12}/g;
 const CUT_HEADER = /\0(?:\0(?:P(?:B[\s\S]{0,11})?)?)?$/;

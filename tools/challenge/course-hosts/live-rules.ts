@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { AdapterRules } from '../nodes/program-runtime.js';
-import type { Program } from '../program/program.js';
-import { StateChecks } from '../scenes/state-checks.js';
-import { ServiceReports } from './service-reports.js';
+import type { AdapterRules } from '../nodes/program-runtime.ts';
+import type { Program } from '../program/program.ts';
+import { StateChecks } from '../scenes/state-checks.ts';
+import { ServiceReports } from './service-reports.ts';
 
 export class LiveRules implements AdapterRules {
   readonly #reports: ServiceReports;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Program } from '../program/program.js';
-import type { HostOptions, NodeHost, OpenHost } from '../scenes/node-host.js';
-import { ServiceReports } from './service-reports.js';
+import type { Program } from '../program/program.ts';
+import type { HostOptions, NodeHost, OpenHost } from '../scenes/node-host.ts';
+import { ServiceReports } from './service-reports.ts';
 
 /** The envelope's field with the encoded RPC. It follows the body, so the last match is the right one. */
 const GOB = ',"gob":';

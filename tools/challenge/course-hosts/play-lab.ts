@@ -6,19 +6,19 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import { buildLab, shownPath } from '../course/build-lab.js';
-import { editedPersisterOf } from '../course/edited-persister.js';
-import { type Lab, lacksSnapshotMessage, partsOf } from '../course/lab.js';
-import { type Program, withoutNetwork } from '../program/program.js';
-import type { SceneResult } from '../scenes/challenge-result.js';
-import type { SceneLevel } from '../scenes/levels.js';
-import type { OpenHost } from '../scenes/node-host.js';
-import { type PlayOptions, playScenes } from '../scenes/play-scenes.js';
-import { withProcessHosts } from '../scenes/process-host.js';
-import { type ElectionResult, testElections } from './elections.js';
-import { openObserved } from './observed-host.js';
-import { VirtualHost } from './virtual-host.js';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { buildLab, shownPath } from '../course/build-lab.ts';
+import { editedPersisterOf } from '../course/edited-persister.ts';
+import { type Lab, lacksSnapshotMessage, partsOf } from '../course/lab.ts';
+import { type Program, withoutNetwork } from '../program/program.ts';
+import type { SceneResult } from '../scenes/challenge-result.ts';
+import type { SceneLevel } from '../scenes/levels.ts';
+import type { OpenHost } from '../scenes/node-host.ts';
+import { type PlayOptions, playScenes } from '../scenes/play-scenes.ts';
+import { withProcessHosts } from '../scenes/process-host.ts';
+import { type ElectionResult, testElections } from './elections.ts';
+import { openObserved } from './observed-host.ts';
+import { VirtualHost } from './virtual-host.ts';
 
 export interface LabOptions extends Omit<PlayOptions, 'openHost' | 'notApplicable'> {
   readonly hasNetwork: boolean;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { noteBug } from '../../../src/base/text/bug-log.js';
+import { noteBug } from '../../../src/base/text/bug-log.ts';
 import {
   type Erasure,
   erasureText,
@@ -11,11 +11,11 @@ import {
   type StuckLock,
   stuckLocksOf,
   warningOf,
-} from '../course/observations.js';
-import { ownPlaceIn } from '../program/go-trace.js';
-import type { Program } from '../program/program.js';
-import type { RuleId } from '../scenes/diagnosis/rules.js';
-import type { Evidence } from '../scenes/node-host.js';
+} from '../course/observations.ts';
+import { ownPlaceIn } from '../program/go-trace.ts';
+import type { Program } from '../program/program.ts';
+import type { RuleId } from '../scenes/diagnosis/rules.ts';
+import type { Evidence } from '../scenes/node-host.ts';
 
 /** The calls of `reportService` in `course/go/0node`. */
 type ServiceReport =

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { Child, childExitText } from '../../../src/base/system/child.js';
-import { processInfo } from '../../../src/base/system/process-table.js';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import { withoutSecrets } from '../nodes/program-process.js';
-import { GoPanic, ownPlaceIn } from '../program/go-trace.js';
-import type { Program } from '../program/program.js';
-import { LineReader } from '../protocol/line-reader.js';
-import { shown } from '../protocol/read-message.js';
-import { faketimeReader } from './faketime-output.js';
+import { Child, childExitText } from '../../../src/base/system/child.ts';
+import { processInfo } from '../../../src/base/system/process-table.ts';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { withoutSecrets } from '../nodes/program-process.ts';
+import { GoPanic, ownPlaceIn } from '../program/go-trace.ts';
+import type { Program } from '../program/program.ts';
+import { LineReader } from '../protocol/line-reader.ts';
+import { shown } from '../protocol/read-message.ts';
+import { faketimeReader } from './faketime-output.ts';
 
 export type StepResult =
   /** `restMs`: the time after which the node needs its next step, if no message arrives. */

@@ -8,11 +8,11 @@
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { deriveSeed } from '../../../src/base/random.js';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import type { Program } from '../program/program.js';
-import type { HostOptions, MachineLoad, NodeHost } from '../scenes/node-host.js';
-import { CHECK_MS, SteppedProcess, type StepResult } from './stepped-process.js';
+import { deriveSeed } from '../../../src/base/random.ts';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import type { Program } from '../program/program.ts';
+import type { HostOptions, MachineLoad, NodeHost } from '../scenes/node-host.ts';
+import { CHECK_MS, SteppedProcess, type StepResult } from './stepped-process.ts';
 
 export interface VirtualOptions extends HostOptions {
   /** A program that was built for virtual time. */

@@ -6,21 +6,21 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import { type Lab, partsOf } from '../course/lab.js';
-import { type LabOptions, type LabRun, obstaclesOf, playLab } from '../course-hosts/play-lab.js';
-import { OwnNodeError } from '../own-node-error.js';
-import { challengeResultOf, type SceneResult } from '../scenes/challenge-result.js';
-import type { RuleId } from '../scenes/diagnosis/rules.js';
-import { LAB_PARTS, type LabPart, PART_LEVELS } from '../scenes/levels.js';
-import type { ScenesRun } from '../scenes/scenes-report.js';
-import { checkRaces, RACE_CHECK } from './race-check.js';
-import { CourseTests } from './run-tests.js';
-import { FailureLogs } from './test-output.js';
-import { failureOf } from './test-recording.js';
-import { checkResult, ONE_FAILURE, type TestsRun } from './test-results.js';
-import { GoTestRunner, type TestRunner } from './test-runner.js';
-import { type TestSuite, testsMatching } from './test-suite.js';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { type Lab, partsOf } from '../course/lab.ts';
+import { type LabOptions, type LabRun, obstaclesOf, playLab } from '../course-hosts/play-lab.ts';
+import { OwnNodeError } from '../own-node-error.ts';
+import { challengeResultOf, type SceneResult } from '../scenes/challenge-result.ts';
+import type { RuleId } from '../scenes/diagnosis/rules.ts';
+import { LAB_PARTS, type LabPart, PART_LEVELS } from '../scenes/levels.ts';
+import type { ScenesRun } from '../scenes/scenes-report.ts';
+import { checkRaces, RACE_CHECK } from './race-check.ts';
+import { CourseTests } from './run-tests.ts';
+import { FailureLogs } from './test-output.ts';
+import { failureOf } from './test-recording.ts';
+import { checkResult, ONE_FAILURE, type TestsRun } from './test-results.ts';
+import { GoTestRunner, type TestRunner } from './test-runner.ts';
+import { type TestSuite, testsMatching } from './test-suite.ts';
 
 export interface LabChoice {
   /** The parts that are due. Null: those that the lab has begun. */

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { OwnNodeError } from '../own-node-error.js';
-import type { SceneResult } from '../scenes/challenge-result.js';
-import { INTERRUPTED } from '../scenes/scene-cluster.js';
-import { failureOf } from './test-recording.js';
-import { checkResult, failedBy, isFailed, isProof, ONE_FAILURE, type TestsRun } from './test-results.js';
-import type { TestRunner } from './test-runner.js';
-import type { CourseTest } from './test-suite.js';
+import { OwnNodeError } from '../own-node-error.ts';
+import type { SceneResult } from '../scenes/challenge-result.ts';
+import { INTERRUPTED } from '../scenes/scene-cluster.ts';
+import { failureOf } from './test-recording.ts';
+import { checkResult, failedBy, isFailed, isProof, ONE_FAILURE, type TestsRun } from './test-results.ts';
+import type { TestRunner } from './test-runner.ts';
+import type { CourseTest } from './test-suite.ts';
 
 export const RACE_CHECK = 'race';
 

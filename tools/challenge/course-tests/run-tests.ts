@@ -7,15 +7,15 @@
  * @module
  */
 import { availableParallelism } from 'node:os';
-import { sideBySide } from '../challenge/side-by-side.js';
-import type { TestBuild } from '../course/build-lab.js';
-import type { SceneResult } from '../scenes/challenge-result.js';
-import { INTERRUPTED } from '../scenes/scene-cluster.js';
-import { progressOf } from './progress/progress.js';
-import type { FailedRun, TestRun } from './test-process.js';
-import { checkResult, failedBy, isFailed, isProof, type TestsRun } from './test-results.js';
-import { type RunRequest, type TestRunner, TIMEOUT_S } from './test-runner.js';
-import type { CourseTest } from './test-suite.js';
+import { sideBySide } from '../challenge/side-by-side.ts';
+import type { TestBuild } from '../course/build-lab.ts';
+import type { SceneResult } from '../scenes/challenge-result.ts';
+import { INTERRUPTED } from '../scenes/scene-cluster.ts';
+import { progressOf } from './progress/progress.ts';
+import type { FailedRun, TestRun } from './test-process.ts';
+import { checkResult, failedBy, isFailed, isProof, type TestsRun } from './test-results.ts';
+import { type RunRequest, type TestRunner, TIMEOUT_S } from './test-runner.ts';
+import type { CourseTest } from './test-suite.ts';
 
 export interface TestsOptions {
   readonly tests: readonly CourseTest[];

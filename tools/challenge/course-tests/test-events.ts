@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { idOf, type Json } from '../protocol/message.js';
-import { agrees, answerFieldOf, type FlatFields, flatFieldsOf, termOf } from '../traffic/fields.js';
+import { idOf, type Json } from '../protocol/message.ts';
+import { agrees, answerFieldOf, type FlatFields, flatFieldsOf, termOf } from '../traffic/fields.ts';
 
 /** In an RPC, `from` is always the caller. */
 export type NodeTestEvent = { readonly atMs: number; readonly from: number } & (

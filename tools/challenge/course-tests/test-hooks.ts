@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { MODULE } from '../course/go-module.js';
-import { codeOf } from '../course/go-source.js';
-import { watchedSource, withImport } from '../course/watched-source.js';
+import { MODULE } from '../course/go-module.ts';
+import { codeOf } from '../course/go-source.ts';
+import { watchedSource, withImport } from '../course/watched-source.ts';
 
 const CALL =
   /func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+) (?:interface\{\}|any), (\w+) (?:interface\{\}|any)\) bool \{/;

@@ -7,11 +7,11 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { adapterFiles, fileNameOf, foldersOf, type GoMod, goModAbove, MODULE } from '../course/go-module.js';
-import { codeOf, importsOf, withImports } from '../course/go-source.js';
-import { type GoFile, goFilesIn, type Lab } from '../course/lab.js';
-import { hooksCalls, withRaftHooks, withTesterHooks } from './test-hooks.js';
-import type { TestSuite } from './test-suite.js';
+import { adapterFiles, fileNameOf, foldersOf, type GoMod, goModAbove, MODULE } from '../course/go-module.ts';
+import { codeOf, importsOf, withImports } from '../course/go-source.ts';
+import { type GoFile, goFilesIn, type Lab } from '../course/lab.ts';
+import { hooksCalls, withRaftHooks, withTesterHooks } from './test-hooks.ts';
+import type { TestSuite } from './test-suite.ts';
 
 /** These packages always come from the owner of the tests. */
 const OF_COURSE = /(?:^|\/)(?:labrpc|labgob|raftapi|models1|tester1(?:\/\w+)?)$/;

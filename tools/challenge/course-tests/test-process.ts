@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { Child, childExitText } from '../../../src/base/system/child.js';
-import { processInfo } from '../../../src/base/system/process-table.js';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import { faketimeReader } from '../course-hosts/faketime-output.js';
-import { withoutSecrets } from '../nodes/program-process.js';
-import type { Program } from '../program/program.js';
-import { LineReader } from '../protocol/line-reader.js';
-import { shown } from '../protocol/read-message.js';
-import type { TestOutput } from './test-output.js';
-import { type TestFailure, TestTranscript } from './test-transcript.js';
+import { Child, childExitText } from '../../../src/base/system/child.ts';
+import { processInfo } from '../../../src/base/system/process-table.ts';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { faketimeReader } from '../course-hosts/faketime-output.ts';
+import { withoutSecrets } from '../nodes/program-process.ts';
+import type { Program } from '../program/program.ts';
+import { LineReader } from '../protocol/line-reader.ts';
+import { shown } from '../protocol/read-message.ts';
+import type { TestOutput } from './test-output.ts';
+import { type TestFailure, TestTranscript } from './test-transcript.ts';
 
 interface RunFacts {
   readonly seed: number;

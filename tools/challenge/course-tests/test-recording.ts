@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { idOf } from '../protocol/message.js';
-import type { Failure } from '../scenes/challenge-result.js';
-import { diagnose } from '../scenes/diagnosis/diagnose.js';
-import { Reading } from '../scenes/diagnosis/reading.js';
-import type { NodeEvent, SceneRecording, StoryLine } from '../scenes/diagnosis/recording.js';
-import type { RuleId } from '../scenes/diagnosis/rules.js';
-import { inTerm } from '../scenes/diagnosis/step.js';
-import { hasReply, type SceneCall, SceneClients } from '../scenes/scene-clients.js';
-import { flatFieldsOf, termOf } from '../traffic/fields.js';
-import { kindOf, type Moment, type PeerMessage } from '../traffic/traffic.js';
-import { eventsIn, type NodeTestEvent } from './test-events.js';
+import { idOf } from '../protocol/message.ts';
+import type { Failure } from '../scenes/challenge-result.ts';
+import { diagnose } from '../scenes/diagnosis/diagnose.ts';
+import { Reading } from '../scenes/diagnosis/reading.ts';
+import type { NodeEvent, SceneRecording, StoryLine } from '../scenes/diagnosis/recording.ts';
+import type { RuleId } from '../scenes/diagnosis/rules.ts';
+import { inTerm } from '../scenes/diagnosis/step.ts';
+import { hasReply, type SceneCall, SceneClients } from '../scenes/scene-clients.ts';
+import { flatFieldsOf, termOf } from '../traffic/fields.ts';
+import { kindOf, type Moment, type PeerMessage } from '../traffic/traffic.ts';
+import { eventsIn, type NodeTestEvent } from './test-events.ts';
 
 /** Each entry becomes a write at its leader. A leader that applies it acknowledges the write, and a follower reads it. */
 class TestTraffic {

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { SceneResult } from '../scenes/challenge-result.js';
-import type { RuleId } from '../scenes/diagnosis/rules.js';
-import { type LabPart, PART_LEVELS } from '../scenes/levels.js';
-import type { FailedRun, TestRun } from './test-process.js';
-import { failureOf } from './test-recording.js';
+import type { SceneResult } from '../scenes/challenge-result.ts';
+import type { RuleId } from '../scenes/diagnosis/rules.ts';
+import { type LabPart, PART_LEVELS } from '../scenes/levels.ts';
+import type { FailedRun, TestRun } from './test-process.ts';
+import { failureOf } from './test-recording.ts';
 
 export interface TestsRun {
   readonly results: readonly SceneResult[];

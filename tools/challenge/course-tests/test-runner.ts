@@ -4,15 +4,15 @@
  * @module
  */
 import { join } from 'node:path';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import { buildTests, type TestBuild } from '../course/build-lab.js';
-import { electionPlaceOf, type Lab, sharedVariableOf } from '../course/lab.js';
-import { OwnNodeError } from '../own-node-error.js';
-import { type Program, withoutNetwork } from '../program/program.js';
-import { DAEMON, daemonOf, TestModule } from './test-module.js';
-import { type FailureLogs, TestOutput } from './test-output.js';
-import { runTest, type TestRun } from './test-process.js';
-import type { CourseTest, TestSuite } from './test-suite.js';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { buildTests, type TestBuild } from '../course/build-lab.ts';
+import { electionPlaceOf, type Lab, sharedVariableOf } from '../course/lab.ts';
+import { OwnNodeError } from '../own-node-error.ts';
+import { type Program, withoutNetwork } from '../program/program.ts';
+import { DAEMON, daemonOf, TestModule } from './test-module.ts';
+import { type FailureLogs, TestOutput } from './test-output.ts';
+import { runTest, type TestRun } from './test-process.ts';
+import type { CourseTest, TestSuite } from './test-suite.ts';
 
 export interface RunRequest {
   readonly build: TestBuild;

@@ -5,10 +5,10 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { codeOf } from '../course/go-source.js';
-import type { GoFile, Lab } from '../course/lab.js';
-import type { LabPart } from '../scenes/levels.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { codeOf } from '../course/go-source.ts';
+import type { GoFile, Lab } from '../course/lab.ts';
+import type { LabPart } from '../scenes/levels.ts';
 
 export interface CourseTest {
   readonly name: string;

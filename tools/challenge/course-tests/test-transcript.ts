@@ -11,9 +11,9 @@ import {
   type StuckLock,
   stuckLocksOf,
   warningOf,
-} from '../course/observations.js';
-import { GoPanic, type GoSources, ownPlaceIn } from '../program/go-trace.js';
-import { shown } from '../protocol/read-message.js';
+} from '../course/observations.ts';
+import { GoPanic, type GoSources, ownPlaceIn } from '../program/go-trace.ts';
+import { shown } from '../protocol/read-message.ts';
 
 export interface TestFailure {
   /**

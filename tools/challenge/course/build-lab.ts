@@ -6,14 +6,14 @@
 import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { isMissingProgram } from '../../../src/base/system/search-path.js';
-import { OwnNodeError } from '../own-node-error.js';
-import type { Program } from '../program/program.js';
-import { shown } from '../protocol/read-message.js';
-import { GoModule, MAIN_PACKAGE, MODULE } from './go-module.js';
-import { type Lab, usesCondInstall } from './lab.js';
-import { writeRuntimeOverlay } from './runtime-overlay.js';
-import { watchedSource } from './watched-source.js';
+import { isMissingProgram } from '../../../src/base/system/search-path.ts';
+import { OwnNodeError } from '../own-node-error.ts';
+import type { Program } from '../program/program.ts';
+import { shown } from '../protocol/read-message.ts';
+import { GoModule, MAIN_PACKAGE, MODULE } from './go-module.ts';
+import { type Lab, usesCondInstall } from './lab.ts';
+import { writeRuntimeOverlay } from './runtime-overlay.ts';
+import { watchedSource } from './watched-source.ts';
 
 type Notice = (text: string) => void;
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { dirname, join } from 'node:path';
-import { codeOf, declarationsOf, receiverOf } from './go-source.js';
-import { goFilesIn, type Lab } from './lab.js';
+import { codeOf, declarationsOf, receiverOf } from './go-source.ts';
+import { goFilesIn, type Lab } from './lab.ts';
 
 export interface EditedPersister {
   readonly path: string;

@@ -9,12 +9,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { codeOf, declarationsOf, declares, importsOf, receiverOf, withImports } from './go-source.js';
-import { type GoFile, goFilesIn, type Lab } from './lab.js';
+import { codeOf, declarationsOf, declares, importsOf, receiverOf, withImports } from './go-source.ts';
+import { type GoFile, goFilesIn, type Lab } from './lab.ts';
 
 export const MODULE = 'course';
 export const MAIN_PACKAGE = '0node';
-const ADAPTER = fileURLToPath(new URL('../../../../tools/challenge/course/go', import.meta.url));
+const ADAPTER = fileURLToPath(new URL('../../../tools/challenge/course/go', import.meta.url));
 const REPLACED = ['labrpc', 'labgob', 'tester1', 'go-deadlock'];
 const PERSISTER_FIELDS = { raftstate: 'ReadRaftState()', snapshot: 'ReadSnapshot()' } as const;
 /** Stands in for the skeleton's `util.go` if only `raft.go` was handed in. */

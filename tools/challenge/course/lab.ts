@@ -5,7 +5,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { codeOf, declarationsOf, declares, importsOf, raftMethodIn, receiverOf } from './go-source.js';
+import { codeOf, declarationsOf, declares, importsOf, raftMethodIn, receiverOf } from './go-source.ts';
 
 export interface GoFile {
   readonly path: string;

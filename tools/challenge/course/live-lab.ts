@@ -6,10 +6,10 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import type { Program } from '../program/program.js';
-import { buildLab } from './build-lab.js';
-import { type Lab, partsOf } from './lab.js';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import type { Program } from '../program/program.ts';
+import { buildLab } from './build-lab.ts';
+import { type Lab, partsOf } from './lab.ts';
 
 export interface LiveLab {
   readonly program: Program;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type GoSources, ownPlaceIn, ownPlacesIn } from '../program/go-trace.js';
+import { type GoSources, ownPlaceIn, ownPlacesIn } from '../program/go-trace.ts';
 
 /** Places are texts such as `course/raft/raft.go:7`, innermost first. */
 type Places = readonly string[];

@@ -5,7 +5,7 @@
  * @module
  */
 import { basename } from 'node:path';
-import { codeOf, importsOf } from './go-source.js';
+import { codeOf, importsOf } from './go-source.ts';
 
 /** The name under which a rewritten file imports `0watch`. */
 const WATCH = 'raftkvWatch';

@@ -5,10 +5,10 @@
  * @module
  */
 import { basename, extname } from 'node:path';
-import { isExecutable } from '../../../src/base/system/search-path.js';
-import { interpretersOf } from '../program/interpreter.js';
-import { BINARY_STARTS, firstText } from '../program/program-files.js';
-import { filesIn } from './prepare-folder.js';
+import { isExecutable } from '../../../src/base/system/search-path.ts';
+import { interpretersOf } from '../program/interpreter.ts';
+import { BINARY_STARTS, firstText } from '../program/program-files.ts';
+import { filesIn } from './prepare-folder.ts';
 
 export interface Candidate {
   /** Relative to the hand-in. */

@@ -7,17 +7,17 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdtempSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { isExecutable } from '../../../src/base/system/search-path.js';
-import { quotedWord } from '../../../src/base/text/shell.js';
-import { findLab } from '../course/lab.js';
-import { OwnNodeError } from '../own-node-error.js';
-import { findProgram } from '../program/program.js';
-import { linkCode } from '../program/program-files.js';
-import { type Candidate, candidatesIn, lackOf, listed } from './candidates.js';
-import { studentFilesOf } from './class-layout.js';
-import { limitedRun, type RunLimits } from './limited-run.js';
-import { NotTestable } from './not-testable.js';
-import { archivesIn, type FoundFile, filesIn } from './prepare-folder.js';
+import { isExecutable } from '../../../src/base/system/search-path.ts';
+import { quotedWord } from '../../../src/base/text/shell.ts';
+import { findLab } from '../course/lab.ts';
+import { OwnNodeError } from '../own-node-error.ts';
+import { findProgram } from '../program/program.ts';
+import { linkCode } from '../program/program-files.ts';
+import { type Candidate, candidatesIn, lackOf, listed } from './candidates.ts';
+import { studentFilesOf } from './class-layout.ts';
+import { limitedRun, type RunLimits } from './limited-run.ts';
+import { NotTestable } from './not-testable.ts';
+import { archivesIn, type FoundFile, filesIn } from './prepare-folder.ts';
 
 export interface Chosen {
   /** What the table shows: the file or folder, relative to the hand-in, or the lecturer's command. */

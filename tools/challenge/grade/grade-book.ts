@@ -6,15 +6,15 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { OutputFolder } from '../../../src/base/text/output-folder.js';
-import { hideAllPasswords, jsonWithoutSecrets } from '../../../src/base/text/secrets.js';
-import type { Challenge } from '../challenge/challenges.js';
-import { type Grade, notTested } from './grade.js';
-import { gradesCsv } from './grades-csv.js';
-import { gradesPage } from './grades-page.js';
-import { type ClassFolder, type HandIn, TABLE_FILES } from './hand-ins.js';
-import { filesIn } from './prepare-folder.js';
-import { checkReport } from './report-files.js';
+import { OutputFolder } from '../../../src/base/text/output-folder.ts';
+import { hideAllPasswords, jsonWithoutSecrets } from '../../../src/base/text/secrets.ts';
+import type { Challenge } from '../challenge/challenges.ts';
+import { type Grade, notTested } from './grade.ts';
+import { gradesCsv } from './grades-csv.ts';
+import { gradesPage } from './grades-page.ts';
+import { type ClassFolder, type HandIn, TABLE_FILES } from './hand-ins.ts';
+import { filesIn } from './prepare-folder.ts';
+import { checkReport } from './report-files.ts';
 
 /** The content of the file that exists only while a run is unfinished. */
 interface Progress {

@@ -7,25 +7,25 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Bug } from '../../../src/base/text/bug.js';
-import { addBug, noteBug } from '../../../src/base/text/bug-log.js';
-import { bugText } from '../../../src/base/text/bug-text.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { BusyMeter } from '../challenge/busy-meter.js';
-import { findLab } from '../course/lab.js';
-import { NO_NODE_SERVES } from '../own-node-error.js';
-import { INTERRUPTED } from '../scenes/scene-cluster.js';
-import type { ScenesSummary } from '../scenes/scenes-report.js';
-import { buildFileIn, candidatesIn, listed } from './candidates.js';
-import { type Choice, type Chosen, choosePrograms, several } from './choose-program.js';
-import { type Grade, type Judgement, notTested } from './grade.js';
-import type { HandIn } from './hand-ins.js';
-import { judgeScenes } from './judge-scenes.js';
-import { judgeWorkload, LONG_WAIT_MS, type Summary } from './judge-workload.js';
-import { type Ended, type Limit, limitedRun, type RunLimits } from './limited-run.js';
-import { NotTestable } from './not-testable.js';
-import { innerFolderOf, prepareFolder } from './prepare-folder.js';
-import { PAGE, replaceReport } from './report-files.js';
+import type { Bug } from '../../../src/base/text/bug.ts';
+import { addBug, noteBug } from '../../../src/base/text/bug-log.ts';
+import { bugText } from '../../../src/base/text/bug-text.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { BusyMeter } from '../challenge/busy-meter.ts';
+import { findLab } from '../course/lab.ts';
+import { NO_NODE_SERVES } from '../own-node-error.ts';
+import { INTERRUPTED } from '../scenes/scene-cluster.ts';
+import type { ScenesSummary } from '../scenes/scenes-report.ts';
+import { buildFileIn, candidatesIn, listed } from './candidates.ts';
+import { type Choice, type Chosen, choosePrograms, several } from './choose-program.ts';
+import { type Grade, type Judgement, notTested } from './grade.ts';
+import type { HandIn } from './hand-ins.ts';
+import { judgeScenes } from './judge-scenes.ts';
+import { judgeWorkload, LONG_WAIT_MS, type Summary } from './judge-workload.ts';
+import { type Ended, type Limit, limitedRun, type RunLimits } from './limited-run.ts';
+import { NotTestable } from './not-testable.ts';
+import { innerFolderOf, prepareFolder } from './prepare-folder.ts';
+import { PAGE, replaceReport } from './report-files.ts';
 
 export interface GradeOptions extends RunLimits {
   readonly challenge: string;
@@ -49,7 +49,7 @@ export interface GradeOptions extends RunLimits {
   readonly scratch: string;
 }
 
-const MAIN = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
+const MAIN = fileURLToPath(new URL('../../../src/cli/main.ts', import.meta.url));
 const MAX_REASON = 400;
 
 /** Says what `grade` has decided for the student: the names of files, and which program ran. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Cause, SceneResult } from '../scenes/challenge-result.js';
-import type { LabPart, SceneLevel } from '../scenes/levels.js';
-import type { PartResult, TestsVerdict } from '../scenes/part-verdicts.js';
+import type { Cause, SceneResult } from '../scenes/challenge-result.ts';
+import type { LabPart, SceneLevel } from '../scenes/levels.ts';
+import type { PartResult, TestsVerdict } from '../scenes/part-verdicts.ts';
 
 /** Only `failed` speaks against the program. `partly`: it passed, but lacks the feature of a level. */
 export type GradeOutcome = 'passed' | 'partly' | 'failed' | 'not tested';

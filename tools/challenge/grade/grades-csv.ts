@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { printableLine } from '../../../src/base/text/printable.js';
-import type { Grade } from './grade.js';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import type { Grade } from './grade.ts';
 import {
   type Column,
   causeColumns,
@@ -14,7 +14,7 @@ import {
   partColumns,
   partVerdictColumns,
   remarkColumns,
-} from './grades-table.js';
+} from './grades-table.ts';
 
 /**
  * A spreadsheet runs a cell that begins like a formula, and converts one that looks like a number, a date or a truth value, even in quotes.

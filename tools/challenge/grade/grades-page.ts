@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { framed } from '../../../src/harness/report/frame.js';
-import { embeddedJson, escapeHtml } from '../../../src/harness/report/html.js';
-import type { Challenge } from '../challenge/challenges.js';
-import type { Grade } from './grade.js';
+import { framed } from '../../../src/harness/report/frame.ts';
+import { embeddedJson, escapeHtml } from '../../../src/harness/report/html.ts';
+import type { Challenge } from '../challenge/challenges.ts';
+import type { Grade } from './grade.ts';
 import {
   type Column,
   causeColumns,
@@ -16,7 +16,7 @@ import {
   partVerdictColumns,
   resultText,
   totalText,
-} from './grades-table.js';
+} from './grades-table.ts';
 
 function linkOf({ name, page }: Grade): string {
   if (page === null) return escapeHtml(name);

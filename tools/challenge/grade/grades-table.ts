@@ -4,11 +4,11 @@
  * @module
  */
 
-import { tableLines } from '../../../src/base/display/table.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import { LAB_PARTS, type LabPart, SCENE_LEVELS } from '../scenes/levels.js';
-import type { TestsVerdict } from '../scenes/part-verdicts.js';
-import type { Grade, GradeOutcome, LevelMark } from './grade.js';
+import { tableLines } from '../../../src/base/display/table.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { LAB_PARTS, type LabPart, SCENE_LEVELS } from '../scenes/levels.ts';
+import type { TestsVerdict } from '../scenes/part-verdicts.ts';
+import type { Grade, GradeOutcome, LevelMark } from './grade.ts';
 
 export interface Column {
   readonly head: string;

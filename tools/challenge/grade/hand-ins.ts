@@ -6,8 +6,8 @@
 import { isUtf8 } from 'node:buffer';
 import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
-import { isOfClass, isOfStudent, type StudentFile, studentFilesOf } from './class-layout.js';
-import { Budget, isArchive, pathsInZip, UNPACKED_CLASS, unpack } from './unpack.js';
+import { isOfClass, isOfStudent, type StudentFile, studentFilesOf } from './class-layout.ts';
+import { Budget, isArchive, pathsInZip, UNPACKED_CLASS, unpack } from './unpack.ts';
 
 export interface HandIn {
   /** Unique in the class. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { LevelResult } from '../scenes/challenge-result.js';
-import type { ScenesSummary } from '../scenes/scenes-report.js';
-import type { GradedCause, Judgement, LevelMark } from './grade.js';
+import type { LevelResult } from '../scenes/challenge-result.ts';
+import type { ScenesSummary } from '../scenes/scenes-report.ts';
+import type { GradedCause, Judgement, LevelMark } from './grade.ts';
 
 function markOf({ level, outcome }: LevelResult, causes: readonly GradedCause[]): LevelMark {
   switch (outcome) {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { FIGURES } from '../checkers/check-result.js';
-import { TIMED_OUT } from '../own-node-error.js';
-import type { ProtocolError } from '../protocol/protocol-errors.js';
-import type { Judgement } from './grade.js';
+import { FIGURES } from '../checkers/check-result.ts';
+import { TIMED_OUT } from '../own-node-error.ts';
+import type { ProtocolError } from '../protocol/protocol-errors.ts';
+import type { Judgement } from './grade.ts';
 
 export interface Summary {
   readonly ok: boolean;

@@ -7,10 +7,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Child } from '../../../src/base/system/child.js';
-import { canListProcesses } from '../../../src/base/system/process-table.js';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import { withoutSecrets } from '../nodes/program-process.js';
+import { Child } from '../../../src/base/system/child.ts';
+import { canListProcesses } from '../../../src/base/system/process-table.ts';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { withoutSecrets } from '../nodes/program-process.ts';
 
 export interface RunLimits {
   /** Memory limit of all processes that the command starts. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { WhyUntested } from './grade.js';
+import type { WhyUntested } from './grade.ts';
 
 /** Its message stands in the table. It never leads to a failing grade. */
 export class NotTestable extends Error {

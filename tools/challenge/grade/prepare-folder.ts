@@ -14,9 +14,9 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { type HandIn, NOT_SUBMITTED, pathIn, textOfName } from './hand-ins.js';
-import { NotTestable } from './not-testable.js';
-import { Budget, isArchive, unpack } from './unpack.js';
+import { type HandIn, NOT_SUBMITTED, pathIn, textOfName } from './hand-ins.ts';
+import { NotTestable } from './not-testable.ts';
+import { Budget, isArchive, unpack } from './unpack.ts';
 
 /** A learning platform may put a student's archive into one of its own. */
 const MAX_NESTING = 2;

@@ -6,8 +6,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { OutputFolder } from '../../../src/base/text/output-folder.js';
-import { makeDirectory } from '../../../src/store/storage/disk/make-directory.js';
+import { OutputFolder } from '../../../src/base/text/output-folder.ts';
+import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
 
 export const PAGE = 'report.html';
 /** These files name the folder in which they were written. */

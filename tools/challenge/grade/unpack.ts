@@ -11,9 +11,9 @@ import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { type EntryData, Parser } from 'tar';
 import yauzl from 'yauzl';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { firstText } from '../program/program-files.js';
-import { NotTestable } from './not-testable.js';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { firstText } from '../program/program-files.ts';
+import { NotTestable } from './not-testable.ts';
 
 export const UNPACKED = { mib: 256, files: 20_000 } as const;
 export const UNPACKED_CLASS = { mib: 4096, files: 500_000 } as const;

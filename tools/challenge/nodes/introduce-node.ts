@@ -4,12 +4,12 @@
  * @module
  */
 
-import { OwnNodeError } from '../own-node-error.js';
-import type { Answer } from '../protocol/client-port.js';
-import { idOf } from '../protocol/message.js';
-import type { ProtocolErrorLog } from '../protocol/protocol-errors.js';
-import { shown } from '../protocol/read-message.js';
-import type { NodeNetwork } from './node-network.js';
+import { OwnNodeError } from '../own-node-error.ts';
+import type { Answer } from '../protocol/client-port.ts';
+import { idOf } from '../protocol/message.ts';
+import type { ProtocolErrorLog } from '../protocol/protocol-errors.ts';
+import { shown } from '../protocol/read-message.ts';
+import type { NodeNetwork } from './node-network.ts';
 
 /** The parts of a node's process that the start needs. */
 interface Started {

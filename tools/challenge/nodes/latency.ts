@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../../src/base/load-random.js';
+import type { LoadRandom } from '../../../src/base/load-random.ts';
 
 export const LATENCY_DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;
 

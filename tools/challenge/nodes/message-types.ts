@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { PackedMessage } from '../../../src/cluster/router/frame-pack.js';
-import type { MessageFields, MessageLanguage } from '../../../src/cluster/router/message-language.js';
-import type { Message } from '../protocol/message.js';
+import type { PackedMessage } from '../../../src/cluster/router/frame-pack.ts';
+import type { MessageFields, MessageLanguage } from '../../../src/cluster/router/message-language.ts';
+import type { Message } from '../protocol/message.ts';
 
 /** Maximum number of types, so that a program that invents a new type for each message cannot fill the memory. */
 const MAX_KINDS = 2_000;

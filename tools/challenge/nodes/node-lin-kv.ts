@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { LinKv, LinKvAnswer, Scalar } from '../../../src/store/engine/lin-kv/lin-kv.js';
-import type { ClientPort } from '../protocol/client-port.js';
-import { idOf, type Json, type RpcBody } from '../protocol/message.js';
-import { FIRST_GATEWAY_CLIENT } from './node-network.js';
+import type { LinKv, LinKvAnswer, Scalar } from '../../../src/store/engine/lin-kv/lin-kv.ts';
+import type { ClientPort } from '../protocol/client-port.ts';
+import { idOf, type Json, type RpcBody } from '../protocol/message.ts';
+import { FIRST_GATEWAY_CLIENT } from './node-network.ts';
 
 const MISSING = 20;
 const DIFFERENT = 22;

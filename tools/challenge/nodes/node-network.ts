@@ -6,20 +6,20 @@
  *
  * @module
  */
-import { LoadRandom } from '../../../src/base/load-random.js';
-import { messageAt, messageCount } from '../../../src/cluster/router/frame-pack.js';
-import type { Router } from '../../../src/cluster/router/router.js';
-import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../src/store/node/wire/frame.js';
-import { canonical } from '../checkers/call.js';
-import type { Answer, ClientPort, MessageCounts, Past } from '../protocol/client-port.js';
-import { parseExactly, writeExactly } from '../protocol/exact-json.js';
-import { idOf, type Json, type Message, type RpcBody, type Service } from '../protocol/message.js';
-import type { ProtocolErrorCode } from '../protocol/protocol-errors.js';
-import { isRpcBody, readMessage, shown } from '../protocol/read-message.js';
-import type { NodeTrace } from '../state/node-trace.js';
-import { drawLatencyMs, type Latency } from './latency.js';
-import { Requests } from './requests.js';
+import { LoadRandom } from '../../../src/base/load-random.ts';
+import { messageAt, messageCount } from '../../../src/cluster/router/frame-pack.ts';
+import type { Router } from '../../../src/cluster/router/router.ts';
+import { nodeIndex } from '../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../src/store/node/wire/frame.ts';
+import { canonical } from '../checkers/call.ts';
+import type { Answer, ClientPort, MessageCounts, Past } from '../protocol/client-port.ts';
+import { parseExactly, writeExactly } from '../protocol/exact-json.ts';
+import { idOf, type Json, type Message, type RpcBody, type Service } from '../protocol/message.ts';
+import type { ProtocolErrorCode } from '../protocol/protocol-errors.ts';
+import { isRpcBody, readMessage, shown } from '../protocol/read-message.ts';
+import type { NodeTrace } from '../state/node-trace.ts';
+import { drawLatencyMs, type Latency } from './latency.ts';
+import { Requests } from './requests.ts';
 
 /** Writes a line to a node. Returns false if the node already has too much unread data. */
 type Write = (line: Uint8Array) => boolean;

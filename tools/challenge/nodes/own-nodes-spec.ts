@@ -4,9 +4,9 @@
  * @module
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.js';
-import type { Program } from '../program/program.js';
-import type { Latency } from './latency.js';
+import type { RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.ts';
+import type { Program } from '../program/program.ts';
+import type { Latency } from './latency.ts';
 
 export interface OwnNodesSpec extends RuntimeSpec {
   readonly program: Program;

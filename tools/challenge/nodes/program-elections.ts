@@ -7,16 +7,16 @@
 import type {
   RecordedElection,
   RecordingKind,
-} from '../../../src/cluster/common/actions/recorded-election.js';
-import { MACHINE_TIME } from '../../../src/cluster/common/time/cluster-time.js';
+} from '../../../src/cluster/common/actions/recorded-election.ts';
+import { MACHINE_TIME } from '../../../src/cluster/common/time/cluster-time.ts';
 import {
   ElectionRecorder,
   type ElectionRecorderParts,
-} from '../../../src/cluster/runtime/follow/election-recorder.js';
-import { idOf, type Message } from '../protocol/message.js';
-import type { SentMessage } from '../traffic/first-election.js';
-import type { LeaderReader } from '../traffic/leader-reader.js';
-import { kindOf } from '../traffic/traffic.js';
+} from '../../../src/cluster/runtime/follow/election-recorder.ts';
+import { idOf, type Message } from '../protocol/message.ts';
+import type { SentMessage } from '../traffic/first-election.ts';
+import type { LeaderReader } from '../traffic/leader-reader.ts';
+import { kindOf } from '../traffic/traffic.ts';
 
 const { later, sharedMs } = MACHINE_TIME;
 

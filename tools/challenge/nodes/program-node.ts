@@ -5,12 +5,12 @@
  */
 
 import { createWriteStream, type WriteStream } from 'node:fs';
-import { hideAllPasswords } from '../../../src/base/text/secrets.js';
-import { idOf } from '../protocol/message.js';
-import { type ProtocolError, ProtocolErrorLog } from '../protocol/protocol-errors.js';
-import { LogTerms } from '../state/log-terms.js';
-import type { NodeTrace } from '../state/node-trace.js';
-import { type ReportedState, readReportedState } from '../state/reported-state.js';
+import { hideAllPasswords } from '../../../src/base/text/secrets.ts';
+import { idOf } from '../protocol/message.ts';
+import { type ProtocolError, ProtocolErrorLog } from '../protocol/protocol-errors.ts';
+import { LogTerms } from '../state/log-terms.ts';
+import type { NodeTrace } from '../state/node-trace.ts';
+import { type ReportedState, readReportedState } from '../state/reported-state.ts';
 
 const KEPT_LINES = 500;
 const MAX_LINE = 1_000;

@@ -4,19 +4,19 @@
  * @module
  */
 
-import { Child, type ChildExit, childExitText } from '../../../src/base/system/child.js';
-import type { Watchdog } from '../../../src/base/system/watchdog.js';
-import type { NodeExit } from '../../../src/cluster/supervisor/node-worker.js';
-import type { SupervisedProcess } from '../../../src/cluster/supervisor/supervisor.js';
-import { OwnNodeError, TIMED_OUT } from '../own-node-error.js';
-import { GoPanic } from '../program/go-trace.js';
-import { runnerOf } from '../program/interpreter.js';
-import type { Program } from '../program/program.js';
-import { fileLeftBehind } from '../program/program-files.js';
-import { LineReader } from '../protocol/line-reader.js';
-import { shown } from '../protocol/read-message.js';
-import { InitFailure } from './introduce-node.js';
-import { OutputThrottle } from './output-throttle.js';
+import { Child, type ChildExit, childExitText } from '../../../src/base/system/child.ts';
+import type { Watchdog } from '../../../src/base/system/watchdog.ts';
+import type { NodeExit } from '../../../src/cluster/supervisor/node-worker.ts';
+import type { SupervisedProcess } from '../../../src/cluster/supervisor/supervisor.ts';
+import { OwnNodeError, TIMED_OUT } from '../own-node-error.ts';
+import { GoPanic } from '../program/go-trace.ts';
+import { runnerOf } from '../program/interpreter.ts';
+import type { Program } from '../program/program.ts';
+import { fileLeftBehind } from '../program/program-files.ts';
+import { LineReader } from '../protocol/line-reader.ts';
+import { shown } from '../protocol/read-message.ts';
+import { InitFailure } from './introduce-node.ts';
+import { OutputThrottle } from './output-throttle.ts';
 
 interface ProgramProcessOptions {
   readonly program: Program;

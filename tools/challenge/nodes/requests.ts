@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Answer } from '../protocol/client-port.js';
-import { isDefinite, type Json, type RpcBody } from '../protocol/message.js';
+import type { Answer } from '../protocol/client-port.ts';
+import { isDefinite, type Json, type RpcBody } from '../protocol/message.ts';
 
 interface Waiting {
   readonly settle: (answer: Answer) => void;

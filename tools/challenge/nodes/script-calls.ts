@@ -5,11 +5,11 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ConnectionAnswer } from '../../../src/cluster/common/actions/action.js';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { NOT_EXECUTED } from './node-lin-kv.js';
-import type { OwnNodesSpec } from './own-nodes-spec.js';
+import type { ConnectionAnswer } from '../../../src/cluster/common/actions/action.ts';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { NOT_EXECUTED } from './node-lin-kv.ts';
+import type { OwnNodesSpec } from './own-nodes-spec.ts';
 
 interface Nodes {
   status(): ClusterStatus;

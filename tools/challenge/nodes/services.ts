@@ -6,9 +6,9 @@
  * @module
  */
 
-import { LoadRandom } from '../../../src/base/load-random.js';
-import { canonical } from '../checkers/call.js';
-import type { Json, RpcBody, Service } from '../protocol/message.js';
+import { LoadRandom } from '../../../src/base/load-random.ts';
+import { canonical } from '../checkers/call.ts';
+import type { Json, RpcBody, Service } from '../protocol/message.ts';
 
 interface KvAnswer {
   readonly reply: RpcBody;

@@ -5,8 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { shown } from '../protocol/read-message.js';
-import type { Program } from './program.js';
+import { shown } from '../protocol/read-message.ts';
+import type { Program } from './program.ts';
 
 export type GoSources = Pick<Program, 'goSources' | 'directory'>;
 

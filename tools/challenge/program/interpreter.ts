@@ -4,8 +4,8 @@
  * @module
  */
 import { basename, extname, isAbsolute } from 'node:path';
-import { inSearchPath, isExecutable, isFile } from '../../../src/base/system/search-path.js';
-import { firstText, scriptText } from './program-files.js';
+import { inSearchPath, isExecutable, isFile } from '../../../src/base/system/search-path.ts';
+import { firstText, scriptText } from './program-files.ts';
 
 /** Interpreter by file extension. */
 const RUNNERS: Readonly<Record<string, string>> = {

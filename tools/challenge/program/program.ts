@@ -8,11 +8,11 @@
  */
 import { statSync } from 'node:fs';
 import { extname, isAbsolute, resolve } from 'node:path';
-import { inSearchPath, isFile } from '../../../src/base/system/search-path.js';
-import { OwnNodeError } from '../own-node-error.js';
-import { runnerOf, startOf } from './interpreter.js';
-import { codeNamedIn, scriptText } from './program-files.js';
-import { WRAPPER, WRAPPER_PREFIX } from './without-network.js';
+import { inSearchPath, isFile } from '../../../src/base/system/search-path.ts';
+import { OwnNodeError } from '../own-node-error.ts';
+import { runnerOf, startOf } from './interpreter.ts';
+import { codeNamedIn, scriptText } from './program-files.ts';
+import { WRAPPER, WRAPPER_PREFIX } from './without-network.ts';
 
 export interface Program {
   /** The command as typed, for display. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { RpcBody } from './message.js';
-import type { ProtocolError } from './protocol-errors.js';
+import type { RpcBody } from './message.ts';
+import type { ProtocolError } from './protocol-errors.ts';
 
 /** Result of a request, as its client sees it. */
 export type Answer =

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Json } from './message.js';
+import type { Json } from './message.ts';
 
 const MARK = '\u0000number ';
 /** Strings are matched first, so that digits in them stay unchanged. */

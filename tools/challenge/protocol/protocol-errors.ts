@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Message } from './message.js';
-import { isRpcBody } from './read-message.js';
+import type { Message } from './message.ts';
+import { isRpcBody } from './read-message.ts';
 
 const INTERVAL_MS = 5_000;
 const REMEMBERED_IDS = 10_000;

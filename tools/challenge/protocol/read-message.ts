@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Json, Message, RpcBody } from './message.js';
+import type { Json, Message, RpcBody } from './message.ts';
 
 /** The message, or the problem in the form `expected …, found …`. */
 export type ReadLine =

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { FaultPeriod } from '../../../src/contract/faults/fault-period.js';
-import { chartHtml, round, type TimeScale } from '../../../src/harness/report/chart.js';
-import { escapeHtml } from '../../../src/harness/report/html.js';
-import { type NodeCall, sentence } from '../checkers/call.js';
+import type { FaultPeriod } from '../../../src/contract/faults/fault-period.ts';
+import { chartHtml, round, type TimeScale } from '../../../src/harness/report/chart.ts';
+import { escapeHtml } from '../../../src/harness/report/html.ts';
+import { type NodeCall, sentence } from '../checkers/call.ts';
 
 const ROW = 12;
 /** Maximum number of calls that are drawn. More would make the page slow. */

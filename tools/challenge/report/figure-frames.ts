@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Arrow } from '../../../src/explain/page/recording/arrows.js';
-import type { View } from '../../../src/explain/page/recording/view.js';
+import type { Arrow } from '../../../src/explain/page/recording/arrows.ts';
+import type { View } from '../../../src/explain/page/recording/view.ts';
 
 export interface Frame {
   readonly caption: string;

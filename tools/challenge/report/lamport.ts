@@ -5,9 +5,9 @@
  * @module
  */
 import { gzipSync } from 'node:zlib';
-import type { Section } from '../../../src/harness/report/html.js';
-import { pageAsset } from '../../../src/harness/report/page-asset.js';
-import type { Run } from './read-run.js';
+import type { Section } from '../../../src/harness/report/html.ts';
+import { pageAsset } from '../../../src/harness/report/page-asset.ts';
+import type { Run } from './read-run.ts';
 
 /** The terms and keys that a message or a log line mentions, such as `term:3` or `key:x`. The reader can filter by them. */
 type Tags = readonly string[];

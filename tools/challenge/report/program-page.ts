@@ -6,21 +6,21 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { plainCount } from '../../../src/base/text/count.js';
-import { type Measurements, measureHistory } from '../../../src/harness/load/measure.js';
-import { inForceMs } from '../../../src/harness/nemesis.js';
-import { timeScale } from '../../../src/harness/report/chart.js';
-import { runMetadataOf } from '../../../src/harness/report/collect-metadata.js';
-import { framed, type Tile } from '../../../src/harness/report/frame.js';
-import { escapeHtml, grouped, type Section, table } from '../../../src/harness/report/html.js';
-import { timelineData, timelineSections } from '../../../src/harness/report/timeline.js';
-import { measuredText } from '../challenge/limits.js';
-import { isGood, type NodeTestResult, verdictOf } from '../challenge/node-test.js';
-import { isOk } from '../checkers/call.js';
-import { faultText, type RuleViolation } from '../checkers/check-result.js';
-import { clientLanes } from './client-lanes.js';
-import { lamportData, lamportSection } from './lamport.js';
-import type { Run } from './read-run.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { type Measurements, measureHistory } from '../../../src/harness/load/measure.ts';
+import { inForceMs } from '../../../src/harness/nemesis.ts';
+import { timeScale } from '../../../src/harness/report/chart.ts';
+import { runMetadataOf } from '../../../src/harness/report/collect-metadata.ts';
+import { framed, type Tile } from '../../../src/harness/report/frame.ts';
+import { escapeHtml, grouped, type Section, table } from '../../../src/harness/report/html.ts';
+import { timelineData, timelineSections } from '../../../src/harness/report/timeline.ts';
+import { measuredText } from '../challenge/limits.ts';
+import { isGood, type NodeTestResult, verdictOf } from '../challenge/node-test.ts';
+import { isOk } from '../checkers/call.ts';
+import { faultText, type RuleViolation } from '../checkers/check-result.ts';
+import { clientLanes } from './client-lanes.ts';
+import { lamportData, lamportSection } from './lamport.ts';
+import type { Run } from './read-run.ts';
 
 const MAX_LOG_LINES = 500;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { readLines } from '../../../src/harness/history/history-file.js';
+import { readLines } from '../../../src/harness/history/history-file.ts';
 
 export interface RunMessage {
   readonly sentMs: number;

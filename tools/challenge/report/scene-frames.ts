@@ -3,16 +3,16 @@
  *
  * @module
  */
-import type { Arrow } from '../../../src/explain/page/recording/arrows.js';
-import type { PageRole } from '../../../src/explain/page/recording/recording.js';
-import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.js';
-import type { Failure } from '../scenes/challenge-result.js';
-import type { Delivery } from '../scenes/diagnosis/exchanges.js';
-import { Reading } from '../scenes/diagnosis/reading.js';
-import type { NodeEvent } from '../scenes/diagnosis/recording.js';
-import type { ShownMessage } from '../scenes/diagnosis/shown-message.js';
-import { isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.js';
-import type { Frame } from './figure-frames.js';
+import type { Arrow } from '../../../src/explain/page/recording/arrows.ts';
+import type { PageRole } from '../../../src/explain/page/recording/recording.ts';
+import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.ts';
+import type { Failure } from '../scenes/challenge-result.ts';
+import type { Delivery } from '../scenes/diagnosis/exchanges.ts';
+import { Reading } from '../scenes/diagnosis/reading.ts';
+import type { NodeEvent } from '../scenes/diagnosis/recording.ts';
+import type { ShownMessage } from '../scenes/diagnosis/shown-message.ts';
+import { isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.ts';
+import type { Frame } from './figure-frames.ts';
 
 interface NodeState {
   role: 'follower' | 'candidate' | 'leader';

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { framed } from '../../../src/harness/report/frame.js';
-import { embeddedJson, escapeHtml, type Section, table } from '../../../src/harness/report/html.js';
-import { pageAsset } from '../../../src/harness/report/page-asset.js';
-import { challengeResultOf, type Finding, type SceneResult } from '../scenes/challenge-result.js';
-import { partResultsOf, testsText } from '../scenes/part-verdicts.js';
-import { RAFT_CHALLENGE } from '../scenes/scenes.js';
+import { framed } from '../../../src/harness/report/frame.ts';
+import { embeddedJson, escapeHtml, type Section, table } from '../../../src/harness/report/html.ts';
+import { pageAsset } from '../../../src/harness/report/page-asset.ts';
+import { challengeResultOf, type Finding, type SceneResult } from '../scenes/challenge-result.ts';
+import { partResultsOf, testsText } from '../scenes/part-verdicts.ts';
+import { RAFT_CHALLENGE } from '../scenes/scenes.ts';
 import {
   causeText,
   chapterOf,
@@ -17,8 +17,8 @@ import {
   statusText,
   timedText,
   verdictText,
-} from '../scenes/scenes-report.js';
-import { framesOf } from './scene-frames.js';
+} from '../scenes/scenes-report.ts';
+import { framesOf } from './scene-frames.ts';
 
 const paragraph = (label: string, text: string): string => `<p><b>${label}</b> ${escapeHtml(text)}</p>`;
 

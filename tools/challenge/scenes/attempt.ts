@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { OwnNodeError } from '../own-node-error.js';
-import { withTerms } from '../traffic/traffic.js';
-import type { SceneRecording, TimedLine } from './diagnosis/recording.js';
-import { Director, type Knowledge } from './director.js';
-import { BUSY_SHARE, STALL_MS } from './node-host.js';
-import type { Play } from './scene.js';
-import { SceneCluster, type SceneClusterOptions } from './scene-cluster.js';
-import { SceneEnd, Stalled } from './scene-end.js';
+import { OwnNodeError } from '../own-node-error.ts';
+import { withTerms } from '../traffic/traffic.ts';
+import type { SceneRecording, TimedLine } from './diagnosis/recording.ts';
+import { Director, type Knowledge } from './director.ts';
+import { BUSY_SHARE, STALL_MS } from './node-host.ts';
+import type { Play } from './scene.ts';
+import { SceneCluster, type SceneClusterOptions } from './scene-cluster.ts';
+import { SceneEnd, Stalled } from './scene-end.ts';
 
 export interface Attempt {
   /** Null if the scene ran to its end. */

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Diagnosis } from './diagnosis/diagnose.js';
-import type { SceneRecording, TimedLine } from './diagnosis/recording.js';
-import { RULES, type Rule, type RuleId } from './diagnosis/rules.js';
-import type { ShownMessage } from './diagnosis/shown-message.js';
-import { type LabPart, SCENE_LEVELS, type SceneLevel } from './levels.js';
+import type { Diagnosis } from './diagnosis/diagnose.ts';
+import type { SceneRecording, TimedLine } from './diagnosis/recording.ts';
+import { RULES, type Rule, type RuleId } from './diagnosis/rules.ts';
+import type { ShownMessage } from './diagnosis/shown-message.ts';
+import { type LabPart, SCENE_LEVELS, type SceneLevel } from './levels.ts';
 
 export interface MissedVariation {
   readonly name: string;

@@ -3,19 +3,19 @@
  *
  * @module
  */
-import { Random } from '../../../src/base/random.js';
-import { isOk } from '../checkers/call.js';
-import { isAnswered } from '../checkers/check-result.js';
-import { replicatorOf } from '../traffic/leader-reader.js';
-import { guessProtocol, type ProtocolGuess } from '../traffic/protocol-guess.js';
-import { arePrompt, carries, isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.js';
-import { FIRST_SMALL_VALUE, FIRST_VALUE } from '../traffic/values.js';
-import { BUSY_SHARE } from './node-host.js';
-import { listed, without } from './node-names.js';
-import { hasReply, type SceneCall } from './scene-clients.js';
-import type { SceneCluster } from './scene-cluster.js';
-import { SceneEnd, Stalled } from './scene-end.js';
-import { writeName } from './wording.js';
+import { Random } from '../../../src/base/random.ts';
+import { isOk } from '../checkers/call.ts';
+import { isAnswered } from '../checkers/check-result.ts';
+import { replicatorOf } from '../traffic/leader-reader.ts';
+import { guessProtocol, type ProtocolGuess } from '../traffic/protocol-guess.ts';
+import { arePrompt, carries, isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.ts';
+import { FIRST_SMALL_VALUE, FIRST_VALUE } from '../traffic/values.ts';
+import { BUSY_SHARE } from './node-host.ts';
+import { listed, without } from './node-names.ts';
+import { hasReply, type SceneCall } from './scene-clients.ts';
+import type { SceneCluster } from './scene-cluster.ts';
+import { SceneEnd, Stalled } from './scene-end.ts';
+import { writeName } from './wording.ts';
 
 export interface Write {
   readonly key: number;

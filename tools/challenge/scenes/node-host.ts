@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RuleId } from './diagnosis/rules.js';
-import type { SceneLevel } from './levels.js';
+import type { RuleId } from './diagnosis/rules.ts';
+import type { SceneLevel } from './levels.ts';
 
 /** What a host that sees inside the nodes can report. Each violation fails the scene. */
 export type Evidence =

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Outcome, outcomeOf, type SceneResult, verdictOf } from './challenge-result.js';
-import { LAB_PARTS, type LabPart } from './levels.js';
+import { type Outcome, outcomeOf, type SceneResult, verdictOf } from './challenge-result.ts';
+import { LAB_PARTS, type LabPart } from './levels.ts';
 
 export interface TestsVerdict {
   readonly outcome: Outcome;

@@ -7,20 +7,20 @@
  *
  * @module
  */
-import { deriveSeed } from '../../../src/base/random.js';
-import { sideBySide } from '../challenge/side-by-side.js';
-import { type Attempt, attempt } from './attempt.js';
-import { withoutCas } from './catalog/client-scenes.js';
-import type { MissedVariation, SceneResult } from './challenge-result.js';
-import { type Diagnosis, diagnose } from './diagnosis/diagnose.js';
-import { contradictionIn } from './diagnosis/proof.js';
-import type { Knowledge } from './director.js';
-import type { SceneLevel } from './levels.js';
-import type { OpenHost } from './node-host.js';
-import type { Scene, Variation } from './scene.js';
-import { INTERRUPTED } from './scene-cluster.js';
-import { Stalled } from './scene-end.js';
-import { NO_FAULTS } from './scenes.js';
+import { deriveSeed } from '../../../src/base/random.ts';
+import { sideBySide } from '../challenge/side-by-side.ts';
+import { type Attempt, attempt } from './attempt.ts';
+import { withoutCas } from './catalog/client-scenes.ts';
+import type { MissedVariation, SceneResult } from './challenge-result.ts';
+import { type Diagnosis, diagnose } from './diagnosis/diagnose.ts';
+import { contradictionIn } from './diagnosis/proof.ts';
+import type { Knowledge } from './director.ts';
+import type { SceneLevel } from './levels.ts';
+import type { OpenHost } from './node-host.ts';
+import type { Scene, Variation } from './scene.ts';
+import { INTERRUPTED } from './scene-cluster.ts';
+import { Stalled } from './scene-end.ts';
+import { NO_FAULTS } from './scenes.ts';
 
 export interface PlayOptions {
   readonly openHost: OpenHost;

@@ -7,12 +7,12 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import { BusyMeter } from '../challenge/busy-meter.js';
-import { ProgramProcess } from '../nodes/program-process.js';
-import type { Program } from '../program/program.js';
-import { linkCode } from '../program/program-files.js';
-import { type HostListener, type MachineLoad, type NodeHost, type OpenHost, STALL_MS } from './node-host.js';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { BusyMeter } from '../challenge/busy-meter.ts';
+import { ProgramProcess } from '../nodes/program-process.ts';
+import type { Program } from '../program/program.ts';
+import { linkCode } from '../program/program-files.ts';
+import { type HostListener, type MachineLoad, type NodeHost, type OpenHost, STALL_MS } from './node-host.ts';
 
 /** A longer pause of this process counts only this much towards a time limit, because the nodes probably did not run either. */
 const LONGEST_COUNTED_MS = 50;

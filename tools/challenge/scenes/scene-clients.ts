@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { brief, type NodeCall } from '../checkers/call.js';
-import { malformedAnswers, type RuleViolation } from '../checkers/check-result.js';
-import { registerFaults } from '../checkers/lin-kv.js';
-import { isDefinite, type RpcBody } from '../protocol/message.js';
-import type { Moment } from '../traffic/traffic.js';
+import { brief, type NodeCall } from '../checkers/call.ts';
+import { malformedAnswers, type RuleViolation } from '../checkers/check-result.ts';
+import { registerFaults } from '../checkers/lin-kv.ts';
+import { isDefinite, type RpcBody } from '../protocol/message.ts';
+import type { Moment } from '../traffic/traffic.ts';
 
 export type KvRequest =
   | { readonly type: 'read'; readonly key: number }

@@ -4,23 +4,23 @@
  *
  * @module
  */
-import { faultText } from '../checkers/check-result.js';
-import { RaftRules } from '../checkers/raft-rules.js';
-import { createServices } from '../nodes/services.js';
-import { OwnNodeError } from '../own-node-error.js';
-import { idOf, type Message, type Service } from '../protocol/message.js';
-import { isRpcBody, readMessage } from '../protocol/read-message.js';
-import { type ReportedState, readReportedState } from '../state/reported-state.js';
-import { flatFieldsOf, termOf } from '../traffic/fields.js';
-import { LeaderReader } from '../traffic/leader-reader.js';
-import { kindOf, type Moment, type PeerMessage } from '../traffic/traffic.js';
-import type { Harm, NodeEvent, SceneRecording, StoryLine, TimedLine } from './diagnosis/recording.js';
-import type { SceneLevel } from './levels.js';
-import type { Evidence, NodeHost, OpenHost } from './node-host.js';
-import { type KvRequest, type SceneCall, SceneClients } from './scene-clients.js';
-import { SceneEnd } from './scene-end.js';
-import { StateChecks } from './state-checks.js';
-import { LAB_WORDING, STORE_WORDING, type Wording } from './wording.js';
+import { faultText } from '../checkers/check-result.ts';
+import { RaftRules } from '../checkers/raft-rules.ts';
+import { createServices } from '../nodes/services.ts';
+import { OwnNodeError } from '../own-node-error.ts';
+import { idOf, type Message, type Service } from '../protocol/message.ts';
+import { isRpcBody, readMessage } from '../protocol/read-message.ts';
+import { type ReportedState, readReportedState } from '../state/reported-state.ts';
+import { flatFieldsOf, termOf } from '../traffic/fields.ts';
+import { LeaderReader } from '../traffic/leader-reader.ts';
+import { kindOf, type Moment, type PeerMessage } from '../traffic/traffic.ts';
+import type { Harm, NodeEvent, SceneRecording, StoryLine, TimedLine } from './diagnosis/recording.ts';
+import type { SceneLevel } from './levels.ts';
+import type { Evidence, NodeHost, OpenHost } from './node-host.ts';
+import { type KvRequest, type SceneCall, SceneClients } from './scene-clients.ts';
+import { SceneEnd } from './scene-end.ts';
+import { StateChecks } from './state-checks.ts';
+import { LAB_WORDING, STORE_WORDING, type Wording } from './wording.ts';
 
 export interface SceneClusterOptions {
   readonly openHost: OpenHost;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RuleId } from './diagnosis/rules.js';
+import type { RuleId } from './diagnosis/rules.ts';
 
 export type SceneEndCode =
   /** The program kept the rule, and the usual reads at the end would take too long. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { RuleId } from './diagnosis/rules.js';
-import type { Director } from './director.js';
-import type { SceneLevel } from './levels.js';
+import type { RuleId } from './diagnosis/rules.ts';
+import type { Director } from './director.ts';
+import type { SceneLevel } from './levels.ts';
 
 /** Runs on a cluster that has a leader. @throws SceneEnd */
 export type Play = (director: Director) => Promise<void>;

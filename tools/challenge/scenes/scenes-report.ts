@@ -12,11 +12,11 @@ import {
   namesOf,
   type SceneResult,
   verdictOf,
-} from './challenge-result.js';
-import type { TimedLine } from './diagnosis/recording.js';
-import { RULES, type Rule } from './diagnosis/rules.js';
-import type { ShownMessage } from './diagnosis/shown-message.js';
-import type { SceneLevel } from './levels.js';
+} from './challenge-result.ts';
+import type { TimedLine } from './diagnosis/recording.ts';
+import { RULES, type Rule } from './diagnosis/rules.ts';
+import type { ShownMessage } from './diagnosis/shown-message.ts';
+import type { SceneLevel } from './levels.ts';
 import {
   type PartResult,
   partLines,
@@ -24,8 +24,8 @@ import {
   type TestsVerdict,
   testsText,
   testsVerdictOf,
-} from './part-verdicts.js';
-import { SCENES } from './scenes.js';
+} from './part-verdicts.ts';
+import { SCENES } from './scenes.ts';
 
 export interface ScenesRun {
   readonly program: string;

@@ -11,8 +11,8 @@ import {
   forwardedTwice,
   newLeaderReads,
   noFaults,
-} from './catalog/client-scenes.js';
-import { afterRestart, withPasts } from './catalog/combined.js';
+} from './catalog/client-scenes.ts';
+import { afterRestart, withPasts } from './catalog/combined.ts';
 import {
   duplicateVotes,
   lateVotes,
@@ -21,7 +21,7 @@ import {
   restartBetweenVotes,
   shorterLog,
   twoVotes,
-} from './catalog/election-scenes.js';
+} from './catalog/election-scenes.ts';
 import {
   conflictingLog,
   farBehind,
@@ -33,15 +33,15 @@ import {
   restartAfterMany,
   restartInNewTerm,
   restartWithConflict,
-} from './catalog/log-scenes.js';
+} from './catalog/log-scenes.ts';
 import {
   forwardedAfterSnapshot,
   lateSnapshot,
   restartAfterSnapshot,
   snapshotCatchUp,
   voteAfterSnapshot,
-} from './catalog/snapshot-scenes.js';
-import type { Scene } from './scene.js';
+} from './catalog/snapshot-scenes.ts';
+import type { Scene } from './scene.ts';
 
 export const RAFT_CHALLENGE = { id: 'raft', title: 'Raft, in directed scenes' } as const;
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RuleId } from './diagnosis/rules.js';
-import type { Evidence } from './node-host.js';
+import type { RuleId } from './diagnosis/rules.ts';
+import type { Evidence } from './node-host.ts';
 
 export interface Violation {
   readonly rule: RuleId | null;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { SceneCall } from './scene-clients.js';
+import type { SceneCall } from './scene-clients.ts';
 
 export interface Wording {
   readonly write: string;

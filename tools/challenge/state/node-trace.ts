@@ -5,10 +5,10 @@
  *
  * @module
  */
-import type { TraceFields, TraceFile } from '../../../src/cluster/common/trace-file.js';
-import type { Json, Message } from '../protocol/message.js';
-import { LogTerms } from './log-terms.js';
-import type { ReportedState } from './reported-state.js';
+import type { TraceFields, TraceFile } from '../../../src/cluster/common/trace-file.ts';
+import type { Json, Message } from '../protocol/message.ts';
+import { LogTerms } from './log-terms.ts';
+import type { ReportedState } from './reported-state.ts';
 
 const FLUSH_MS = 50;
 /** Maximum length of a text. Longer texts are truncated, because traces are meant to be read. */

@@ -8,8 +8,8 @@
  *
  * @module
  */
-import type { FollowerProgress, RaftStatus } from '../../../src/contract/status/status.js';
-import { LogTerms } from './log-terms.js';
+import type { FollowerProgress, RaftStatus } from '../../../src/contract/status/status.ts';
+import { LogTerms } from './log-terms.ts';
 
 const ROLES = ['follower', 'candidate', 'leader'] as const;
 

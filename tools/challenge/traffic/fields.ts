@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Json } from '../protocol/message.js';
+import type { Json } from '../protocol/message.ts';
 
 type Fields = { readonly [field: string]: Json | undefined };
 

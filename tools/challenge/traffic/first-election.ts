@@ -13,9 +13,9 @@
  *
  * @module
  */
-import type { Json } from '../protocol/message.js';
-import { agrees, answerFieldOf, type FlatFields, flatFieldsOf, termOf } from './fields.js';
-import { isReplyKind } from './traffic.js';
+import type { Json } from '../protocol/message.ts';
+import { agrees, answerFieldOf, type FlatFields, flatFieldsOf, termOf } from './fields.ts';
+import { isReplyKind } from './traffic.ts';
 
 export interface SentMessage {
   readonly from: string;

@@ -7,11 +7,11 @@
  * @module
  */
 
-import type { Meaning } from '../../../src/cluster/runtime/follow/election-recorder.js';
-import type { InferredState } from '../../../src/contract/status/status.js';
-import { agrees, answerFieldOf, flatFieldsOf, termOf } from './fields.js';
-import { type Election, FirstElection, MAX_KINDS, NAMES_VOTE, type SentMessage } from './first-election.js';
-import { carries, isReplyKind, type PeerMessage, receiversOf } from './traffic.js';
+import type { Meaning } from '../../../src/cluster/runtime/follow/election-recorder.ts';
+import type { InferredState } from '../../../src/contract/status/status.ts';
+import { agrees, answerFieldOf, flatFieldsOf, termOf } from './fields.ts';
+import { type Election, FirstElection, MAX_KINDS, NAMES_VOTE, type SentMessage } from './first-election.ts';
+import { carries, isReplyKind, type PeerMessage, receiversOf } from './traffic.ts';
 
 /** A late thread may send a vote request after its election. A kind that a leader sends more often is no vote request. */
 const MAX_LATE_REQUESTS = 3;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { carries, type PeerMessage, receiversOf } from './traffic.js';
+import { carries, type PeerMessage, receiversOf } from './traffic.ts';
 
 export interface ProtocolGuess {
   /** The leader whose messages were observed. */

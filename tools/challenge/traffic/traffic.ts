@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Json } from '../protocol/message.js';
-import { agrees, answerFieldOf, flatFieldsOf, isFields, PAYLOAD_FIELD } from './fields.js';
-import { valuesIn } from './values.js';
+import type { Json } from '../protocol/message.ts';
+import { agrees, answerFieldOf, flatFieldsOf, isFields, PAYLOAD_FIELD } from './fields.ts';
+import { valuesIn } from './values.ts';
 
 export interface Moment {
   /** Position among all events of a scene. Unlike times, two events never share it. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { checkCounter } from '../checkers/counter.js';
+import { checkCounter } from '../checkers/counter.ts';
 import {
   acknowledged,
   DEFAULT_TIMEOUT_MS,
@@ -12,7 +12,7 @@ import {
   single,
   type Workload,
   type WorkloadRequest,
-} from './workload.js';
+} from './workload.ts';
 
 const RATE = 100;
 const READ_SHARE = 0.5;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { checkEcho } from '../checkers/echo.js';
-import { checkUniqueIds } from '../checkers/unique-ids.js';
-import { createGCounter, createPnCounter } from './counters.js';
-import { createKafka } from './kafka.js';
-import { createLinKv } from './lin-kv.js';
-import { createBroadcast, createGSet } from './sets.js';
-import { createTransactions } from './transactions.js';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { checkEcho } from '../checkers/echo.ts';
+import { checkUniqueIds } from '../checkers/unique-ids.ts';
+import { createGCounter, createPnCounter } from './counters.ts';
+import { createKafka } from './kafka.ts';
+import { createLinKv } from './lin-kv.ts';
+import { createBroadcast, createGSet } from './sets.ts';
+import { createTransactions } from './transactions.ts';
 import {
   DEFAULT_TIMEOUT_MS,
   field,
@@ -20,7 +20,7 @@ import {
   single,
   type Workload,
   type WorkloadShape,
-} from './workload.js';
+} from './workload.ts';
 
 export function createWorkload(name: NodeWorkloadName, shape: WorkloadShape): Workload {
   switch (name) {

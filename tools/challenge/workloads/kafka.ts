@@ -6,10 +6,10 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../../src/base/load-random.js';
-import { checkKafka } from '../checkers/kafka.js';
-import type { Json, RpcBody } from '../protocol/message.js';
-import { KeyPool } from './key-pool.js';
+import type { LoadRandom } from '../../../src/base/load-random.ts';
+import { checkKafka } from '../checkers/kafka.ts';
+import type { Json, RpcBody } from '../protocol/message.ts';
+import { KeyPool } from './key-pool.ts';
 import {
   acknowledged,
   answerTo,
@@ -21,7 +21,7 @@ import {
   type WorkloadClient,
   type WorkloadRequest,
   type WorkloadShape,
-} from './workload.js';
+} from './workload.ts';
 
 const KEYS = 5;
 const WRITES_PER_KEY = 200;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../../src/base/load-random.js';
+import type { LoadRandom } from '../../../src/base/load-random.ts';
 
 export class KeyPool {
   readonly #active: number[];

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { checkLinKv } from '../checkers/lin-kv.js';
-import type { Json } from '../protocol/message.js';
-import { KeyPool } from './key-pool.js';
+import { checkLinKv } from '../checkers/lin-kv.ts';
+import type { Json } from '../protocol/message.ts';
+import { KeyPool } from './key-pool.ts';
 import {
   acknowledged,
   field,
@@ -15,7 +15,7 @@ import {
   type Workload,
   type WorkloadRequest,
   type WorkloadShape,
-} from './workload.js';
+} from './workload.ts';
 
 const TIMEOUT_MS = 1_000;
 const KEYS = 5;

@@ -4,16 +4,16 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LoadRandom } from '../../../src/base/load-random.js';
-import type { NodeCall } from '../checkers/call.js';
-import type { ClientPort } from '../protocol/client-port.js';
+import type { LoadRandom } from '../../../src/base/load-random.ts';
+import type { NodeCall } from '../checkers/call.ts';
+import type { ClientPort } from '../protocol/client-port.ts';
 import {
   MalformedAnswer,
   NotAnswered,
   type Workload,
   type WorkloadClient,
   type WorkloadRequest,
-} from './workload.js';
+} from './workload.ts';
 
 export interface NodeClientOptions {
   readonly port: ClientPort;

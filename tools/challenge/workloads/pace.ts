@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { NodeCall } from '../checkers/call.js';
-import { isAnswered, quantile } from '../checkers/check-result.js';
+import type { NodeCall } from '../checkers/call.ts';
+import { isAnswered, quantile } from '../checkers/check-result.ts';
 
 export interface Pace {
   /** Operations per second of all clients together. */

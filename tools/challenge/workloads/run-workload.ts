@@ -4,9 +4,9 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LoadRandom } from '../../../src/base/load-random.js';
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { canonical, isOk, type NodeCall } from '../checkers/call.js';
+import { LoadRandom } from '../../../src/base/load-random.ts';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { canonical, isOk, type NodeCall } from '../checkers/call.ts';
 import {
   type Before,
   FIGURES,
@@ -20,15 +20,15 @@ import {
   result,
   thinEvidence,
   type WorkloadCheck,
-} from '../checkers/check-result.js';
-import { DEFAULT_LEVEL, type LevelName } from '../checkers/transactions/levels.js';
-import type { ClientPort, MessageCounts, Past } from '../protocol/client-port.js';
-import type { Json } from '../protocol/message.js';
-import { createWorkload } from './create-workload.js';
-import { NodeClient } from './node-client.js';
-import { AdaptivePace, type Pace, steadyPace } from './pace.js';
-import { isDueToStalls, StallLog, stallText } from './stalls.js';
-import type { Workload, WorkloadShape } from './workload.js';
+} from '../checkers/check-result.ts';
+import { DEFAULT_LEVEL, type LevelName } from '../checkers/transactions/levels.ts';
+import type { ClientPort, MessageCounts, Past } from '../protocol/client-port.ts';
+import type { Json } from '../protocol/message.ts';
+import { createWorkload } from './create-workload.ts';
+import { NodeClient } from './node-client.ts';
+import { AdaptivePace, type Pace, steadyPace } from './pace.ts';
+import { isDueToStalls, StallLog, stallText } from './stalls.ts';
+import type { Workload, WorkloadShape } from './workload.ts';
 
 export interface WorkloadOptions extends Omit<WorkloadShape, 'first'> {
   readonly workload: NodeWorkloadName;

@@ -5,14 +5,14 @@
  * @module
  */
 
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { checkCalls } from '../../../src/harness/script-calls/check-calls.js';
-import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.js';
-import { MIXABLE } from '../../../src/harness/workloads/workload-names.js';
-import { faultText } from '../checkers/check-result.js';
-import type { ClientPort } from '../protocol/client-port.js';
-import { runWorkload, type WorkloadResult } from './run-workload.js';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { checkCalls } from '../../../src/harness/script-calls/check-calls.ts';
+import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.ts';
+import { MIXABLE } from '../../../src/harness/workloads/workload-names.ts';
+import { faultText } from '../checkers/check-result.ts';
+import type { ClientPort } from '../protocol/client-port.ts';
+import { runWorkload, type WorkloadResult } from './run-workload.ts';
 
 interface Settings {
   readonly workloads: readonly string[];

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkSet } from '../checkers/set.js';
-import { topologyOf } from './topology.js';
+import { checkSet } from '../checkers/set.ts';
+import { topologyOf } from './topology.ts';
 import {
   acknowledged,
   DEFAULT_TIMEOUT_MS,
@@ -13,7 +13,7 @@ import {
   type Workload,
   type WorkloadRequest,
   type WorkloadShape,
-} from './workload.js';
+} from './workload.ts';
 
 /** Operations per second. Every read returns all elements, so the work grows with the square of this rate. */
 const RATE = 50;

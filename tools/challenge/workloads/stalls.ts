@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { isOk, type NodeCall } from '../checkers/call.js';
-import { isAnswered, type RuleViolation } from '../checkers/check-result.js';
+import { isOk, type NodeCall } from '../checkers/call.ts';
+import { isAnswered, type RuleViolation } from '../checkers/check-result.ts';
 
 export interface Stall {
   readonly fromNs: number;

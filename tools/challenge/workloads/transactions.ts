@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../../src/base/load-random.js';
-import { brief } from '../checkers/call.js';
-import { checkTransactions, type TransactionKind } from '../checkers/transactions/check.js';
-import type { Json, RpcBody } from '../protocol/message.js';
-import { KeyPool } from './key-pool.js';
+import type { LoadRandom } from '../../../src/base/load-random.ts';
+import { brief } from '../checkers/call.ts';
+import { checkTransactions, type TransactionKind } from '../checkers/transactions/check.ts';
+import type { Json, RpcBody } from '../protocol/message.ts';
+import { KeyPool } from './key-pool.ts';
 import {
   DEFAULT_TIMEOUT_MS,
   listField,
@@ -16,7 +16,7 @@ import {
   type Workload,
   type WorkloadRequest,
   type WorkloadShape,
-} from './workload.js';
+} from './workload.ts';
 
 const KEYS = 10;
 const WRITES_PER_KEY = 16;

@@ -5,13 +5,13 @@
  *
  * @module
  */
-import type { LoadRandom } from '../../../src/base/load-random.js';
-import { brief, type NodeCall } from '../checkers/call.js';
-import type { Before, WorkloadCheck } from '../checkers/check-result.js';
-import type { LevelName } from '../checkers/transactions/levels.js';
-import type { Answer } from '../protocol/client-port.js';
-import type { Json, RpcBody } from '../protocol/message.js';
-import type { TopologyName } from './topology.js';
+import type { LoadRandom } from '../../../src/base/load-random.ts';
+import { brief, type NodeCall } from '../checkers/call.ts';
+import type { Before, WorkloadCheck } from '../checkers/check-result.ts';
+import type { LevelName } from '../checkers/transactions/levels.ts';
+import type { Answer } from '../protocol/client-port.ts';
+import type { Json, RpcBody } from '../protocol/message.ts';
+import type { TopologyName } from './topology.ts';
 
 /** Sends one request for the client that executes an operation. */
 export type Ask = (body: RpcBody) => Promise<Answer>;

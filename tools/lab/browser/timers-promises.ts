@@ -3,6 +3,6 @@
  *
  * @module
  */
-import { PROMISED_TIMERS } from '../../../src/sim/machine/promised-timers.js';
+import { PROMISED_TIMERS } from '../../../src/sim/machine/promised-timers.ts';
 
 export const { setTimeout, setImmediate } = PROMISED_TIMERS;

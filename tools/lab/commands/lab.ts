@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Command } from 'commander';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { print, printError } from '../../../src/base/console/terminal.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { outputFileOf } from '../../../src/base/text/output-file.js';
-import { readPlan } from '../../../src/flags/plan-io.js';
-import type { RunFlags } from '../../../src/flags/simulated-run.js';
-import { addRunFlags, planOptionsOf } from '../../../src/flags/simulated-run.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { print, printError } from '../../../src/base/console/terminal.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { outputFileOf } from '../../../src/base/text/output-file.ts';
+import { readPlan } from '../../../src/flags/plan-io.ts';
+import type { RunFlags } from '../../../src/flags/simulated-run.ts';
+import { addRunFlags, planOptionsOf } from '../../../src/flags/simulated-run.ts';
 
 type LabFlags = RunFlags & {
   readonly out?: string;
@@ -23,7 +23,7 @@ type LabFlags = RunFlags & {
 };
 
 /** The build creates this file. */
-const PAGE = new URL('../../../page/lab.html', import.meta.url);
+const PAGE = new URL('../../../dist/page/lab.html', import.meta.url);
 /** Redirects to the essay in that page. */
 const ESSAY = new URL('essay.html', PAGE);
 /** Element from which the page reads its first run. */
@@ -52,8 +52,8 @@ const run = async (flags: LabFlags): Promise<void> => {
 /** Returns the code of the first run, or null if the page begins as usual. */
 async function codeIn(flags: LabFlags): Promise<string | null> {
   if (flags.seed === undefined && flags.plan === undefined) return null;
-  const { codeOf } = await import('../experiment/link.js');
-  const { DEFAULT_EXPERIMENT } = await import('../experiment/experiment.js');
+  const { codeOf } = await import('../experiment/link.ts');
+  const { DEFAULT_EXPERIMENT } = await import('../experiment/experiment.ts');
   const saved = flags.plan === undefined ? null : readPlan(flags.plan);
   const experiment = {
     ...DEFAULT_EXPERIMENT,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
 
 export interface Task {
   readonly workload: NodeWorkloadName;

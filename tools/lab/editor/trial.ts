@@ -4,21 +4,21 @@
  * @module
  */
 
-import { Router } from '../../../src/cluster/router/router.js';
-import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.js';
-import { EventQueue } from '../../../src/sim/event-queue.js';
-import { VirtualClock } from '../../../src/sim/machine/virtual-clock.js';
-import { FIGURES, faultText, type RuleViolation } from '../../challenge/checkers/check-result.js';
-import { InitFailure, introduceNode } from '../../challenge/nodes/introduce-node.js';
-import { MessageTypes } from '../../challenge/nodes/message-types.js';
-import { NodeNetwork } from '../../challenge/nodes/node-network.js';
-import { createServices } from '../../challenge/nodes/services.js';
-import { idOf, type Message } from '../../challenge/protocol/message.js';
-import { ProtocolErrorLog } from '../../challenge/protocol/protocol-errors.js';
-import { runWorkload } from '../../challenge/workloads/run-workload.js';
-import type { StillRunning } from './still-running.js';
-import { type NodeEnd, type StartNode, TabNode } from './tab-node.js';
-import { CUT_MS, LOAD_MS, NODES, type SentMessage, type TrialResult } from './trial-facts.js';
+import { Router } from '../../../src/cluster/router/router.ts';
+import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
+import { EventQueue } from '../../../src/sim/event-queue.ts';
+import { VirtualClock } from '../../../src/sim/machine/virtual-clock.ts';
+import { FIGURES, faultText, type RuleViolation } from '../../challenge/checkers/check-result.ts';
+import { InitFailure, introduceNode } from '../../challenge/nodes/introduce-node.ts';
+import { MessageTypes } from '../../challenge/nodes/message-types.ts';
+import { NodeNetwork } from '../../challenge/nodes/node-network.ts';
+import { createServices } from '../../challenge/nodes/services.ts';
+import { idOf, type Message } from '../../challenge/protocol/message.ts';
+import { ProtocolErrorLog } from '../../challenge/protocol/protocol-errors.ts';
+import { runWorkload } from '../../challenge/workloads/run-workload.ts';
+import type { StillRunning } from './still-running.ts';
+import { type NodeEnd, type StartNode, TabNode } from './tab-node.ts';
+import { CUT_MS, LOAD_MS, NODES, type SentMessage, type TrialResult } from './trial-facts.ts';
 
 const INIT_MS = 10_000;
 /** Messages that a node may send per virtual second. Working programs send a few hundred. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Chapter } from './chapter.js';
-import { ANSWERED, call, elect, type Facts, inStep, leads, PRICE_IS_5, QUIET, withRole } from './story.js';
+import type { Chapter } from './chapter.ts';
+import { ANSWERED, call, elect, type Facts, inStep, leads, PRICE_IS_5, QUIET, withRole } from './story.ts';
 
 /** The figure on the first screen. Its captions use no term of Raft. */
 export const OPENING: Chapter = {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Part } from './prose.js';
-import type { Story } from './story.js';
+import type { Part } from './prose.ts';
+import type { Story } from './story.ts';
 
 export const PAPER = 'https://raft.github.io/raft.pdf';
 export const DISSERTATION = 'https://github.com/ongardie/dissertation';

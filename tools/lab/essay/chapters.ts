@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
-import { BASIC_CHAPTERS, OPENING } from './basic-chapters.js';
-import type { Chapter, EssayPart, RuleChapter } from './chapter.js';
-import { CLIENT_CHAPTERS } from './client-chapters.js';
-import { ELECTION_CHAPTERS } from './election-chapters.js';
-import { LOG_CHAPTERS } from './log-chapters.js';
-import { definedIn, type Part } from './prose.js';
-import { UPKEEP_CHAPTERS } from './upkeep-chapters.js';
+import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.ts';
+import { BASIC_CHAPTERS, OPENING } from './basic-chapters.ts';
+import type { Chapter, EssayPart, RuleChapter } from './chapter.ts';
+import { CLIENT_CHAPTERS } from './client-chapters.ts';
+import { ELECTION_CHAPTERS } from './election-chapters.ts';
+import { LOG_CHAPTERS } from './log-chapters.ts';
+import { definedIn, type Part } from './prose.ts';
+import { UPKEEP_CHAPTERS } from './upkeep-chapters.ts';
 
 export const ESSAY: readonly EssayPart[] = [
   { title: 'Raft at work', text: [], chapters: BASIC_CHAPTERS },

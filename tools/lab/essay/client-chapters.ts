@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RuleChapter } from './chapter.js';
-import { ANSWERED, attempt, call, elect, inStep, nodeIn, PRICE_IS_5, QUIET } from './story.js';
+import type { RuleChapter } from './chapter.ts';
+import { ANSWERED, attempt, call, elect, inStep, nodeIn, PRICE_IS_5, QUIET } from './story.ts';
 
 export const CLIENT_CHAPTERS: readonly RuleChapter[] = [
   {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RuleChapter } from './chapter.js';
+import type { RuleChapter } from './chapter.ts';
 import {
   attempt,
   call,
@@ -16,7 +16,7 @@ import {
   PRICE_IS_5,
   QUIET,
   withRole,
-} from './story.js';
+} from './story.ts';
 
 /** n0 and n1 can talk again. If n0 leads, its no-op gets committed. */
 const REJOIN: readonly Direction[] = [

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { PAPER } from './chapter.js';
+import { PAPER } from './chapter.ts';
 
 export const TITLE = 'Why each rule of Raft exists';
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RuleChapter } from './chapter.js';
-import { attempt, call, elect, inStep, leads, nodeIn, onItsWay, PRICE_IS_5, QUIET } from './story.js';
+import type { RuleChapter } from './chapter.ts';
+import { attempt, call, elect, inStep, leads, nodeIn, onItsWay, PRICE_IS_5, QUIET } from './story.ts';
 
 export const LOG_CHAPTERS: readonly RuleChapter[] = [
   {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { PageRole } from '../../../src/explain/page/recording/recording.js';
-import type { ViolationKind } from '../../../src/sim/checks/violation.js';
-import type { Setting } from '../experiment/experiment.js';
+import type { PageRole } from '../../../src/explain/page/recording/recording.ts';
+import type { ViolationKind } from '../../../src/sim/checks/violation.ts';
+import type { Setting } from '../experiment/experiment.ts';
 
 export interface NodeFacts {
   readonly node: number;

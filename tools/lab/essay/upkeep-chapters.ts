@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { DISSERTATION, type RuleChapter } from './chapter.js';
-import { ANSWERED, attempt, call, elect, inStep, PRICE_IS_5, QUIET } from './story.js';
+import { DISSERTATION, type RuleChapter } from './chapter.ts';
+import { ANSWERED, attempt, call, elect, inStep, PRICE_IS_5, QUIET } from './story.ts';
 
 export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
   {

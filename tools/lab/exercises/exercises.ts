@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Facts, PRICE_IS_5, type Story, withRole } from '../essay/story.js';
-import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
+import { type Facts, PRICE_IS_5, type Story, withRole } from '../essay/story.ts';
+import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.ts';
 
 export interface Exercise {
   /** The name in the exercise's link. */

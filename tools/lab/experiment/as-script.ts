@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.js';
-import { isCommandName } from '../../../src/cluster/chaos/language/command-table.js';
-import type { Act, Experiment } from './experiment.js';
+import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.ts';
+import { isCommandName } from '../../../src/cluster/chaos/language/command-table.ts';
+import type { Act, Experiment } from './experiment.ts';
 
 export function asScript({ seed, nodes, script, scene, acts }: Experiment): string {
   const origin =

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { PaperOptions } from '../../../src/sim/paper-raft.js';
-import { drawPlan, type PlanOptions } from '../../../src/sim/plan/draw-plan.js';
-import type { Plan } from '../../../src/sim/plan/plan.js';
-import { faultlessPlan } from '../../../src/sim/scenarios/scenario.js';
-import { DEFAULT_DRIVER_LIMITS } from '../../../src/store/node/driver-options.js';
+import type { PaperOptions } from '../../../src/sim/paper-raft.ts';
+import { drawPlan, type PlanOptions } from '../../../src/sim/plan/draw-plan.ts';
+import type { Plan } from '../../../src/sim/plan/plan.ts';
+import { faultlessPlan } from '../../../src/sim/scenarios/scenario.ts';
+import { DEFAULT_DRIVER_LIMITS } from '../../../src/store/node/driver-options.ts';
 
 /** An action of the user, as a line of the command language. */
 export interface Act {

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
-import type { PlanOptions } from '../../../src/sim/plan/draw-plan.js';
-import { FAULT_NAMES, type Plan } from '../../../src/sim/plan/plan.js';
-import { formatPlan, PlanFileError, parsePlan } from '../../../src/sim/plan/plan-file.js';
-import { type Act, DEFAULT_EXPERIMENT, type Experiment, MAX_NODES } from './experiment.js';
+import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.ts';
+import type { PlanOptions } from '../../../src/sim/plan/draw-plan.ts';
+import { FAULT_NAMES, type Plan } from '../../../src/sim/plan/plan.ts';
+import { formatPlan, PlanFileError, parsePlan } from '../../../src/sim/plan/plan-file.ts';
+import { type Act, DEFAULT_EXPERIMENT, type Experiment, MAX_NODES } from './experiment.ts';
 
 /** An experiment, and the time at which to show it. */
 export interface LinkTarget {

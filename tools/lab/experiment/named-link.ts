@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Act } from './experiment.js';
-import { actsIn, LinkError } from './link.js';
+import type { Act } from './experiment.ts';
+import { actsIn, LinkError } from './link.ts';
 
 /** A moment of a chapter's story in the full lab. */
 export interface SceneMoment {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { byId, foreignText } from '../../../src/explain/page/viewer/elements.js';
-import type { LiveView } from '../session/lab-view.js';
+import { byId, foreignText } from '../../../src/explain/page/viewer/elements.ts';
+import type { LiveView } from '../session/lab-view.ts';
 
 export function say(text: string): void {
   byId('said').replaceChildren(foreignText(text));

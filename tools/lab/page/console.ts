@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Completion } from '../../../src/cluster/chaos/language/complete.js';
-import { byId, html } from '../../../src/explain/page/viewer/elements.js';
+import type { Completion } from '../../../src/cluster/chaos/language/complete.ts';
+import { byId, html } from '../../../src/explain/page/viewer/elements.ts';
 
 const MAX_WORDS = 8;
 const MAX_LINES = 100;

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { html } from '../../../src/explain/page/viewer/elements.js';
-import { store, stored } from './stored.js';
+import { html } from '../../../src/explain/page/viewer/elements.ts';
+import { store, stored } from './stored.ts';
 
 interface Version {
   readonly text: string;

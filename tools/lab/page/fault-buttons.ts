@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { byId, html } from '../../../src/explain/page/viewer/elements.js';
-import { MAX_NODES } from '../experiment/experiment.js';
-import type { LiveNode } from '../session/lab-view.js';
+import { byId, html } from '../../../src/explain/page/viewer/elements.ts';
+import { MAX_NODES } from '../experiment/experiment.ts';
+import type { LiveNode } from '../session/lab-view.ts';
 
 const BUTTONS: readonly (readonly [name: string, tone: string, ...lines: string[]])[] = [
   ['Kill the leader', 'bad', 'kill leader'],

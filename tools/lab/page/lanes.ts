@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { RoleChange } from '../../../src/explain/page/recording/recording.js';
-import { Timeline } from '../../../src/explain/page/viewer/timeline.js';
-import type { Act } from '../experiment/experiment.js';
-import type { LabView } from '../session/lab-view.js';
+import type { RoleChange } from '../../../src/explain/page/recording/recording.ts';
+import { Timeline } from '../../../src/explain/page/viewer/timeline.ts';
+import type { Act } from '../experiment/experiment.ts';
+import type { LabView } from '../session/lab-view.ts';
 
 const SHORTEST_MS = 3_000;
 

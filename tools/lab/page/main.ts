@@ -3,24 +3,24 @@
  *
  * @module
  */
-import { byId, html } from '../../../src/explain/page/viewer/elements.js';
-import { toggleTheme } from '../../../src/explain/page/viewer/theme.js';
-import { exerciseOf } from '../exercises/exercises.js';
-import type { SceneTitle, StageReply } from '../session/stage.js';
-import { Console } from './console.js';
-import { Window } from './dialogs/dialog.js';
-import { openExerciseMenu } from './dialogs/exercise-menu.js';
-import { GUIDE } from './dialogs/guide.js';
-import { openHistoryCheck } from './dialogs/history-check.js';
-import { openRuleMenu, showOtherRules } from './dialogs/rule-menu.js';
-import { openSceneMenu, showMistakes, showScenes } from './dialogs/scene-menu.js';
-import { share, shareSolution } from './dialogs/share.js';
-import { FaultButtons } from './fault-buttons.js';
-import { listenToKeys } from './keys.js';
-import { Opener, VERSION } from './opener.js';
-import { ExerciseCard } from './panel/exercise-card.js';
-import { RunControl } from './run-control.js';
-import { store, stored } from './stored.js';
+import { byId, html } from '../../../src/explain/page/viewer/elements.ts';
+import { toggleTheme } from '../../../src/explain/page/viewer/theme.ts';
+import { exerciseOf } from '../exercises/exercises.ts';
+import type { SceneTitle, StageReply } from '../session/stage.ts';
+import { Console } from './console.ts';
+import { Window } from './dialogs/dialog.ts';
+import { openExerciseMenu } from './dialogs/exercise-menu.ts';
+import { GUIDE } from './dialogs/guide.ts';
+import { openHistoryCheck } from './dialogs/history-check.ts';
+import { openRuleMenu, showOtherRules } from './dialogs/rule-menu.ts';
+import { openSceneMenu, showMistakes, showScenes } from './dialogs/scene-menu.ts';
+import { share, shareSolution } from './dialogs/share.ts';
+import { FaultButtons } from './fault-buttons.ts';
+import { listenToKeys } from './keys.ts';
+import { Opener, VERSION } from './opener.ts';
+import { ExerciseCard } from './panel/exercise-card.ts';
+import { RunControl } from './run-control.ts';
+import { store, stored } from './stored.ts';
 
 const SEEDS = 100_000;
 

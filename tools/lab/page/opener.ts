@@ -4,10 +4,10 @@
  * @module
  */
 
-import { messageOf } from '../../../src/base/text/errors.js';
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import { byId } from '../../../src/explain/page/viewer/elements.js';
-import { chapterNamed, experimentOfChapter } from '../essay/chapters.js';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import { byId } from '../../../src/explain/page/viewer/elements.ts';
+import { chapterNamed, experimentOfChapter } from '../essay/chapters.ts';
 import {
   EXERCISE_BEGIN_MS,
   EXERCISES,
@@ -15,21 +15,21 @@ import {
   exerciseNamed,
   exerciseOf,
   experimentOfExercise,
-} from '../exercises/exercises.js';
-import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
-import { type LinkTarget, momentOf } from '../experiment/link.js';
-import { type NamedLink, namedLinkOf, repairedLink } from '../experiment/named-link.js';
-import { experimentWithout, type Rule, ruleNamed } from '../rules/rules.js';
-import type { Request } from '../session/stage.js';
-import { closeWindows } from './dialogs/dialog.js';
-import { openExerciseMenu } from './dialogs/exercise-menu.js';
-import { openHistoryCheck } from './dialogs/history-check.js';
-import { Editor } from './editor/editor.js';
-import { Essay } from './essay/essay.js';
-import { Lesson } from './panel/lesson.js';
-import { showNotice } from './panel/notice.js';
-import type { RunControl } from './run-control.js';
-import { type Place, Visits } from './visits.js';
+} from '../exercises/exercises.ts';
+import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.ts';
+import { type LinkTarget, momentOf } from '../experiment/link.ts';
+import { type NamedLink, namedLinkOf, repairedLink } from '../experiment/named-link.ts';
+import { experimentWithout, type Rule, ruleNamed } from '../rules/rules.ts';
+import type { Request } from '../session/stage.ts';
+import { closeWindows } from './dialogs/dialog.ts';
+import { openExerciseMenu } from './dialogs/exercise-menu.ts';
+import { openHistoryCheck } from './dialogs/history-check.ts';
+import { Editor } from './editor/editor.ts';
+import { Essay } from './essay/essay.ts';
+import { Lesson } from './panel/lesson.ts';
+import { showNotice } from './panel/notice.ts';
+import type { RunControl } from './run-control.ts';
+import { type Place, Visits } from './visits.ts';
 
 export const VERSION = byId('version').textContent;
 /** The default start time. It is shortly before the first election, so that something happens immediately. */

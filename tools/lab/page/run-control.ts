@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { DEFAULT_EXPERIMENT, type Experiment, isDirected } from '../experiment/experiment.js';
-import type { LabView } from '../session/lab-view.js';
-import type { Request, StageReply } from '../session/stage.js';
-import { say } from './announcer.js';
-import { hideNotice, showNotice } from './panel/notice.js';
-import { Screen } from './screen.js';
-import { Selection } from './selection.js';
-import { SimulationClient } from './simulation-client.js';
-import { type Landmark, TimeControls } from './time-controls.js';
+import { DEFAULT_EXPERIMENT, type Experiment, isDirected } from '../experiment/experiment.ts';
+import type { LabView } from '../session/lab-view.ts';
+import type { Request, StageReply } from '../session/stage.ts';
+import { say } from './announcer.ts';
+import { hideNotice, showNotice } from './panel/notice.ts';
+import { Screen } from './screen.ts';
+import { Selection } from './selection.ts';
+import { SimulationClient } from './simulation-client.ts';
+import { type Landmark, TimeControls } from './time-controls.ts';
 
 /** Place in the list of speeds: 1/10. */
 const USUAL_SPEED = 3;

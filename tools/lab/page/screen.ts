@@ -3,20 +3,20 @@
  *
  * @module
  */
-import type { ClusterEvents } from '../../../src/explain/page/viewer/cluster.js';
-import { byId, foreignText, html } from '../../../src/explain/page/viewer/elements.js';
-import { clock } from '../../../src/explain/page/viewer/event-list.js';
-import type { Experiment } from '../experiment/experiment.js';
-import type { LabView, Line, LiveView, Stop } from '../session/lab-view.js';
-import { announce, say } from './announcer.js';
-import { LiveLanes } from './lanes.js';
-import { LiveEventList } from './panel/event-list.js';
-import { type SceneEvents, SceneView } from './panel/scene-card.js';
-import { stopCard } from './panel/stop-card.js';
-import { LiveLogs } from './picture/logs.js';
-import { MessageLayer } from './picture/message-layer.js';
-import { LiveRing } from './picture/ring.js';
-import { showVerdict } from './verdict.js';
+import type { ClusterEvents } from '../../../src/explain/page/viewer/cluster.ts';
+import { byId, foreignText, html } from '../../../src/explain/page/viewer/elements.ts';
+import { clock } from '../../../src/explain/page/viewer/event-list.ts';
+import type { Experiment } from '../experiment/experiment.ts';
+import type { LabView, Line, LiveView, Stop } from '../session/lab-view.ts';
+import { announce, say } from './announcer.ts';
+import { LiveLanes } from './lanes.ts';
+import { LiveEventList } from './panel/event-list.ts';
+import { type SceneEvents, SceneView } from './panel/scene-card.ts';
+import { stopCard } from './panel/stop-card.ts';
+import { LiveLogs } from './picture/logs.ts';
+import { MessageLayer } from './picture/message-layer.ts';
+import { LiveRing } from './picture/ring.ts';
+import { showVerdict } from './verdict.ts';
 
 /** Name under which browsers record when the cluster was first visible. */
 const FIRST_PICTURE = 'first-picture';

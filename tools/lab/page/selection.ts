@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { byId } from '../../../src/explain/page/viewer/elements.js';
-import type { LiveNode, LiveView } from '../session/lab-view.js';
-import type { Request } from '../session/stage.js';
-import { Inspector } from './panel/inspector.js';
-import type { LiveRing } from './picture/ring.js';
+import { byId } from '../../../src/explain/page/viewer/elements.ts';
+import type { LiveNode, LiveView } from '../session/lab-view.ts';
+import type { Request } from '../session/stage.ts';
+import { Inspector } from './panel/inspector.ts';
+import type { LiveRing } from './picture/ring.ts';
 
 /** Interval at which the description of a selected node is updated. */
 const EXPLAIN_EVERY_MS = 400;

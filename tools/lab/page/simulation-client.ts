@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Request, StageReply } from '../session/stage.js';
-import { startThread } from './thread.js';
+import type { Request, StageReply } from '../session/stage.ts';
+import { startThread } from './thread.ts';
 
 /** Maximum time step per frame. Time lost in a background tab or a slow moment is not made up for. */
 const LONGEST_STEP_MS = 100;

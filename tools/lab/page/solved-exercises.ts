@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { html } from '../../../src/explain/page/viewer/elements.js';
-import { store, stored } from './stored.js';
+import { html } from '../../../src/explain/page/viewer/elements.ts';
+import { store, stored } from './stored.ts';
 
 /** Keeps the marks until the page closes, if the browser stores nothing. */
 const solvedHere = new Set<string>();

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { byId } from '../../../src/explain/page/viewer/elements.js';
+import { byId } from '../../../src/explain/page/viewer/elements.ts';
 
 async function program(): Promise<Blob> {
   const text = atob(byId('thread').textContent);

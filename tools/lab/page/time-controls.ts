@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { byId, svg } from '../../../src/explain/page/viewer/elements.js';
+import { byId, svg } from '../../../src/explain/page/viewer/elements.ts';
 
 const SPEEDS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 4, 8, 16];
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { byId } from '../../../src/explain/page/viewer/elements.js';
-import type { LabView } from '../session/lab-view.js';
+import { byId } from '../../../src/explain/page/viewer/elements.ts';
+import type { LabView } from '../session/lab-view.ts';
 
 const counted = (amount: number, one: string, many: string): string =>
   `${amount.toLocaleString('en-US')} ${amount === 1 ? one : many}`;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { LinkTarget } from '../experiment/link.js';
-import { store, stored } from './stored.js';
+import type { LinkTarget } from '../experiment/link.ts';
+import { store, stored } from './stored.ts';
 
 export type Place =
   { readonly kind: 'essay'; readonly scrollY: number } | ({ readonly kind: 'run' } & LinkTarget);

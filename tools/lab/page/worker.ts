@@ -3,9 +3,9 @@
  *
  * @module
  */
-import '../browser/process.js';
-import '../browser/buffer.js';
-import { type Request, Stage } from '../session/stage.js';
+import '../browser/process.ts';
+import '../browser/buffer.ts';
+import { type Request, Stage } from '../session/stage.ts';
 
 const { port1, port2 } = new MessageChannel();
 const waiting: (() => void)[] = [];

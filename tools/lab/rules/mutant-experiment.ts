@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
-import type { PlanOptions } from '../../../src/sim/plan/draw-plan.js';
-import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
-import { KNOWN_SEEDS } from './known-seeds.js';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import { mutantNamed } from '../../../src/sim/mutants/mutants.ts';
+import type { PlanOptions } from '../../../src/sim/plan/draw-plan.ts';
+import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.ts';
+import { KNOWN_SEEDS } from './known-seeds.ts';
 
 /** Half of four nodes is no majority, and `SPOP` is among the commands of every type. */
 const PLAN: PlanOptions = { allFaults: true, nodes: 4, workloads: ['register'], everyType: true };

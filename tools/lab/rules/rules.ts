@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import { chapterNamed, experimentOfChapter } from '../essay/chapters.js';
-import { plainText } from '../essay/prose.js';
-import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
-import { RULE_SEEDS } from './known-seeds.js';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import { chapterNamed, experimentOfChapter } from '../essay/chapters.ts';
+import { plainText } from '../essay/prose.ts';
+import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.ts';
+import { RULE_SEEDS } from './known-seeds.ts';
 import {
   CRASHES_DURING_ELECTIONS,
   ECHOES,
@@ -21,7 +21,7 @@ import {
   SLOW_DISKS,
   TWO_GET_NO_ENTRIES,
   UNANNOUNCED_COMMITS,
-} from './schedules.js';
+} from './schedules.ts';
 
 export interface Rule {
   /** Name of the simulator's mutant that breaks the rule. */

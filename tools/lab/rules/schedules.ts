@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Act } from '../experiment/experiment.js';
+import type { Act } from '../experiment/experiment.ts';
 
 const BEGIN_MS = 1_500;
 const NODES = [0, 1, 2, 3, 4] as const;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type PlainAction, rowOf, withoutTry } from '../../../src/cluster/chaos/language/command-table.js';
-import type { CommandGroup } from '../../../src/cluster/chaos/language/commands/command-row.js';
-import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
+import { type PlainAction, rowOf, withoutTry } from '../../../src/cluster/chaos/language/command-table.ts';
+import type { CommandGroup } from '../../../src/cluster/chaos/language/commands/command-row.ts';
+import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
 
 const FAULT_GROUPS: readonly CommandGroup[] = ['matrix', 'links', 'shapes', 'nodes'];
 

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { LoadClient } from '../../../src/harness/load/load-client.js';
-import { ask, stringOrNull, type WorkloadCall } from '../../../src/harness/workloads/workload.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import type { CallListener } from '../../../src/sim/planned-load.js';
-import { exponential, pick, type Random, randomFor } from '../../../src/sim/random.js';
-import { nanosecondsOf } from './logs/call-log.js';
+import { LoadClient } from '../../../src/harness/load/load-client.ts';
+import { ask, stringOrNull, type WorkloadCall } from '../../../src/harness/workloads/workload.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import type { CallListener } from '../../../src/sim/planned-load.ts';
+import { exponential, pick, type Random, randomFor } from '../../../src/sim/random.ts';
+import { nanosecondsOf } from './logs/call-log.ts';
 
 /** If a rule is turned off, more clients and more kinds of write make it more likely that one of them observes the damage. */
 const LOADS = {

@@ -9,10 +9,10 @@ import {
   ModelError,
   type Operation,
   type Verdict,
-} from '../../../src/harness/check.js';
-import { readNumberedHistory } from '../../../src/harness/history/history-text.js';
-import { findsUnwrittenZero, withInitialValue } from '../../../src/harness/history/initial-value.js';
-import { type Blame, blameOf } from './verdict/blame.js';
+} from '../../../src/harness/check.ts';
+import { readNumberedHistory } from '../../../src/harness/history/history-text.ts';
+import { findsUnwrittenZero, withInitialValue } from '../../../src/harness/history/initial-value.ts';
+import { type Blame, blameOf } from './verdict/blame.ts';
 
 export interface CheckedKey {
   readonly key: string;

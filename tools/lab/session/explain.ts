@@ -4,12 +4,12 @@
  * @module
  */
 
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import type { SeenMessage } from '../../../src/cluster/router/message-tap.js';
-import { explainMessage } from '../../../src/explain/texts/explain-message.js';
-import { explainNode } from '../../../src/explain/texts/explain-node.js';
-import type { LoggedFlight } from './logs/flight-log.js';
-import type { LabSession } from './session.js';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import type { SeenMessage } from '../../../src/cluster/router/message-tap.ts';
+import { explainMessage } from '../../../src/explain/texts/explain-message.ts';
+import { explainNode } from '../../../src/explain/texts/explain-node.ts';
+import type { LoggedFlight } from './logs/flight-log.ts';
+import type { LabSession } from './session.ts';
 
 export interface Explained {
   readonly title: string;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { StepEnd, StepUntil } from '../../../src/cluster/common/actions/action.js';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { type Performers, performWith } from '../../../src/cluster/common/rpc/perform.js';
-import type { ClusterControl } from '../../../src/cluster/control/cluster-control.js';
-import { removeNode } from '../../../src/cluster/runtime/membership.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import type { VirtualTime } from '../../../src/sim/machine/virtual-time.js';
-import type { FlightLog } from './logs/flight-log.js';
+import type { StepEnd, StepUntil } from '../../../src/cluster/common/actions/action.ts';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import { type Performers, performWith } from '../../../src/cluster/common/rpc/perform.ts';
+import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
+import { removeNode } from '../../../src/cluster/runtime/membership.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import type { VirtualTime } from '../../../src/sim/machine/virtual-time.ts';
+import type { FlightLog } from './logs/flight-log.ts';
 
 export interface StepParts {
   readonly time: VirtualTime;

@@ -4,34 +4,34 @@
  * @module
  */
 
-import { undoLines } from '../../../src/cluster/common/actions/undo.js';
-import { commandText } from '../../../src/cluster/common/events/event-text.js';
-import { voteCount } from '../../../src/cluster/common/history/history.js';
-import type { LoggedEvent } from '../../../src/contract/status/event-detail.js';
-import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/status.js';
-import { faultOf } from '../../../src/explain/page/recorder/recorder.js';
-import type { RoleChange } from '../../../src/explain/page/recording/recording.js';
-import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.js';
-import { replyOnScreen } from '../../../src/explain/texts/reply-on-screen.js';
-import { factLine, isAboutPreVote, isToldAsFact } from '../../../src/explain/view/fact-lines.js';
-import type { Violation } from '../../../src/harness/check.js';
-import type { EntryId } from '../../../src/sim/checks/violation.js';
-import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.js';
-import { isDirected } from '../experiment/experiment.js';
-import { type ClientCall, nanosecondsOf, utf8Of } from './logs/call-log.js';
-import type { EntryText } from './logs/entry-log.js';
-import type { LoggedFlight } from './logs/flight-log.js';
-import { roleOf } from './logs/lane-log.js';
-import type { LoadCall } from './logs/load-log.js';
-import type { SessionViolation } from './plan-runner.js';
-import type { SceneCard } from './scene-play.js';
-import type { ScriptEnd } from './script-play.js';
-import type { LabSession, Remark } from './session.js';
-import { storyOf } from './story/find-story.js';
-import type { ExerciseState } from './story/referee.js';
-import type { Blame } from './verdict/blame.js';
-import type { KeySet } from './verdict/command-effect.js';
-import type { Exclusion } from './verdict/live-checker.js';
+import { undoLines } from '../../../src/cluster/common/actions/undo.ts';
+import { commandText } from '../../../src/cluster/common/events/event-text.ts';
+import { voteCount } from '../../../src/cluster/common/history/history.ts';
+import type { LoggedEvent } from '../../../src/contract/status/event-detail.ts';
+import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/status.ts';
+import { faultOf } from '../../../src/explain/page/recorder/recorder.ts';
+import type { RoleChange } from '../../../src/explain/page/recording/recording.ts';
+import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.ts';
+import { replyOnScreen } from '../../../src/explain/texts/reply-on-screen.ts';
+import { factLine, isAboutPreVote, isToldAsFact } from '../../../src/explain/view/fact-lines.ts';
+import type { Violation } from '../../../src/harness/check.ts';
+import type { EntryId } from '../../../src/sim/checks/violation.ts';
+import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.ts';
+import { isDirected } from '../experiment/experiment.ts';
+import { type ClientCall, nanosecondsOf, utf8Of } from './logs/call-log.ts';
+import type { EntryText } from './logs/entry-log.ts';
+import type { LoggedFlight } from './logs/flight-log.ts';
+import { roleOf } from './logs/lane-log.ts';
+import type { LoadCall } from './logs/load-log.ts';
+import type { SessionViolation } from './plan-runner.ts';
+import type { SceneCard } from './scene-play.ts';
+import type { ScriptEnd } from './script-play.ts';
+import type { LabSession, Remark } from './session.ts';
+import { storyOf } from './story/find-story.ts';
+import type { ExerciseState } from './story/referee.ts';
+import type { Blame } from './verdict/blame.ts';
+import type { KeySet } from './verdict/command-effect.ts';
+import type { Exclusion } from './verdict/live-checker.ts';
 
 export interface LiveNode extends NodeView {
   /** Remaining share (0–1) of the time until the node starts an election. Null if the node is the leader or is down. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { asViolation, type ViolationKind } from '../../../src/sim/checks/violation.js';
-import type { VirtualTime } from '../../../src/sim/machine/virtual-time.js';
-import type { Simulation, SimulationResult } from '../../../src/sim/simulation.js';
+import { asViolation, type ViolationKind } from '../../../src/sim/checks/violation.ts';
+import type { VirtualTime } from '../../../src/sim/machine/virtual-time.ts';
+import type { Simulation, SimulationResult } from '../../../src/sim/simulation.ts';
 
 /** A plan checks these at its end, and expects that only its own clients and faults took part. They say nothing once a user has acted. */
 const OF_UNTOUCHED_PLANS: ReadonlySet<ViolationKind> = new Set([

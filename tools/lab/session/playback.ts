@@ -4,14 +4,14 @@
  * @module
  */
 
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import { isUp } from '../../../src/explain/page/recording/view.js';
-import type { NextRound } from '../../../src/sim/machine/virtual-time.js';
-import type { Experiment } from '../experiment/experiment.js';
-import { type LiveView, Projector } from './lab-view.js';
-import type { LoggedFlight } from './logs/flight-log.js';
-import { LabSession } from './session.js';
-import type { StoryStep } from './story/director.js';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import { isUp } from '../../../src/explain/page/recording/view.ts';
+import type { NextRound } from '../../../src/sim/machine/virtual-time.ts';
+import type { Experiment } from '../experiment/experiment.ts';
+import { type LiveView, Projector } from './lab-view.ts';
+import type { LoggedFlight } from './logs/flight-log.ts';
+import { LabSession } from './session.ts';
+import type { StoryStep } from './story/director.ts';
 
 export interface Playback {
   /** Sorted by time. There is one at the beginning of each step, and the last one shows the end. */

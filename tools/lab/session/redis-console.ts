@@ -5,16 +5,16 @@
  * @module
  */
 
-import type { ClientReply } from '../../../src/base/client/reply.js';
-import { ReplyParser } from '../../../src/base/client/reply-parser.js';
-import { encodeRequest } from '../../../src/base/client/request.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import { replyText } from '../../../src/cluster/node-worker/reply-text.js';
-import { storeReplyOf } from '../../../src/contract/calls/store-reply.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import type { CallLog } from './logs/call-log.js';
-import type { RedisLine } from './redis-line.js';
-import type { TypedCalls } from './verdict/typed-calls.js';
+import type { ClientReply } from '../../../src/base/client/reply.ts';
+import { ReplyParser } from '../../../src/base/client/reply-parser.ts';
+import { encodeRequest } from '../../../src/base/client/request.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { replyText } from '../../../src/cluster/node-worker/reply-text.ts';
+import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import type { CallLog } from './logs/call-log.ts';
+import type { RedisLine } from './redis-line.ts';
+import type { TypedCalls } from './verdict/typed-calls.ts';
 
 type Settle = (result: CommandResult, reply: ClientReply | null) => void;
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isCommandName } from '../../../src/cluster/chaos/language/command-table.js';
-import { wordsOf } from '../../../src/cluster/chaos/language/parse.js';
-import { CommandSyntaxError } from '../../../src/cluster/chaos/language/syntax-error.js';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
+import { isCommandName } from '../../../src/cluster/chaos/language/command-table.ts';
+import { wordsOf } from '../../../src/cluster/chaos/language/parse.ts';
+import { CommandSyntaxError } from '../../../src/cluster/chaos/language/syntax-error.ts';
+import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.ts';
 
 export interface RedisLine {
   readonly node: number | null;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import type { Interpreter } from '../../../src/cluster/chaos/interpreter.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { SCENES, sceneNamed } from '../../../src/explain/tour/scenes.js';
-import { type SceneStep, Stage } from '../../../src/explain/tour/stage.js';
-import { Tour } from '../../../src/explain/tour/tour.js';
-import type { TourView } from '../../../src/explain/view/activity-views.js';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import type { Interpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { SCENES, sceneNamed } from '../../../src/explain/tour/scenes.ts';
+import { type SceneStep, Stage } from '../../../src/explain/tour/stage.ts';
+import { Tour } from '../../../src/explain/tour/tour.ts';
+import type { TourView } from '../../../src/explain/view/activity-views.ts';
 
 /** The current step of a scene. */
 export interface SceneCard extends Pick<TourView, 'title' | 'step' | 'steps' | 'caption' | 'outcome'> {

@@ -3,21 +3,21 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import { commentsOf } from '../../../src/cluster/chaos/script/comments.js';
-import { failureLines, noteText } from '../../../src/cluster/chaos/script/outcome-text.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { commentsOf } from '../../../src/cluster/chaos/script/comments.ts';
+import { failureLines, noteText } from '../../../src/cluster/chaos/script/outcome-text.ts';
 import {
   runOnCluster,
   type ScriptCluster,
   type ScriptOutcome,
-} from '../../../src/cluster/chaos/script/run-on-cluster.js';
-import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
+} from '../../../src/cluster/chaos/script/run-on-cluster.ts';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
 import {
   electFirstLeader,
   ignoredConfigNotes,
   overrulingOf,
-} from '../../../src/sim/cluster/simulated-script.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
+} from '../../../src/sim/cluster/simulated-script.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
 
 export interface ScriptEnd extends Pick<ScriptOutcome, 'verdict' | 'elapsedMs'> {
   readonly heading: string;

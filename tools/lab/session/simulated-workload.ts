@@ -9,22 +9,22 @@ import type {
   WorkloadCounts,
   WorkloadRunner,
   WorkloadSettings,
-} from '../../../src/cluster/chaos/language/workload.js';
-import { checkLinearizable, type Operation } from '../../../src/harness/check.js';
-import { READS } from '../../../src/harness/history/history.js';
+} from '../../../src/cluster/chaos/language/workload.ts';
+import { checkLinearizable, type Operation } from '../../../src/harness/check.ts';
+import { READS } from '../../../src/harness/history/history.ts';
 import {
   type Evidence,
   linearizableFinding,
   lostWritesFinding,
   unreadFinding,
-} from '../../../src/harness/load/history-verdict.js';
-import { SIMULATED_CLIENT_RATE } from '../../../src/harness/load/load-client.js';
-import { MemoryLoad } from '../../../src/harness/load/memory-load.js';
-import { lostWritesOf } from '../../../src/harness/lost-writes.js';
-import { checkCalls } from '../../../src/harness/script-calls/check-calls.js';
-import type { WorkloadName } from '../../../src/harness/workloads/workload-names.js';
-import type { Machine } from '../../../src/sim/machine/machine.js';
-import { nanosecondsOf } from './logs/call-log.js';
+} from '../../../src/harness/load/history-verdict.ts';
+import { SIMULATED_CLIENT_RATE } from '../../../src/harness/load/load-client.ts';
+import { MemoryLoad } from '../../../src/harness/load/memory-load.ts';
+import { lostWritesOf } from '../../../src/harness/lost-writes.ts';
+import { checkCalls } from '../../../src/harness/script-calls/check-calls.ts';
+import type { WorkloadName } from '../../../src/harness/workloads/workload-names.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
+import { nanosecondsOf } from './logs/call-log.ts';
 
 export class SimulatedWorkload implements WorkloadRunner {
   readonly history = null;

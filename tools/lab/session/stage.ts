@@ -4,28 +4,28 @@
  * @module
  */
 
-import { isBug } from '../../../src/base/text/bug.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { InvalidValue } from '../../../src/base/text/invalid-value.js';
-import { type Completion, complete } from '../../../src/cluster/chaos/language/complete.js';
-import { SCENES } from '../../../src/explain/tour/scenes.js';
-import type { NextRound } from '../../../src/sim/machine/virtual-time.js';
-import { MUTANTS } from '../../../src/sim/mutants/mutants.js';
-import { chapterNamed, experimentOfChapter } from '../essay/chapters.js';
-import { exerciseOf } from '../exercises/exercises.js';
-import { type Act, type Experiment, isDirected } from '../experiment/experiment.js';
-import { KNOWN_SEEDS } from '../rules/known-seeds.js';
-import { experimentWithMutant } from '../rules/mutant-experiment.js';
-import { isLoggedFault } from './act-kinds.js';
-import { type Checked, checkText } from './check-text.js';
-import { explainFlight, explainOne } from './explain.js';
-import { type LabView, type Line, Projector, replyLine, type Stop } from './lab-view.js';
-import { isQuiet } from './logs/flight-log.js';
-import { type Playback, recordPlayback } from './playback.js';
-import { redisLineOf, redisNames } from './redis-line.js';
-import { readScriptText } from './script-file.js';
-import { LabSession } from './session.js';
-import { asMove } from './story/referee.js';
+import { isBug } from '../../../src/base/text/bug.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
+import { type Completion, complete } from '../../../src/cluster/chaos/language/complete.ts';
+import { SCENES } from '../../../src/explain/tour/scenes.ts';
+import type { NextRound } from '../../../src/sim/machine/virtual-time.ts';
+import { MUTANTS } from '../../../src/sim/mutants/mutants.ts';
+import { chapterNamed, experimentOfChapter } from '../essay/chapters.ts';
+import { exerciseOf } from '../exercises/exercises.ts';
+import { type Act, type Experiment, isDirected } from '../experiment/experiment.ts';
+import { KNOWN_SEEDS } from '../rules/known-seeds.ts';
+import { experimentWithMutant } from '../rules/mutant-experiment.ts';
+import { isLoggedFault } from './act-kinds.ts';
+import { type Checked, checkText } from './check-text.ts';
+import { explainFlight, explainOne } from './explain.ts';
+import { type LabView, type Line, Projector, replyLine, type Stop } from './lab-view.ts';
+import { isQuiet } from './logs/flight-log.ts';
+import { type Playback, recordPlayback } from './playback.ts';
+import { redisLineOf, redisNames } from './redis-line.ts';
+import { readScriptText } from './script-file.ts';
+import { LabSession } from './session.ts';
+import { asMove } from './story/referee.ts';
 
 export type Request =
   /** Opens an experiment, and plays it with its recorded actions up to a time. */

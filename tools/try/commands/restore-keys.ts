@@ -4,12 +4,12 @@
  * @module
  */
 import { Command } from 'commander';
-import { targetAddressOf } from '../../../src/base/client/target-address.js';
-import { EXIT_FAILED } from '../../../src/base/console/cli-error.js';
-import { print } from '../../../src/base/console/terminal.js';
-import { readCopyFile } from '../proxy/shared/copy-file.js';
-import { finishRestore } from '../proxy/shared/finish-restore.js';
-import { ServerData } from '../proxy/shared/server-data.js';
+import { targetAddressOf } from '../../../src/base/client/target-address.ts';
+import { EXIT_FAILED } from '../../../src/base/console/cli-error.ts';
+import { print } from '../../../src/base/console/terminal.ts';
+import { readCopyFile } from '../proxy/shared/copy-file.ts';
+import { finishRestore } from '../proxy/shared/finish-restore.ts';
+import { ServerData } from '../proxy/shared/server-data.ts';
 
 interface Flags {
   readonly target?: string;

@@ -5,20 +5,20 @@
  */
 
 import { constants } from 'node:os';
-import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
-import { EXIT_FAILED, EXIT_OK, OperationFailed, UnusableFile } from '../../../src/base/console/cli-error.js';
-import { holdVerdict, print, printData, printError, printJson } from '../../../src/base/console/terminal.js';
-import { stopSignals } from '../../../src/base/system/interrupts.js';
-import { BugWatch, noteBug } from '../../../src/base/text/bug-log.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { addSecretsOfVariables, hideSecrets } from '../../../src/base/text/secrets.js';
-import { ProgramMissing } from '../program.js';
-import { annotationsOf } from '../session/annotations.js';
-import type { TryFlags } from '../session/flags.js';
-import type { TestEnvironment } from '../session/open-environment.js';
-import { openJobs } from '../session/open-jobs.js';
-import type { TryResult } from '../session/try-result.js';
-import { restText, verdictText } from '../session/verdict-text.js';
+import type { ClusterConfig } from '../../../src/base/config/cluster-config.ts';
+import { EXIT_FAILED, EXIT_OK, OperationFailed, UnusableFile } from '../../../src/base/console/cli-error.ts';
+import { holdVerdict, print, printData, printError, printJson } from '../../../src/base/console/terminal.ts';
+import { stopSignals } from '../../../src/base/system/interrupts.ts';
+import { BugWatch, noteBug } from '../../../src/base/text/bug-log.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import { addSecretsOfVariables, hideSecrets } from '../../../src/base/text/secrets.ts';
+import { ProgramMissing } from '../program.ts';
+import { annotationsOf } from '../session/annotations.ts';
+import type { TryFlags } from '../session/flags.ts';
+import type { TestEnvironment } from '../session/open-environment.ts';
+import { openJobs } from '../session/open-jobs.ts';
+import type { TryResult } from '../session/try-result.ts';
+import { restText, verdictText } from '../session/verdict-text.ts';
 
 const NO_VERDICT = 'try has no verdict on your program, because raftkv itself has failed';
 const REPEAT_MS = 1000;
@@ -72,7 +72,7 @@ async function tryOn(
   // This thread loads the search while the threads of the stores start.
   const [[environment, ...others], { TrySession }] = await Promise.all([
     openJobs(flags, config, signal),
-    import('../session/try-session.js'),
+    import('../session/try-session.ts'),
   ]);
   try {
     const session = new TrySession(words, flags, environment, environment.halt ?? signal, others);

@@ -4,9 +4,9 @@
  * @module
  */
 import type { Command } from 'commander';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { wholeNumber } from '../../../src/flags/arguments.js';
-import type { SourceFlags, SpawnFlags, TargetFlags } from '../proxy/target-options.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { wholeNumber } from '../../../src/flags/arguments.ts';
+import type { SourceFlags, SpawnFlags, TargetFlags } from '../proxy/target-options.ts';
 
 export const withSpawnFlags = (command: Command): Command =>
   command

@@ -5,24 +5,24 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import { printError } from '../../../src/base/console/terminal.js';
-import { outputFileOf, reportFolder } from '../../../src/base/text/output-file.js';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.js';
-import { FINDING_KINDS } from '../../../src/contract/calls/finding.js';
-import { configOf, namesIn, wholeNumber } from '../../../src/flags/arguments.js';
-import { PLACE_NAMES } from '../program-environment.js';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import { printError } from '../../../src/base/console/terminal.ts';
+import { outputFileOf, reportFolder } from '../../../src/base/text/output-file.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { FINDING_KINDS } from '../../../src/contract/calls/finding.ts';
+import { configOf, namesIn, wholeNumber } from '../../../src/flags/arguments.ts';
+import { PLACE_NAMES } from '../program-environment.ts';
 import {
   DATA_FAULTS,
   FAULT_KINDS,
   type FaultKind,
   GENERAL_FAULTS,
   USUAL_FAULTS,
-} from '../search/fault-kinds.js';
-import { ACCEPT_MINUTES, ACCEPTED_FILE, type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../session/flags.js';
-import { type Acceptance, acceptanceOf } from '../verdict/acceptance.js';
-import { USUAL_LIMIT_S } from '../verdict/run.js';
-import { runTry } from './run-try.js';
+} from '../search/fault-kinds.ts';
+import { ACCEPT_MINUTES, ACCEPTED_FILE, type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../session/flags.ts';
+import { type Acceptance, acceptanceOf } from '../verdict/acceptance.ts';
+import { USUAL_LIMIT_S } from '../verdict/run.ts';
+import { runTry } from './run-try.ts';
 import {
   checkSourceFlags,
   checkSpawnFlags,
@@ -30,7 +30,7 @@ import {
   withSourceFlags,
   withSpawnFlags,
   withTargetFlags,
-} from './target-flags.js';
+} from './target-flags.ts';
 
 export const tryCommand = (): Command =>
   withTargetFlags(withSpawnFlags(withSourceFlags(plainCommand()))).action(run);

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { type Held, keysOf, writes } from './held-calls.js';
-import type { KeyCopies, KeyCopy } from './key-copies.js';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { type Held, keysOf, writes } from './held-calls.ts';
+import type { KeyCopies, KeyCopy } from './key-copies.ts';
 
 /** A larger store is not copied. The fault does not strike then. */
 const MAX_KEYS = 1_000_000;

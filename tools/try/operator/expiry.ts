@@ -4,8 +4,8 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ExpiryEvent } from '../../../src/contract/calls/client-fault.js';
-import type { KeyCopies } from './key-copies.js';
+import type { ExpiryEvent } from '../../../src/contract/calls/client-fault.ts';
+import type { KeyCopies } from './key-copies.ts';
 
 /** TTL replies 0 for a key that has less than half a second left. */
 const LAST_MOMENT_MS = 450;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ConnectedClient, HeldCall } from '../../../src/cluster/control/clients/client-api.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { hasTrait } from '../../../src/store/kv/execution/usage.js';
+import type { ConnectedClient, HeldCall } from '../../../src/cluster/control/clients/client-api.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { hasTrait } from '../../../src/store/kv/execution/usage.ts';
 
 export type Held = ConnectedClient & { readonly heldCall: HeldCall };
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ConnectOptions } from '../../../src/base/client/connection.js';
-import { type ClientConnection, connect, plain } from '../../../src/base/client/index.js';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { OPERATOR_NAME } from '../../../src/contract/calls/client-fault.js';
+import type { ConnectOptions } from '../../../src/base/client/connection.ts';
+import { type ClientConnection, connect, plain } from '../../../src/base/client/index.ts';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { OPERATOR_NAME } from '../../../src/contract/calls/client-fault.ts';
 
 export type StoreLogin = Omit<ConnectOptions, 'timeoutMs' | 'encoding'>;
 

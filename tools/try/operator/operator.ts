@@ -6,25 +6,25 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { quoteBytes } from '../../../src/cluster/chaos/language/quote.js';
-import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { quoteBytes } from '../../../src/cluster/chaos/language/quote.ts';
+import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
 import {
   type CallEvent,
   type ClientFault,
   expiryOf,
   OPERATOR_NAME,
   STALE_PREFIX,
-} from '../../../src/contract/calls/client-fault.js';
-import type { RecordedCall } from '../../../src/contract/calls/recorded-call.js';
-import { isFault } from '../search/injected.js';
-import { isConfirmation, replicaReaders } from '../search/plan-faults.js';
-import { DataCheckpoint } from './checkpoint.js';
-import { expire } from './expiry.js';
-import { deletesKey, type Held, isOtherRead, isPlainRead, isWait, keysOf, writes } from './held-calls.js';
-import { KeyCopies, type StoreLogin } from './key-copies.js';
+} from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedCall } from '../../../src/contract/calls/recorded-call.ts';
+import { isFault } from '../search/injected.ts';
+import { isConfirmation, replicaReaders } from '../search/plan-faults.ts';
+import { DataCheckpoint } from './checkpoint.ts';
+import { expire } from './expiry.ts';
+import { deletesKey, type Held, isOtherRead, isPlainRead, isWait, keysOf, writes } from './held-calls.ts';
+import { KeyCopies, type StoreLogin } from './key-copies.ts';
 
 interface OperatorOptions {
   readonly cluster: {

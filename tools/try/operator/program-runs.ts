@@ -6,9 +6,9 @@
  */
 
 import { constants } from 'node:os';
-import { ownersOf } from '../../../src/base/system/tcp-sockets.js';
-import { type ProgramEnd, type ProgramOptions, runProgram } from '../program.js';
-import { runWithServer } from './serve.js';
+import { ownersOf } from '../../../src/base/system/tcp-sockets.ts';
+import { type ProgramEnd, type ProgramOptions, runProgram } from '../program.ts';
+import { runWithServer } from './serve.ts';
 
 /** Exit status of a killed process, and of the shells and package managers that pass it on. */
 const KILLED = 128 + constants.signals.SIGKILL;

@@ -6,8 +6,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listeningPorts } from '../../../src/base/system/tcp-sockets.js';
-import { type ProgramEnd, type ProgramOptions, runProgram } from '../program.js';
+import { listeningPorts } from '../../../src/base/system/tcp-sockets.ts';
+import { type ProgramEnd, type ProgramOptions, runProgram } from '../program.ts';
 
 const LOOK_EVERY_MS = 20;
 const KILLED = 137;

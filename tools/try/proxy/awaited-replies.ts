@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
-import type { ErrorReply } from '../../../src/store/kv/replies/reply.js';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
+import type { ErrorReply } from '../../../src/store/kv/replies/reply.ts';
 
 /** A command whose reply is read. */
 export interface SentCommand {

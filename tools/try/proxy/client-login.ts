@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { DEFAULT_USER, type Users } from '../../../src/cluster/gateway/config/users.js';
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
-import { error, OK, type Reply } from '../../../src/store/kv/replies/reply.js';
-import { greetingOf, type TargetServer } from './open-server.js';
-import type { ConnectionState } from './session.js';
+import { DEFAULT_USER, type Users } from '../../../src/cluster/gateway/config/users.ts';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
+import { error, OK, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import { greetingOf, type TargetServer } from './open-server.ts';
+import type { ConnectionState } from './session.ts';
 
 export interface LoginRules {
   readonly users: Users;

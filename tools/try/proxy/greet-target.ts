@@ -4,12 +4,12 @@
  * @module
  */
 
-import { printHostPort } from '../../../src/base/addresses/host-port.js';
-import { type ClientConnection, ClientError, connect } from '../../../src/base/client/index.js';
-import { ServerSurvey } from '../../../src/base/client/server-survey.js';
-import { codeOf, messageOf } from '../../../src/base/text/errors.js';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import type { TargetServer } from './open-server.js';
+import { printHostPort } from '../../../src/base/addresses/host-port.ts';
+import { type ClientConnection, ClientError, connect } from '../../../src/base/client/index.ts';
+import { ServerSurvey } from '../../../src/base/client/server-survey.ts';
+import { codeOf, messageOf } from '../../../src/base/text/errors.ts';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import type { TargetServer } from './open-server.ts';
 
 /** What a server says about itself. */
 export interface TargetFacts {

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { noticeOf } from '../../../src/cluster/common/events/event-text.js';
-import { exposeRpc } from '../../../src/cluster/common/rpc/rpc.js';
-import type { OpenControlPort } from '../../../src/cluster/control/control-port.js';
-import { StatusFeed } from '../../../src/cluster/control/status/status-feed.js';
+import { noticeOf } from '../../../src/cluster/common/events/event-text.ts';
+import { exposeRpc } from '../../../src/cluster/common/rpc/rpc.ts';
+import type { OpenControlPort } from '../../../src/cluster/control/control-port.ts';
+import { StatusFeed } from '../../../src/cluster/control/status/status-feed.ts';
 import {
   type CreateInterpreter,
   exposeCluster,
   type HostedCluster,
-} from '../../../src/cluster/library/runtime-host.js';
-import { TargetControl } from './target-control.js';
-import { TargetRuntime } from './target-runtime.js';
-import type { StoreCalls, TargetData } from './target-spec.js';
+} from '../../../src/cluster/library/runtime-host.ts';
+import { TargetControl } from './target-control.ts';
+import { TargetRuntime } from './target-runtime.ts';
+import type { StoreCalls, TargetData } from './target-spec.ts';
 
 export function hostTarget(
   data: TargetData,

@@ -5,8 +5,8 @@
  */
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { ConnectOptions } from '../../../src/base/client/connection.js';
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
+import type { ConnectOptions } from '../../../src/base/client/connection.ts';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
 
 /** Address of the server, and what the proxy tells the server about itself. */
 export type TargetServer = Omit<ConnectOptions, 'timeoutMs' | 'encoding' | 'signal'>;

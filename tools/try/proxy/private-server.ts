@@ -9,14 +9,14 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientConnection, connect, type PlainReply, plain } from '../../../src/base/client/index.js';
-import { Child } from '../../../src/base/system/child.js';
-import { Watchdog } from '../../../src/base/system/watchdog.js';
-import { messageOf, systemErrorText } from '../../../src/base/text/errors.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import type { TargetServer } from './open-server.js';
-import { randomPassword } from './store-lock.js';
+import { type ClientConnection, connect, type PlainReply, plain } from '../../../src/base/client/index.ts';
+import { Child } from '../../../src/base/system/child.ts';
+import { Watchdog } from '../../../src/base/system/watchdog.ts';
+import { messageOf, systemErrorText } from '../../../src/base/text/errors.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import type { TargetServer } from './open-server.ts';
+import { randomPassword } from './store-lock.ts';
 
 export interface SpawnOptions {
   /** Line of the shell that runs the server in the foreground, such as `redis-server --loadmodule /opt/json.so`. */

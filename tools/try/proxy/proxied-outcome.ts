@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { CallOutcome } from '../../../src/contract/calls/recorded-call.js';
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
-import { isErrorReply, QUEUED, type Reply } from '../../../src/store/kv/replies/reply.js';
+import type { CallOutcome } from '../../../src/contract/calls/recorded-call.ts';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
+import { isErrorReply, QUEUED, type Reply } from '../../../src/store/kv/replies/reply.ts';
 
 /** Errors of commands that were not executed. All other errors are results of a command. */
 const REFUSALS =

@@ -7,15 +7,15 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import type { RegisteredConnection } from '../../../src/cluster/gateway/client-registry.js';
-import { ConnectionWatch } from '../../../src/cluster/gateway/connection/connection-watch.js';
-import { Output } from '../../../src/cluster/gateway/connection/output.js';
-import type { Reply } from '../../../src/store/kv/replies/reply.js';
-import { AwaitedReplies, type SentCommand } from './awaited-replies.js';
-import { hasEffect, outcomeOf } from './proxied-outcome.js';
-import { ReplyStream } from './reply-stream.js';
-import { type ProxyServices, RequestDispatcher } from './request-dispatcher.js';
-import type { ConnectionState } from './session.js';
+import type { RegisteredConnection } from '../../../src/cluster/gateway/client-registry.ts';
+import { ConnectionWatch } from '../../../src/cluster/gateway/connection/connection-watch.ts';
+import { Output } from '../../../src/cluster/gateway/connection/output.ts';
+import type { Reply } from '../../../src/store/kv/replies/reply.ts';
+import { AwaitedReplies, type SentCommand } from './awaited-replies.ts';
+import { hasEffect, outcomeOf } from './proxied-outcome.ts';
+import { ReplyStream } from './reply-stream.ts';
+import { type ProxyServices, RequestDispatcher } from './request-dispatcher.ts';
+import type { ConnectionState } from './session.ts';
 
 export interface ProxyParts {
   readonly client: Socket;

@@ -5,26 +5,26 @@
  */
 
 import type { Socket } from 'node:net';
-import { listenHost } from '../../../src/base/addresses/listen-addresses.js';
-import type { SharedCertificates } from '../../../src/cluster/common/certificates/shared-certificates.js';
-import type { NodeClients } from '../../../src/cluster/control/clients/node-clients.js';
-import { ClientRegistry } from '../../../src/cluster/gateway/client-registry.js';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
-import { DEFAULT_GATEWAY_LIMITS } from '../../../src/cluster/gateway/config/options.js';
-import { type UserAccount, Users } from '../../../src/cluster/gateway/config/users.js';
-import { ClientFaults } from '../../../src/cluster/gateway/faults/client-faults.js';
-import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.js';
-import { Listener } from '../../../src/cluster/gateway/listener.js';
-import { GatewayMetrics } from '../../../src/cluster/gateway/metrics/metrics.js';
-import { CallJournal, type ReportCalls } from '../../../src/cluster/gateway/record/call-journal.js';
-import type { GatewayCounters } from '../../../src/contract/status/status.js';
-import { CallOrder } from './call-order.js';
-import type { TargetServer } from './open-server.js';
-import { greetingOf, openServer } from './open-server.js';
-import { ProxyConnection } from './proxy-connection.js';
-import type { ProxyServices } from './request-dispatcher.js';
-import { ConnectionState } from './session.js';
-import type { Footprint } from './shared/footprint.js';
+import { listenHost } from '../../../src/base/addresses/listen-addresses.ts';
+import type { SharedCertificates } from '../../../src/cluster/common/certificates/shared-certificates.ts';
+import type { NodeClients } from '../../../src/cluster/control/clients/node-clients.ts';
+import { ClientRegistry } from '../../../src/cluster/gateway/client-registry.ts';
+import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.ts';
+import { DEFAULT_GATEWAY_LIMITS } from '../../../src/cluster/gateway/config/options.ts';
+import { type UserAccount, Users } from '../../../src/cluster/gateway/config/users.ts';
+import { ClientFaults } from '../../../src/cluster/gateway/faults/client-faults.ts';
+import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.ts';
+import { Listener } from '../../../src/cluster/gateway/listener.ts';
+import { GatewayMetrics } from '../../../src/cluster/gateway/metrics/metrics.ts';
+import { CallJournal, type ReportCalls } from '../../../src/cluster/gateway/record/call-journal.ts';
+import type { GatewayCounters } from '../../../src/contract/status/status.ts';
+import { CallOrder } from './call-order.ts';
+import type { TargetServer } from './open-server.ts';
+import { greetingOf, openServer } from './open-server.ts';
+import { ProxyConnection } from './proxy-connection.ts';
+import type { ProxyServices } from './request-dispatcher.ts';
+import { ConnectionState } from './session.ts';
+import type { Footprint } from './shared/footprint.ts';
 
 export interface ProxyOptions {
   readonly target: TargetServer;

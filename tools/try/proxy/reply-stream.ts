@@ -4,11 +4,11 @@
  * @module
  */
 
-import { ReplyFrames } from '../../../src/base/client/reply-frames.js';
-import { isArrayReply, OK, type Reply } from '../../../src/store/kv/replies/reply.js';
-import type { AwaitedReplies, SentCommand } from './awaited-replies.js';
-import { SHOWN_BYTES, shownReply } from './frames/shown-reply.js';
-import { type ConnectionState, isSubscribing } from './session.js';
+import { ReplyFrames } from '../../../src/base/client/reply-frames.ts';
+import { isArrayReply, OK, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import type { AwaitedReplies, SentCommand } from './awaited-replies.ts';
+import { SHOWN_BYTES, shownReply } from './frames/shown-reply.ts';
+import { type ConnectionState, isSubscribing } from './session.ts';
 
 export interface ReplyEvents {
   /** Called with the bytes for the client, in order. */

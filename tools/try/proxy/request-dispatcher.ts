@@ -5,25 +5,25 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import { runChaos } from '../../../src/cluster/gateway/commands/raft.js';
-import type { GatewayLimits } from '../../../src/cluster/gateway/config/options.js';
-import type { WatchServices } from '../../../src/cluster/gateway/connection/connection-faults.js';
-import type { ConnectionWatch } from '../../../src/cluster/gateway/connection/connection-watch.js';
-import type { Output } from '../../../src/cluster/gateway/connection/output.js';
-import type { GatewayServices } from '../../../src/cluster/gateway/gateway-command.js';
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
-import { error, type Reply } from '../../../src/store/kv/replies/reply.js';
-import type { AwaitedReplies } from './awaited-replies.js';
-import type { CallOrder, Turn } from './call-order.js';
-import { ClientLogin, type LoginRules } from './client-login.js';
-import { requestOf, wordsOf } from './frames/request-words.js';
-import { isBlocking } from './proxied-outcome.js';
-import type { ReplyStream } from './reply-stream.js';
-import { RequestStream } from './request-stream.js';
-import { ServerCommands } from './server-commands.js';
-import type { ConnectionState } from './session.js';
-import type { Footprint } from './shared/footprint.js';
-import { type Clearance, WriteGuard } from './shared/write-guard.js';
+import { runChaos } from '../../../src/cluster/gateway/commands/raft.ts';
+import type { GatewayLimits } from '../../../src/cluster/gateway/config/options.ts';
+import type { WatchServices } from '../../../src/cluster/gateway/connection/connection-faults.ts';
+import type { ConnectionWatch } from '../../../src/cluster/gateway/connection/connection-watch.ts';
+import type { Output } from '../../../src/cluster/gateway/connection/output.ts';
+import type { GatewayServices } from '../../../src/cluster/gateway/gateway-command.ts';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
+import { error, type Reply } from '../../../src/store/kv/replies/reply.ts';
+import type { AwaitedReplies } from './awaited-replies.ts';
+import type { CallOrder, Turn } from './call-order.ts';
+import { ClientLogin, type LoginRules } from './client-login.ts';
+import { requestOf, wordsOf } from './frames/request-words.ts';
+import { isBlocking } from './proxied-outcome.ts';
+import type { ReplyStream } from './reply-stream.ts';
+import { RequestStream } from './request-stream.ts';
+import { ServerCommands } from './server-commands.ts';
+import type { ConnectionState } from './session.ts';
+import type { Footprint } from './shared/footprint.ts';
+import { type Clearance, WriteGuard } from './shared/write-guard.ts';
 
 export interface ProxyServices extends WatchServices, Pick<GatewayServices, 'admin'> {
   readonly order: CallOrder;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { BROKEN, RequestFrames } from './frames/request-frames.js';
+import { BROKEN, RequestFrames } from './frames/request-frames.ts';
 
 export interface RequestEvents {
   /** Called with the bytes for the server, in order. */

@@ -4,12 +4,12 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
-import type { ErrorReply } from '../../../src/store/kv/replies/reply.js';
-import type { AwaitedReplies } from './awaited-replies.js';
-import type { CallOrder } from './call-order.js';
-import { requestOf } from './frames/request-words.js';
-import type { ConnectionState } from './session.js';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
+import type { ErrorReply } from '../../../src/store/kv/replies/reply.ts';
+import type { AwaitedReplies } from './awaited-replies.ts';
+import type { CallOrder } from './call-order.ts';
+import { requestOf } from './frames/request-words.ts';
+import type { ConnectionState } from './session.ts';
 
 export interface ServerCommandsParts {
   readonly server: Socket;

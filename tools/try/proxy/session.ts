@@ -6,10 +6,10 @@
  * @module
  */
 
-import type { ReplyMode } from '../../../src/cluster/gateway/client-state.js';
-import type { Protocol } from '../../../src/cluster/gateway/resp/writer.js';
-import type { CommandArguments } from '../../../src/store/engine/engine.js';
-import { isArrayReply, isErrorReply, QUEUED, type Reply } from '../../../src/store/kv/replies/reply.js';
+import type { ReplyMode } from '../../../src/cluster/gateway/client-state.ts';
+import type { Protocol } from '../../../src/cluster/gateway/resp/writer.ts';
+import type { CommandArguments } from '../../../src/store/engine/engine.ts';
+import { isArrayReply, isErrorReply, QUEUED, type Reply } from '../../../src/store/kv/replies/reply.ts';
 
 interface OpenTransaction {
   /** The queued commands. Those that were sent before the first fault are missing. */

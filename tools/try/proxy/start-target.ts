@@ -4,18 +4,18 @@
  * @module
  */
 import { MessageChannel } from 'node:worker_threads';
-import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { asControlError } from '../../../src/cluster/common/rpc/control-failure.js';
-import { RpcClient } from '../../../src/cluster/common/rpc/rpc.js';
-import { LONGEST_TIMER_MS } from '../../../src/cluster/common/time/real-time.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { type ClusterOptions, resolveOptions } from '../../../src/cluster/library/cluster-options.js';
-import { openCluster } from '../../../src/cluster/library/start-cluster.js';
-import type { TargetServer } from './open-server.js';
-import { lockFor } from './store-lock.js';
-import type { ServerChoice, SharedData, StoreCalls, TargetSpec } from './target-spec.js';
+import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
+import { asControlError } from '../../../src/cluster/common/rpc/control-failure.ts';
+import { RpcClient } from '../../../src/cluster/common/rpc/rpc.ts';
+import { LONGEST_TIMER_MS } from '../../../src/cluster/common/time/real-time.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { type ClusterOptions, resolveOptions } from '../../../src/cluster/library/cluster-options.ts';
+import { openCluster } from '../../../src/cluster/library/start-cluster.ts';
+import type { TargetServer } from './open-server.ts';
+import { lockFor } from './store-lock.ts';
+import type { ServerChoice, SharedData, StoreCalls, TargetSpec } from './target-spec.ts';
 
-const ENTRY = new URL('../../../workers/redis-target.js', import.meta.url);
+const ENTRY = new URL('../../../workers/redis-target.ts', import.meta.url);
 
 /** The cluster options that apply to an existing server. */
 export type TargetOptions = ServerChoice &

@@ -5,9 +5,9 @@
  * @module
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { addSecret } from '../../../src/base/text/secrets.js';
-import { DEFAULT_USER, type UserAccount } from '../../../src/cluster/gateway/config/users.js';
-import type { TargetServer } from './open-server.js';
+import { addSecret } from '../../../src/base/text/secrets.ts';
+import { DEFAULT_USER, type UserAccount } from '../../../src/cluster/gateway/config/users.ts';
+import type { TargetServer } from './open-server.ts';
 
 export interface StoreLock {
   /** A new password of the user `default`, for the tested program. It is worthless at the server. */

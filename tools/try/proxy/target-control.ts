@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { ActionKind, ClusterAction, Performed } from '../../../src/cluster/common/actions/action.js';
-import { type AllPerformers, type Performers, performWith } from '../../../src/cluster/common/rpc/perform.js';
-import type { ClientsControl } from '../../../src/cluster/control/clients/clients-control.js';
-import type { ClusterControl } from '../../../src/cluster/control/cluster-control.js';
-import type { Transcript } from '../../../src/cluster/control/status/transcript.js';
-import type { Matrix } from '../../../src/cluster/router/matrix.js';
-import type { EventDetail } from '../../../src/contract/status/event-detail.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import { checkNode, refusalText, refuse, type TargetRuntime } from './target-runtime.js';
+import type { ActionKind, ClusterAction, Performed } from '../../../src/cluster/common/actions/action.ts';
+import { type AllPerformers, type Performers, performWith } from '../../../src/cluster/common/rpc/perform.ts';
+import type { ClientsControl } from '../../../src/cluster/control/clients/clients-control.ts';
+import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
+import type { Transcript } from '../../../src/cluster/control/status/transcript.ts';
+import type { Matrix } from '../../../src/cluster/router/matrix.ts';
+import type { EventDetail } from '../../../src/contract/status/event-detail.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { checkNode, refusalText, refuse, type TargetRuntime } from './target-runtime.ts';
 
 const NO_LINKS = 'has no links to other nodes; faults between it and its clients work: CHAOS help clients';
 const noLinks = (): never => refuse(NO_LINKS);

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { type TargetAddress, targetAddressOf } from '../../../src/base/client/target-address.js';
-import { InvalidOperation } from '../../../src/base/console/cli-error.js';
-import type { SourceOptions } from './source/source-data.js';
+import { type TargetAddress, targetAddressOf } from '../../../src/base/client/target-address.ts';
+import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
+import type { SourceOptions } from './source/source-data.ts';
 
 export interface TargetFlags {
   readonly target?: string;

@@ -4,10 +4,10 @@
  * @module
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { RuntimeSpec, RuntimeWorkerData } from '../../../src/cluster/runtime/runtime-protocol.js';
-import type { TargetServer } from './open-server.js';
-import type { SpawnOptions } from './private-server.js';
-import type { SourceData } from './source/source-data.js';
+import type { RuntimeSpec, RuntimeWorkerData } from '../../../src/cluster/runtime/runtime-protocol.ts';
+import type { TargetServer } from './open-server.ts';
+import type { SpawnOptions } from './private-server.ts';
+import type { SourceData } from './source/source-data.ts';
 
 /** A server that runs on its own, or one that the proxy starts. Each reset writes `source` to that one. */
 export type ServerChoice =

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { CommandPattern } from '../../../src/contract/calls/client-fault.js';
-import { actorOf, type RecordedCall, type RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { keysOf } from '../../../src/store/kv/execution/command.js';
-import { globMatcher } from '../../../src/store/kv/glob.js';
-import { memoized } from './grouping.js';
-import { isUnknown } from './unknown-command.js';
+import type { CommandPattern } from '../../../src/contract/calls/client-fault.ts';
+import { actorOf, type RecordedCall, type RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { keysOf } from '../../../src/store/kv/execution/command.ts';
+import { globMatcher } from '../../../src/store/kv/glob.ts';
+import { memoized } from './grouping.ts';
+import { isUnknown } from './unknown-command.ts';
 
 interface CallCommand {
   /** In lower case. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
+import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 
 /** Number of calls that one question looks at. After that, the order counts as possible. */
 const MAX_VISITS = 300;

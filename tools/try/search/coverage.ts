@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import type { FaultKind } from './fault-kinds.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import type { FaultKind } from './fault-kinds.ts';
 
 /**
  * `survived` and `failed`: the fault struck. `missed`: the program did not come to the call, or the other call of an order never came

@@ -4,9 +4,9 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClientFaultStatus, ClientsStatus } from '../../../src/cluster/control/clients/client-api.js';
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
+import type { ClientFaultStatus, ClientsStatus } from '../../../src/cluster/control/clients/client-api.ts';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 
 const LOOK_EVERY_MS = 5;
 

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { isPubSub, type ProgramCall } from './calls.js';
-import { type CallState, type Coverage, STATES, type StepCounts, type StepResult } from './coverage.js';
-import type { FaultKind } from './fault-kinds.js';
-import type { PlannedFault } from './planned-fault.js';
-import { rewritesIn, updatesIn } from './rewrites.js';
-import type { Site } from './sites.js';
+import { isPubSub, type ProgramCall } from './calls.ts';
+import { type CallState, type Coverage, STATES, type StepCounts, type StepResult } from './coverage.ts';
+import type { FaultKind } from './fault-kinds.ts';
+import type { PlannedFault } from './planned-fault.ts';
+import { rewritesIn, updatesIn } from './rewrites.ts';
+import type { Site } from './sites.ts';
 
 /** The state of the calls of a site: that of the first result which one of its steps has. */
 const SITE_STATES = [

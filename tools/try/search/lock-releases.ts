@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { hasTrait } from '../../../src/store/kv/execution/usage.js';
-import { isSameActor, type ProgramCall, sharesKey } from './calls.js';
-import { isOneOperation } from './own-calls.js';
-import { takesLock } from './plan-extra-orders.js';
-import { scriptOf } from './sites.js';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { hasTrait } from '../../../src/store/kv/execution/usage.ts';
+import { isSameActor, type ProgramCall, sharesKey } from './calls.ts';
+import { isOneOperation } from './own-calls.ts';
+import { takesLock } from './plan-extra-orders.ts';
+import { scriptOf } from './sites.ts';
 
 export const isDelete = ({ main, transaction }: ProgramCall): boolean =>
   transaction === null && hasTrait(commandNamed(main.name) ?? {}, 'deletes-key');

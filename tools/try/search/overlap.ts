@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { actorOf } from '../../../src/contract/calls/recorded-call.js';
-import type { ProgramCall } from './calls.js';
+import { actorOf } from '../../../src/contract/calls/recorded-call.ts';
+import type { ProgramCall } from './calls.ts';
 
 /** A request has read a key and then written it, and another request has written it in between. */
 export interface Overlap {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RecordedCall } from '../../../src/contract/calls/recorded-call.js';
-import type { ProgramCall } from './calls.js';
+import type { RecordedCall } from '../../../src/contract/calls/recorded-call.ts';
+import type { ProgramCall } from './calls.ts';
 
 /** Returns the lines of the program that have led to the call, the innermost first. */
 export const stackOf = ({ source, callers = [] }: RecordedCall): readonly string[] =>

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { RecordedCall } from '../../../src/contract/calls/recorded-call.js';
-import type { ProgramCall } from './calls.js';
-import { hasResult, LOST_REPLY, planStrike, type SeenRun, strike } from './plan-faults.js';
-import { type PlannedFault, RANK } from './planned-fault.js';
-import type { Site } from './sites.js';
+import type { RecordedCall } from '../../../src/contract/calls/recorded-call.ts';
+import type { ProgramCall } from './calls.ts';
+import { hasResult, LOST_REPLY, planStrike, type SeenRun, strike } from './plan-faults.ts';
+import { type PlannedFault, RANK } from './planned-fault.ts';
+import type { Site } from './sites.ts';
 
 /** Returns the line of the program that has called the site. `test`: a test did. `nobody`: the stack has no caller. */
 export function callerOf({ callers: [caller] = [], testLine }: RecordedCall): string {

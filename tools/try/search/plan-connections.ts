@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply, isInteger } from '../../../src/contract/calls/recorded-reply.js';
-import { isSetUp } from '../match-notes.js';
-import { addressOf, blocks, isPubSub, type ProgramCall } from './calls.js';
-import { cause, hasResult, planStrike, publishes, type SeenRun, strike } from './plan-faults.js';
-import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
-import type { Site } from './sites.js';
+import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply, isInteger } from '../../../src/contract/calls/recorded-reply.ts';
+import { isSetUp } from '../match-notes.ts';
+import { addressOf, blocks, isPubSub, type ProgramCall } from './calls.ts';
+import { cause, hasResult, planStrike, publishes, type SeenRun, strike } from './plan-faults.ts';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import type { Site } from './sites.ts';
 
 const BREAK = { kind: 'lose-command', closes: true } as const;
 const BREAK_AFTER = { kind: 'break', at: 'after' } as const;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { ProgramCall } from './calls.js';
-import { isDelete, tokenCheckBefore } from './lock-releases.js';
-import { cause, planStrike, type SeenRun, spread, strike } from './plan-faults.js';
-import { holdsWantedLock } from './plan-takeovers.js';
-import { type PlannedFault, RANK } from './planned-fault.js';
-import type { Site } from './sites.js';
+import type { ProgramCall } from './calls.ts';
+import { isDelete, tokenCheckBefore } from './lock-releases.ts';
+import { cause, planStrike, type SeenRun, spread, strike } from './plan-faults.ts';
+import { holdsWantedLock } from './plan-takeovers.ts';
+import { type PlannedFault, RANK } from './planned-fault.ts';
+import type { Site } from './sites.ts';
 
 /** @param own the calls of the site at which a key has a TTL */
 export function planExpiries(site: Site, own: readonly ProgramCall[], run: SeenRun): readonly PlannedFault[] {

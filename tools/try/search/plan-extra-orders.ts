@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { callsMatching, type ProgramCall, sharesKey } from './calls.js';
-import type { SeenRun } from './plan-faults.js';
-import { clientAddress, keyPatternOf, narrowAddress } from './plan-orders.js';
-import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
-import { type Site, scriptOf } from './sites.js';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { callsMatching, type ProgramCall, sharesKey } from './calls.ts';
+import type { SeenRun } from './plan-faults.ts';
+import { clientAddress, keyPatternOf, narrowAddress } from './plan-orders.ts';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import { type Site, scriptOf } from './sites.ts';
 
 const LOCK_WAIT_MS = [300, 2_000] as const;
 const RETRY_WAIT_MS = 1_000;

@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { CallEvent, ClientEffect } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply, leavesOf } from '../../../src/contract/calls/recorded-reply.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall, sharesKey } from './calls.js';
-import type { FaultKind } from './fault-kinds.js';
-import { memoized } from './grouping.js';
-import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
-import type { Site } from './sites.js';
+import type { CallEvent, ClientEffect } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply, leavesOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall, sharesKey } from './calls.ts';
+import type { FaultKind } from './fault-kinds.ts';
+import { memoized } from './grouping.ts';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import type { Site } from './sites.ts';
 
 /** A run, and the faults that it had. */
 export interface SeenRun {

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { CommandPattern } from '../../../src/contract/calls/client-fault.js';
-import { hookMatcher } from '../hook-notes.js';
+import type { CommandPattern } from '../../../src/contract/calls/client-fault.ts';
+import { hookMatcher } from '../hook-notes.ts';
 import {
   addressOf,
   type CallAddress,
@@ -14,12 +14,12 @@ import {
   isWatch,
   lacksScript,
   type ProgramCall,
-} from './calls.js';
-import { Causality } from './causality.js';
-import { groupBy } from './grouping.js';
-import type { SeenRun } from './plan-faults.js';
-import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
-import { narrowPattern, type Site } from './sites.js';
+} from './calls.ts';
+import { Causality } from './causality.ts';
+import { groupBy } from './grouping.ts';
+import type { SeenRun } from './plan-faults.ts';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import { narrowPattern, type Site } from './sites.ts';
 
 /** Number of earlier calls on a key with which a call is paired. */
 const LOOK_BACK = 8;

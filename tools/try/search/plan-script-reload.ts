@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { lacksScript } from './calls.js';
-import type { SeenRun } from './plan-faults.js';
-import { clientAddress } from './plan-orders.js';
-import { faultLine, type PlannedFault } from './planned-fault.js';
+import { lacksScript } from './calls.ts';
+import type { SeenRun } from './plan-faults.ts';
+import { clientAddress } from './plan-orders.ts';
+import { faultLine, type PlannedFault } from './planned-fault.ts';
 
 /**
  * Gives the same fault to a second copy of the test. The call of the first copy waits meanwhile, and then finds the cache empty.

@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.js';
-import { type ProgramCall, sharesKey } from './calls.js';
-import { memoized } from './grouping.js';
-import { isDelete } from './lock-releases.js';
-import { takesLock } from './plan-extra-orders.js';
-import { cause, planStrike, type SeenRun, strike } from './plan-faults.js';
-import { keyPatternOf, narrowAddress } from './plan-orders.js';
-import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
-import { type Site, scriptOf } from './sites.js';
+import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { type ProgramCall, sharesKey } from './calls.ts';
+import { memoized } from './grouping.ts';
+import { isDelete } from './lock-releases.ts';
+import { takesLock } from './plan-extra-orders.ts';
+import { cause, planStrike, type SeenRun, strike } from './plan-faults.ts';
+import { keyPatternOf, narrowAddress } from './plan-orders.ts';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import { type Site, scriptOf } from './sites.ts';
 
 const NO_VISIT =
   'no other client took and freed a lock while its renewal was held, although one waits for it without faults';

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { printClients } from '../../../src/cluster/chaos/language/commands/print-clients.js';
-import type { ClientEffect, ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { CallAddress, ProgramCall } from './calls.js';
-import type { FaultKind } from './fault-kinds.js';
-import type { Site } from './sites.js';
+import { printClients } from '../../../src/cluster/chaos/language/commands/print-clients.ts';
+import type { ClientEffect, ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { CallAddress, ProgramCall } from './calls.ts';
+import type { FaultKind } from './fault-kinds.ts';
+import type { Site } from './sites.ts';
 
 /** Steps of a lower rank run first. A kind of fault loses ranks as it uses runs, so the gaps matter too. */
 export const RANK = { decisive: -2, next: -1, promising: 0, usual: 1, late: 2, further: 3 } as const;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { tableLines } from '../../../src/base/display/table.js';
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { FindingKind } from '../../../src/contract/calls/finding.js';
-import { actorOf, type RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { wordText } from '../../../src/contract/calls/word-text.js';
-import { callsIn, conflicts, isSameActor, lacksScript, type ProgramCall, sharesKey } from './calls.js';
-import { overlapsIn } from './overlap.js';
+import { tableLines } from '../../../src/base/display/table.ts';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { FindingKind } from '../../../src/contract/calls/finding.ts';
+import { actorOf, type RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { wordText } from '../../../src/contract/calls/word-text.ts';
+import { callsIn, conflicts, isSameActor, lacksScript, type ProgramCall, sharesKey } from './calls.ts';
+import { overlapsIn } from './overlap.ts';
 
 const CALLS_BEFORE = 2;
 const MAX_BETWEEN = 6;

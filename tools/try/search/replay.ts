@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { globMatcher } from '../../../src/store/kv/glob.js';
-import { type CallAddress, callsIn, conflicts, type ProgramCall, sharesKey } from './calls.js';
-import { DELAY_MS } from './plan-faults.js';
-import { heldAddress, keyPatternOf, narrowAddress, overtakersOf } from './plan-orders.js';
-import { faultLine, lineOf } from './planned-fault.js';
-import { conflictsOf, racedCallIn } from './race.js';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { globMatcher } from '../../../src/store/kv/glob.ts';
+import { type CallAddress, callsIn, conflicts, type ProgramCall, sharesKey } from './calls.ts';
+import { DELAY_MS } from './plan-faults.ts';
+import { heldAddress, keyPatternOf, narrowAddress, overtakersOf } from './plan-orders.ts';
+import { faultLine, lineOf } from './planned-fault.ts';
+import { conflictsOf, racedCallIn } from './race.ts';
 
 const LONG_WAIT_MS = 10_000;
 /** A call that came this soon after the held one may have been late only because the machine was busy. */

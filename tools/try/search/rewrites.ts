@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { actorOf } from '../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.js';
-import { isWatch, type ProgramCall } from './calls.js';
-import { isFreedByToken } from './lock-releases.js';
-import { isOneOperation } from './own-calls.js';
-import { storesIfMissing, takesLock } from './plan-extra-orders.js';
-import type { SeenRun } from './plan-faults.js';
-import { clientAddress } from './plan-orders.js';
-import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
-import type { Site } from './sites.js';
+import { actorOf } from '../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { isWatch, type ProgramCall } from './calls.ts';
+import { isFreedByToken } from './lock-releases.ts';
+import { isOneOperation } from './own-calls.ts';
+import { storesIfMissing, takesLock } from './plan-extra-orders.ts';
+import type { SeenRun } from './plan-faults.ts';
+import { clientAddress } from './plan-orders.ts';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import type { Site } from './sites.ts';
 
 const READS = /^(get|getex|mget|hget|hmget|hgetall|zscore|lindex|exists|hexists|sismember)$/;
 const LOOK_UPS = /^(h?exists|sismember)$/;

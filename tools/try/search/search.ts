@@ -5,25 +5,25 @@
  * @module
  */
 
-import { Random } from '../../../src/base/random.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { callsIn, hasSeveralActors, isPubSub, type ProgramCall } from './calls.js';
-import type { Coverage, StepResult } from './coverage.js';
-import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from './fault-kinds.js';
-import { groupBy } from './grouping.js';
-import { Ledger } from './ledger.js';
-import { ownCallTest } from './own-calls.js';
-import { planCallers } from './plan-callers.js';
-import { planConnections, planCuts, planIdleBreak, planSubscriberBreak } from './plan-connections.js';
-import { planExpiries } from './plan-expiries.js';
-import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
-import { planFaults, type SeenRun } from './plan-faults.js';
-import { planLaterOrders, planOrders } from './plan-orders.js';
-import { planScriptReload } from './plan-script-reload.js';
-import { planTakeover } from './plan-takeovers.js';
-import { type PlannedFault, RANK } from './planned-fault.js';
-import { planSecondRequests } from './rewrites.js';
-import { type Site, Sites } from './sites.js';
+import { Random } from '../../../src/base/random.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { callsIn, hasSeveralActors, isPubSub, type ProgramCall } from './calls.ts';
+import type { Coverage, StepResult } from './coverage.ts';
+import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from './fault-kinds.ts';
+import { groupBy } from './grouping.ts';
+import { Ledger } from './ledger.ts';
+import { ownCallTest } from './own-calls.ts';
+import { planCallers } from './plan-callers.ts';
+import { planConnections, planCuts, planIdleBreak, planSubscriberBreak } from './plan-connections.ts';
+import { planExpiries } from './plan-expiries.ts';
+import { planAroundRetry, planLateLocks } from './plan-extra-orders.ts';
+import { planFaults, type SeenRun } from './plan-faults.ts';
+import { planLaterOrders, planOrders } from './plan-orders.ts';
+import { planScriptReload } from './plan-script-reload.ts';
+import { planTakeover } from './plan-takeovers.ts';
+import { type PlannedFault, RANK } from './planned-fault.ts';
+import { planSecondRequests } from './rewrites.ts';
+import { type Site, Sites } from './sites.ts';
 
 /** The faults of one run. */
 export interface Attempt {

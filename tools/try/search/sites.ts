@@ -4,9 +4,9 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { printBytes } from '../../../src/base/stored-text.js';
-import type { ProgramCall } from './calls.js';
-import { FirstKeys, isJumbled, SEPARATOR } from './random-words.js';
+import { printBytes } from '../../../src/base/stored-text.ts';
+import type { ProgramCall } from './calls.ts';
+import { FirstKeys, isJumbled, SEPARATOR } from './random-words.ts';
 
 export interface Site {
   /** Equal for the same site in every run. */

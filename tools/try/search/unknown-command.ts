@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { GATEWAY_COMMANDS } from '../../../src/base/command-names.js';
-import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
+import { GATEWAY_COMMANDS } from '../../../src/base/command-names.ts';
+import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 
 const OF_GATEWAY: ReadonlySet<string> = new Set(GATEWAY_COMMANDS);
 

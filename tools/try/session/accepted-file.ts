@@ -10,15 +10,15 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { UnusableFile } from '../../../src/base/console/cli-error.js';
-import { found } from '../../../src/base/text/found.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import { readText } from '../../../src/base/text/read-text.js';
-import { hideAllPasswords } from '../../../src/base/text/secrets.js';
-import type { FindingKind } from '../../../src/contract/calls/finding.js';
-import { nearPath } from '../hook-notes.js';
-import type { Coverage } from '../search/coverage.js';
-import type { FaultKind } from '../search/fault-kinds.js';
+import { UnusableFile } from '../../../src/base/console/cli-error.ts';
+import { found } from '../../../src/base/text/found.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { readText } from '../../../src/base/text/read-text.ts';
+import { hideAllPasswords } from '../../../src/base/text/secrets.ts';
+import type { FindingKind } from '../../../src/contract/calls/finding.ts';
+import { nearPath } from '../hook-notes.ts';
+import type { Coverage } from '../search/coverage.ts';
+import type { FaultKind } from '../search/fault-kinds.ts';
 import {
   type Acceptance,
   acceptanceOf,
@@ -26,7 +26,7 @@ import {
   type CodeAt,
   causeOf,
   fileOf,
-} from '../verdict/acceptance.js';
+} from '../verdict/acceptance.ts';
 
 const HEADER = [
   '# Findings that raftkv try accepts. Only other findings make it fail.',

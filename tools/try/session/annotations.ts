@@ -5,10 +5,10 @@
  */
 
 import { isAbsolute, relative, resolve } from 'node:path';
-import { LISTED } from '../verdict/status.js';
-import { PASSED_ON_TITLE } from '../verdict/titles.js';
-import type { TryResult } from './try-result.js';
-import { passedOnSites } from './try-result.js';
+import { LISTED } from '../verdict/status.ts';
+import { PASSED_ON_TITLE } from '../verdict/titles.ts';
+import type { TryResult } from './try-result.ts';
+import { passedOnSites } from './try-result.ts';
 
 const escaped = (text: string, special: RegExp): string => text.replace(special, encodeURIComponent);
 

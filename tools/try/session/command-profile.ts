@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { isUnknown } from '../search/unknown-command.js';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { isUnknown } from '../search/unknown-command.ts';
 
 /** Number of calls of one command. */
 export interface CommandProfile {

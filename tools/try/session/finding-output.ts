@@ -6,23 +6,23 @@
 
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { print } from '../../../src/base/console/terminal.js';
-import { BugWatch } from '../../../src/base/text/bug-log.js';
-import { freeScriptPath, writeScriptFile } from '../../../src/base/text/output-script.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { linesOf, scriptOf } from '../schedule.js';
-import { raceIn } from '../search/race.js';
-import { acceptanceText } from '../verdict/acceptance.js';
-import { exitText } from '../verdict/exit-text.js';
-import type { Finding } from '../verdict/finding.js';
-import type { JudgedFinding } from '../verdict/finding-list.js';
-import { reportedLevelOf, ruleFieldsOf } from '../verdict/rules.js';
-import { hasFailed, type ObservedRun } from '../verdict/run.js';
-import { failsJob } from '../verdict/status.js';
-import { type TracedCall, withLives } from './call-lives.js';
-import { readersOf, type TryFlags } from './flags.js';
-import type { TryFinding } from './try-result.js';
-import { findingText, fullText, shortText } from './verdict-text.js';
+import { print } from '../../../src/base/console/terminal.ts';
+import { BugWatch } from '../../../src/base/text/bug-log.ts';
+import { freeScriptPath, writeScriptFile } from '../../../src/base/text/output-script.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import { linesOf, scriptOf } from '../schedule.ts';
+import { raceIn } from '../search/race.ts';
+import { acceptanceText } from '../verdict/acceptance.ts';
+import { exitText } from '../verdict/exit-text.ts';
+import type { Finding } from '../verdict/finding.ts';
+import type { JudgedFinding } from '../verdict/finding-list.ts';
+import { reportedLevelOf, ruleFieldsOf } from '../verdict/rules.ts';
+import { hasFailed, type ObservedRun } from '../verdict/run.ts';
+import { failsJob } from '../verdict/status.ts';
+import { type TracedCall, withLives } from './call-lives.ts';
+import { readersOf, type TryFlags } from './flags.ts';
+import type { TryFinding } from './try-result.ts';
+import { findingText, fullText, shortText } from './verdict-text.ts';
 
 interface OutputOptions {
   readonly flags: Pick<TryFlags, 'from' | 'target' | 'json' | 'save' | 'script' | 'report'>;

@@ -5,15 +5,15 @@
  * @module
  */
 
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { printError } from '../../../src/base/console/terminal.js';
-import { hasUsableTests } from '../suite/survey.js';
-import type { Trial } from '../trial.js';
-import { exitText } from '../verdict/exit-text.js';
-import { hasFailed, hasHung } from '../verdict/run.js';
-import { profilesIn } from './command-profile.js';
-import type { ProgramRunner } from './program-runner.js';
-import { addressText, otherRedisText } from './start-problems.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { printError } from '../../../src/base/console/terminal.ts';
+import { hasUsableTests } from '../suite/survey.ts';
+import type { Trial } from '../trial.ts';
+import { exitText } from '../verdict/exit-text.ts';
+import { hasFailed, hasHung } from '../verdict/run.ts';
+import { profilesIn } from './command-profile.ts';
+import type { ProgramRunner } from './program-runner.ts';
+import { addressText, otherRedisText } from './start-problems.ts';
 
 const WITHOUT_FAULTS = { purpose: 'baseline', schedule: [], seed: 0 } as const;
 

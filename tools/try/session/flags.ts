@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Readers } from '../../../src/base/text/output-file.js';
-import type { SourceFlags, SpawnFlags, TargetFlags } from '../proxy/target-options.js';
-import type { FaultKind } from '../search/fault-kinds.js';
-import type { Acceptance } from '../verdict/acceptance.js';
+import type { Readers } from '../../../src/base/text/output-file.ts';
+import type { SourceFlags, SpawnFlags, TargetFlags } from '../proxy/target-options.ts';
+import type { FaultKind } from '../search/fault-kinds.ts';
+import type { Acceptance } from '../verdict/acceptance.ts';
 
 /** If the search needs fewer runs, random combinations of faults fill up to this number. */
 export const USUAL_RUNS = 20;

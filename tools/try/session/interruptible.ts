@@ -5,7 +5,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import type { Compute } from '../verdict/run.js';
+import type { Compute } from '../verdict/run.ts';
 
 /** The judge needs less than a second for a record of this size, so Ctrl-C can wait for it. */
 const LARGE_RECORD = 2_000;

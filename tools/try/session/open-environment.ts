@@ -7,26 +7,26 @@
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { choosePorts, startAtPorts } from '../../../src/base/client/index.js';
-import { clientAccess } from '../../../src/base/config/client-access.js';
-import { type ClusterConfig, onLoopback, withNodeCount } from '../../../src/base/config/cluster-config.js';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { printError } from '../../../src/base/console/terminal.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import type { Script } from '../../../src/cluster/chaos/script/script.js';
-import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
-import type { CommandResult } from '../../../src/cluster/control/handle.js';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import type { StoreAccess, StoreAddress } from '../program-environment.js';
-import type { TargetServer } from '../proxy/open-server.js';
-import type { SourceData } from '../proxy/source/source-data.js';
-import { REDIS_PORT, type SourceGuard } from '../proxy/source/source-guard.js';
-import type { RunningTarget } from '../proxy/start-target.js';
-import { lockFor } from '../proxy/store-lock.js';
-import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.js';
-import type { SharedData } from '../proxy/target-spec.js';
-import { mayAffectNodes } from '../store-reset.js';
-import { SCRIPT_SENDER } from '../trial.js';
+import { choosePorts, startAtPorts } from '../../../src/base/client/index.ts';
+import { clientAccess } from '../../../src/base/config/client-access.ts';
+import { type ClusterConfig, onLoopback, withNodeCount } from '../../../src/base/config/cluster-config.ts';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { printError } from '../../../src/base/console/terminal.ts';
+import { messageOf } from '../../../src/base/text/errors.ts';
+import type { Script } from '../../../src/cluster/chaos/script/script.ts';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import type { Cluster } from '../../../src/cluster/library/cluster.ts';
+import type { StoreAccess, StoreAddress } from '../program-environment.ts';
+import type { TargetServer } from '../proxy/open-server.ts';
+import type { SourceData } from '../proxy/source/source-data.ts';
+import { REDIS_PORT, type SourceGuard } from '../proxy/source/source-guard.ts';
+import type { RunningTarget } from '../proxy/start-target.ts';
+import { lockFor } from '../proxy/store-lock.ts';
+import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.ts';
+import type { SharedData } from '../proxy/target-spec.ts';
+import { mayAffectNodes } from '../store-reset.ts';
+import { SCRIPT_SENDER } from '../trial.ts';
 
 export interface TestEnvironment {
   readonly cluster: Cluster;
@@ -75,7 +75,7 @@ export async function openEnvironment(
   // Only faults of links and disks need a thread for each node. In one thread, a saved script gets its replies as fast as the search did.
   const threads = file?.script.statements.some(mayAffectNodes) === true ? 'many' : 'one';
   // Loaded only here, so that errors in options are reported at once.
-  const { startCluster } = await import('../../../src/cluster/library/start-cluster.js');
+  const { startCluster } = await import('../../../src/cluster/library/start-cluster.ts');
   const hasUsers = placed.passwordFile !== '' || placed.usersFile !== '';
   const lock = hasUsers ? null : (flags.source?.lock ?? null);
   // The seed of a script with faults of nodes chooses its first leader.
@@ -109,7 +109,7 @@ export async function openEnvironment(
 
 /** Returns a function that replaces the data of the store with the copy. */
 async function refillWith(source: SourceData, store: TargetServer): Promise<() => Promise<void>> {
-  const { PrivateCopy } = await import('../proxy/source/private-copy.js');
+  const { PrivateCopy } = await import('../proxy/source/private-copy.ts');
   const copy = new PrivateCopy(source, printError);
   return () => copy.writeTo(store);
 }
@@ -128,7 +128,7 @@ async function electFirstNode(cluster: Cluster, { electionTimeoutMaxMs }: Cluste
 
 /** The command language is loaded late, so that the store's thread can start first. */
 async function executorOf(cluster: Cluster, file: ScriptFile | null): Promise<TestEnvironment['execute']> {
-  const { scriptExecutor } = await import('../../../src/cluster/chaos/script/script-executor.js');
+  const { scriptExecutor } = await import('../../../src/cluster/chaos/script/script-executor.ts');
   return scriptExecutor(cluster, file?.path, SCRIPT_SENDER);
 }
 
@@ -139,7 +139,7 @@ async function openTargetEnvironment(
   file: ScriptFile | null,
   signal: AbortSignal,
 ): Promise<TestEnvironment> {
-  const { startTarget } = await import('../proxy/start-target.js');
+  const { startTarget } = await import('../proxy/start-target.ts');
   const { spawn, rdb, source, database = source?.firstDatabase ?? 0, flush = false } = flags;
   const { restartCommand: _, ...withoutRestart } = flags;
   const mayRestart = file !== null || flags.faults?.includes('node') !== false;
@@ -233,7 +233,7 @@ async function scriptAt(
   { nodes = DEFAULT_NODES }: EnvironmentFlags,
   config: ClusterConfig,
 ): Promise<ScriptFile> {
-  const { readScripts } = await import('../../../src/cluster/chaos/script/script-files.js');
+  const { readScripts } = await import('../../../src/cluster/chaos/script/script-files.ts');
   const [file, another] = readScripts([path], { config, nodes });
   if (file === undefined || another !== undefined) throw new OperationFailed(`${path}: expected one script`);
   return file;

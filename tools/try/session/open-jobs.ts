@@ -4,18 +4,18 @@
  * @module
  */
 
-import { printHostPort } from '../../../src/base/addresses/host-port.js';
-import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { progressLine } from '../../../src/base/console/progress-line.js';
-import { printError } from '../../../src/base/console/terminal.js';
-import type { TargetServer } from '../proxy/open-server.js';
-import type { SourceData } from '../proxy/source/source-data.js';
-import type { FenceSupport } from '../proxy/source/source-fence.js';
-import { isThisMachine, REDIS_PORT, type SourceGuard, untilStopped } from '../proxy/source/source-guard.js';
-import { sourceOptionsOf } from '../proxy/target-options.js';
-import type { TryFlags } from './flags.js';
-import { type EnvironmentFlags, openEnvironment, type TestEnvironment } from './open-environment.js';
+import { printHostPort } from '../../../src/base/addresses/host-port.ts';
+import type { ClusterConfig } from '../../../src/base/config/cluster-config.ts';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { progressLine } from '../../../src/base/console/progress-line.ts';
+import { printError } from '../../../src/base/console/terminal.ts';
+import type { TargetServer } from '../proxy/open-server.ts';
+import type { SourceData } from '../proxy/source/source-data.ts';
+import type { FenceSupport } from '../proxy/source/source-fence.ts';
+import { isThisMachine, REDIS_PORT, type SourceGuard, untilStopped } from '../proxy/source/source-guard.ts';
+import { sourceOptionsOf } from '../proxy/target-options.ts';
+import type { TryFlags } from './flags.ts';
+import { type EnvironmentFlags, openEnvironment, type TestEnvironment } from './open-environment.ts';
 
 /** Opens all stores at the same time. If one fails, stops the others. @throws errors of `openEnvironment` */
 export async function openJobs(
@@ -48,14 +48,14 @@ async function sourceOf(
 ): Promise<{ readonly data?: SourceData; readonly guard?: SourceGuard | undefined }> {
   const options = sourceOptionsOf(flags);
   const { server } = options;
-  const { createFence, fenceSupport } = await import('../proxy/source/source-fence.js');
+  const { createFence, fenceSupport } = await import('../proxy/source/source-fence.ts');
   const fence = await fenceSupport();
   const isTrusted = flags.programUsesUrl === true;
   const isLocal = await isThisMachine(server.host);
   const hasStorePort = isLocal && server.port === (flags.port ?? REDIS_PORT);
   const awaitsStop = hasStorePort && !isTrusted && process.stdin.isTTY && process.stderr.isTTY;
   if (!isTrusted && !awaitsStop) await refuseUnprotected(server, isLocal, fence);
-  const { readSource } = await import('../proxy/source/read-source.js');
+  const { readSource } = await import('../proxy/source/read-source.ts');
   const line = progressLine(process.stderr);
   const data = await readSource(options, { onProgress: line.update, signal }).finally(line.end);
   for (const note of data.notes) printError(note);
@@ -80,7 +80,7 @@ async function refuseUnprotected(server: TargetServer, isLocal: boolean, fence: 
       `the program could write to ${printHostPort(server)}, the server of --from, because Redis clients connect to port ${REDIS_PORT} by default; nothing was started. try cannot keep the program away, because ${fence.reason}. ${PROMISE}. Otherwise move that server to another port, or run try in a terminal: it then copies the data, and waits until you stop the server`,
     );
   }
-  const { isReadOnlyReplica } = await import('../proxy/source/source-watch.js');
+  const { isReadOnlyReplica } = await import('../proxy/source/source-watch.ts');
   if (fence.kind === 'unsupported' || (await isReadOnlyReplica(server))) return;
   throw new OperationFailed(
     `try cannot keep the program from writing to ${printHostPort(server)}, the server of --from, because ${fence.reason}; nothing was started. ${PROMISE}. Otherwise copy from a read-only replica`,
@@ -88,7 +88,7 @@ async function refuseUnprotected(server: TargetServer, isLocal: boolean, fence: 
 }
 
 async function watchOf(server: TargetServer, reason: string): Promise<SourceGuard | undefined> {
-  const { createWatch } = await import('../proxy/source/source-watch.js');
+  const { createWatch } = await import('../proxy/source/source-watch.ts');
   const watch = await createWatch(server);
   const remedy =
     watch === null

@@ -4,22 +4,22 @@
  * @module
  */
 
-import { printError } from '../../../src/base/console/terminal.js';
-import { parseScript, type Script } from '../../../src/cluster/chaos/script/script.js';
-import { type ProgramOptions, runProgram } from '../program.js';
-import { environmentOf } from '../program-environment.js';
-import { linesOf } from '../schedule.js';
-import { blocks, callsIn } from '../search/calls.js';
-import type { SourceFiles } from '../source-files.js';
-import { SourceLines } from '../source-lines.js';
-import { StoreReset } from '../store-reset.js';
-import type { SuiteStore } from '../suite/suite-store.js';
-import { hasUsableTests, STALLED_MS, type SurveyedTest, survey } from '../suite/survey.js';
-import type { TimeLimits } from '../time-limits.js';
-import { runTrial, type SlowRun, type Trial, type TrialOptions } from '../trial.js';
-import { type Compute, hasHung, type ObservedRun, type RunRequest } from '../verdict/run.js';
-import type { TryFlags } from './flags.js';
-import type { TestEnvironment } from './open-environment.js';
+import { printError } from '../../../src/base/console/terminal.ts';
+import { parseScript, type Script } from '../../../src/cluster/chaos/script/script.ts';
+import { type ProgramOptions, runProgram } from '../program.ts';
+import { environmentOf } from '../program-environment.ts';
+import { linesOf } from '../schedule.ts';
+import { blocks, callsIn } from '../search/calls.ts';
+import type { SourceFiles } from '../source-files.ts';
+import { SourceLines } from '../source-lines.ts';
+import { StoreReset } from '../store-reset.ts';
+import type { SuiteStore } from '../suite/suite-store.ts';
+import { hasUsableTests, STALLED_MS, type SurveyedTest, survey } from '../suite/survey.ts';
+import type { TimeLimits } from '../time-limits.ts';
+import { runTrial, type SlowRun, type Trial, type TrialOptions } from '../trial.ts';
+import { type Compute, hasHung, type ObservedRun, type RunRequest } from '../verdict/run.ts';
+import type { TryFlags } from './flags.ts';
+import type { TestEnvironment } from './open-environment.ts';
 
 interface RunnerOptions {
   readonly words: readonly string[];

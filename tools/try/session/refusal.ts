@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import type { RecordedReply } from '../../../src/contract/calls/recorded-reply.js';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import type { RecordedReply } from '../../../src/contract/calls/recorded-reply.ts';
 
 export interface Refusal {
   readonly cause: 'access' | 'connections';

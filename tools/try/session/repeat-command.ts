@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { shellCommand } from '../../../src/base/text/shell.js';
+import { shellCommand } from '../../../src/base/text/shell.ts';
 
 /** Options that only choose the faults or the output, with the number of their values. */
 const OF_OUTPUT: Readonly<Record<string, number>> = {

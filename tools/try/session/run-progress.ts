@@ -4,12 +4,12 @@
  * @module
  */
 
-import { type ProgressLine, progressLine, SILENT } from '../../../src/base/console/progress-line.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import { wordText } from '../../../src/contract/calls/word-text.js';
-import { callsIn } from '../search/calls.js';
-import { FIRST_LIMIT_MINUTES } from '../time-limits.js';
-import type { SlowRun } from '../trial.js';
+import { type ProgressLine, progressLine, SILENT } from '../../../src/base/console/progress-line.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { wordText } from '../../../src/contract/calls/word-text.ts';
+import { callsIn } from '../search/calls.ts';
+import { FIRST_LIMIT_MINUTES } from '../time-limits.ts';
+import type { SlowRun } from '../trial.ts';
 
 const TICK_MS = 1000;
 /** Shorter runs need no clock. */

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import type { ProgramEnd } from '../program.js';
-import type { Trial } from '../trial.js';
-import { hasFailed } from '../verdict/run.js';
-import { profilesIn } from './command-profile.js';
-import { hasOtherRedis, type TestEnvironment } from './open-environment.js';
-import type { Refusal } from './refusal.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import type { ProgramEnd } from '../program.ts';
+import type { Trial } from '../trial.ts';
+import { hasFailed } from '../verdict/run.ts';
+import { profilesIn } from './command-profile.ts';
+import { hasOtherRedis, type TestEnvironment } from './open-environment.ts';
+import type { Refusal } from './refusal.ts';
 
 /** Only chooses a hint. No verdict depends on it. */
 const CONNECTION_ERROR = /ECONNRE|EPIPE|connect|socket|MaxRetries/i;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import type { SuiteSummary, TestCost } from '../suite/suite-search.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import type { SuiteSummary, TestCost } from '../suite/suite-search.ts';
 
 const MAX_LEFT_OUT = 10;
 /** A shorter search needs no warning. */

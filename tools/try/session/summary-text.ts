@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import { printableLine } from '../../../src/base/text/printable.js';
-import { hideSecrets } from '../../../src/base/text/secrets.js';
-import { groupBy } from '../search/grouping.js';
-import { causeOf } from '../verdict/acceptance.js';
-import type { Level, RuleFields } from '../verdict/rules.js';
-import { failsJob, LISTED } from '../verdict/status.js';
-import { KIND_TITLES, LOST_REPLY_TITLE, PASSED_ON_TITLE } from '../verdict/titles.js';
-import type { TryFinding, TryResult } from './try-result.js';
-import { passedOnSites } from './try-result.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { hideSecrets } from '../../../src/base/text/secrets.ts';
+import { groupBy } from '../search/grouping.ts';
+import { causeOf } from '../verdict/acceptance.ts';
+import type { Level, RuleFields } from '../verdict/rules.ts';
+import { failsJob, LISTED } from '../verdict/status.ts';
+import { KIND_TITLES, LOST_REPLY_TITLE, PASSED_ON_TITLE } from '../verdict/titles.ts';
+import type { TryFinding, TryResult } from './try-result.ts';
+import { passedOnSites } from './try-result.ts';
 
 export const COLUMNS = 100;
 export const ROWS = 40;

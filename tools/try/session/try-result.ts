@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { Finding } from '../../../src/contract/calls/finding.js';
-import { linesOf } from '../schedule.js';
-import type { Coverage } from '../search/coverage.js';
-import { raceIn } from '../search/race.js';
-import type { SuiteSummary } from '../suite/suite-search.js';
-import type { Trial } from '../trial.js';
-import { causesIn } from '../verdict/causes.js';
-import { isUnsteady, type JudgedFinding } from '../verdict/finding-list.js';
-import type { Verdict } from '../verdict/judge.js';
-import type { RuleFields } from '../verdict/rules.js';
-import { firedFaultsIn, hasFailed } from '../verdict/run.js';
-import { failsJob, type Status, type Symptom } from '../verdict/status.js';
-import { isUnseenError } from '../verdict/unseen-errors.js';
-import type { TracedCall } from './call-lives.js';
-import type { CommandProfile } from './command-profile.js';
+import type { Finding } from '../../../src/contract/calls/finding.ts';
+import { linesOf } from '../schedule.ts';
+import type { Coverage } from '../search/coverage.ts';
+import { raceIn } from '../search/race.ts';
+import type { SuiteSummary } from '../suite/suite-search.ts';
+import type { Trial } from '../trial.ts';
+import { causesIn } from '../verdict/causes.ts';
+import { isUnsteady, type JudgedFinding } from '../verdict/finding-list.ts';
+import type { Verdict } from '../verdict/judge.ts';
+import type { RuleFields } from '../verdict/rules.ts';
+import { firedFaultsIn, hasFailed } from '../verdict/run.ts';
+import { failsJob, type Status, type Symptom } from '../verdict/status.ts';
+import { isUnseenError } from '../verdict/unseen-errors.ts';
+import type { TracedCall } from './call-lives.ts';
+import type { CommandProfile } from './command-profile.ts';
 
 export interface TryFinding extends Finding, RuleFields {
   readonly calls: readonly TracedCall[];

@@ -5,31 +5,31 @@
  */
 
 import { existsSync } from 'node:fs';
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import { print, printError } from '../../../src/base/console/terminal.js';
-import { plainCount } from '../../../src/base/text/count.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import { print, printError } from '../../../src/base/console/terminal.ts';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
 import {
   ignoredLines,
   skippedText,
   unreachedLines,
-} from '../../../src/cluster/chaos/script/skipped-lines.js';
-import { isInterrupted } from '../../../src/cluster/chaos/script/until-abort.js';
-import type { ProgramOptions } from '../program.js';
-import { callsIn } from '../search/calls.js';
-import { stepsLeft } from '../search/coverage.js';
-import { canStopOperations } from '../search/fault-kinds.js';
-import { unhookedIn } from '../search/ledger.js';
-import { Search } from '../search/search.js';
-import { SourceFiles } from '../source-files.js';
-import { SuiteSearch } from '../suite/suite-search.js';
-import { hasUsableTests } from '../suite/survey.js';
-import { TimeLimits } from '../time-limits.js';
-import type { Trial } from '../trial.js';
-import type { Acceptance } from '../verdict/acceptance.js';
-import { exitText } from '../verdict/exit-text.js';
-import { expiringKeysIn } from '../verdict/findings/expiry.js';
-import { Judge, type Plan } from '../verdict/judge.js';
+} from '../../../src/cluster/chaos/script/skipped-lines.ts';
+import { isInterrupted } from '../../../src/cluster/chaos/script/until-abort.ts';
+import type { ProgramOptions } from '../program.ts';
+import { callsIn } from '../search/calls.ts';
+import { stepsLeft } from '../search/coverage.ts';
+import { canStopOperations } from '../search/fault-kinds.ts';
+import { unhookedIn } from '../search/ledger.ts';
+import { Search } from '../search/search.ts';
+import { SourceFiles } from '../source-files.ts';
+import { SuiteSearch } from '../suite/suite-search.ts';
+import { hasUsableTests } from '../suite/survey.ts';
+import { TimeLimits } from '../time-limits.ts';
+import type { Trial } from '../trial.ts';
+import type { Acceptance } from '../verdict/acceptance.ts';
+import { exitText } from '../verdict/exit-text.ts';
+import { expiringKeysIn } from '../verdict/findings/expiry.ts';
+import { Judge, type Plan } from '../verdict/judge.ts';
 import {
   type Compute,
   drive,
@@ -39,26 +39,26 @@ import {
   type RunRequest,
   type Runs,
   USUAL_LIMIT_S,
-} from '../verdict/run.js';
-import { failsJob } from '../verdict/status.js';
-import { listedIn } from '../verdict/unseen-errors.js';
-import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from './accepted-file.js';
-import { profilesIn } from './command-profile.js';
-import { FindingOutput } from './finding-output.js';
-import { firstRuns } from './first-runs.js';
-import { ACCEPTED_FILE, readersOf, searchMsOf, type TryFlags, USUAL_RUNS } from './flags.js';
-import { interruptibleCompute } from './interruptible.js';
-import type { TestEnvironment } from './open-environment.js';
-import { ProgramRunner } from './program-runner.js';
-import { refusalIn } from './refusal.js';
-import { repeatCommand } from './repeat-command.js';
-import { RunProgress } from './run-progress.js';
-import { hintOn, MAY_HAVE_USED_SOURCE, refusedText, unusedStoreText } from './start-problems.js';
-import { costText, planText, restText, slowTestText, unhookedText } from './suite-text.js';
-import { isTestCommand } from './test-command.js';
-import { resultOf, type TryResult } from './try-result.js';
-import { baselineText } from './verdict-text.js';
-import { writeReport } from './write-report.js';
+} from '../verdict/run.ts';
+import { failsJob } from '../verdict/status.ts';
+import { listedIn } from '../verdict/unseen-errors.ts';
+import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from './accepted-file.ts';
+import { profilesIn } from './command-profile.ts';
+import { FindingOutput } from './finding-output.ts';
+import { firstRuns } from './first-runs.ts';
+import { ACCEPTED_FILE, readersOf, searchMsOf, type TryFlags, USUAL_RUNS } from './flags.ts';
+import { interruptibleCompute } from './interruptible.ts';
+import type { TestEnvironment } from './open-environment.ts';
+import { ProgramRunner } from './program-runner.ts';
+import { refusalIn } from './refusal.ts';
+import { repeatCommand } from './repeat-command.ts';
+import { RunProgress } from './run-progress.ts';
+import { hintOn, MAY_HAVE_USED_SOURCE, refusedText, unusedStoreText } from './start-problems.ts';
+import { costText, planText, restText, slowTestText, unhookedText } from './suite-text.ts';
+import { isTestCommand } from './test-command.ts';
+import { resultOf, type TryResult } from './try-result.ts';
+import { baselineText } from './verdict-text.ts';
+import { writeReport } from './write-report.ts';
 
 const LONG_FIRST_RUN_MS = 60_000;
 /** After `--search-time`, the check of a failure may go on for this share of that time. */

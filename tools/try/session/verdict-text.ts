@@ -4,15 +4,15 @@
  * @module
  */
 
-import { plainCount } from '../../../src/base/text/count.js';
-import { shellCommand } from '../../../src/base/text/shell.js';
-import { coverageSentences, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
-import { groupBy } from '../search/grouping.js';
-import { sourceOf } from '../verdict/acceptance.js';
-import type { Finding } from '../verdict/finding.js';
-import type { RuleFields } from '../verdict/rules.js';
-import { failsJob, LISTED } from '../verdict/status.js';
-import { leftOutText, roughly } from './suite-text.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { shellCommand } from '../../../src/base/text/shell.ts';
+import { coverageSentences, ledgerText, partialText, stepsLeft } from '../search/coverage.ts';
+import { groupBy } from '../search/grouping.ts';
+import { sourceOf } from '../verdict/acceptance.ts';
+import type { Finding } from '../verdict/finding.ts';
+import type { RuleFields } from '../verdict/rules.ts';
+import { failsJob, LISTED } from '../verdict/status.ts';
+import { leftOutText, roughly } from './suite-text.ts';
 import {
   acceptedText,
   COLUMNS,
@@ -23,9 +23,9 @@ import {
   placeText,
   proofsSummary,
   ROWS,
-} from './summary-text.js';
-import type { TryFinding, TryResult } from './try-result.js';
-import { passedOnSites } from './try-result.js';
+} from './summary-text.ts';
+import type { TryFinding, TryResult } from './try-result.ts';
+import { passedOnSites } from './try-result.ts';
 
 const MAX_RISKS = 10;
 const MAX_PLACES = 3;

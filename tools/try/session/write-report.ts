@@ -10,20 +10,20 @@ import {
   writeExactFile,
   writeJsonFile,
   writeOutputFile,
-} from '../../../src/base/text/output-file.js';
-import { jsonWithoutSecrets } from '../../../src/base/text/secrets.js';
-import { runMetadataOf } from '../../../src/harness/report/collect-metadata.js';
-import { escapeHtml } from '../../../src/harness/report/html.js';
-import { type CoverageGrid, tryPage } from '../../../src/harness/report/try-page.js';
-import { makeDirectory } from '../../../src/store/storage/disk/make-directory.js';
-import { type Coverage, coverageText, type StepResult } from '../search/coverage.js';
-import { FAULT_KINDS } from '../search/fault-kinds.js';
-import type { ObservedRun } from '../verdict/run.js';
-import { KIND_TITLES } from '../verdict/titles.js';
-import { placeIn, sourceOf } from './annotations.js';
-import type { TryResult } from './try-result.js';
-import { passedOnSites } from './try-result.js';
-import { wholeText } from './verdict-text.js';
+} from '../../../src/base/text/output-file.ts';
+import { jsonWithoutSecrets } from '../../../src/base/text/secrets.ts';
+import { runMetadataOf } from '../../../src/harness/report/collect-metadata.ts';
+import { escapeHtml } from '../../../src/harness/report/html.ts';
+import { type CoverageGrid, tryPage } from '../../../src/harness/report/try-page.ts';
+import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
+import { type Coverage, coverageText, type StepResult } from '../search/coverage.ts';
+import { FAULT_KINDS } from '../search/fault-kinds.ts';
+import type { ObservedRun } from '../verdict/run.ts';
+import { KIND_TITLES } from '../verdict/titles.ts';
+import { placeIn, sourceOf } from './annotations.ts';
+import type { TryResult } from './try-result.ts';
+import { passedOnSites } from './try-result.ts';
+import { wholeText } from './verdict-text.ts';
 
 /** @param runs the run that the page shows, followed by those of the second and later findings */
 export function writeReport(

@@ -4,9 +4,9 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { callsIn } from '../search/calls.js';
-import type { StoreSnapshot } from './store-snapshot.js';
+import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { callsIn } from '../search/calls.ts';
+import type { StoreSnapshot } from './store-snapshot.ts';
 
 const hashOf = (script: string): string => createHash('sha1').update(script, 'latin1').digest('hex');
 

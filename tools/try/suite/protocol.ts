@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { HookHold, NotedCall } from '../hook-notes.js';
+import type { HookHold, NotedCall } from '../hook-notes.ts';
 
 export const ABANDON = 'abandon';
 export const PROBE = 'probe';

@@ -8,7 +8,7 @@ import { rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ABANDON, PROBE, RunnerMessage, TestBegin, TestOrder } from './protocol.js';
+import type { ABANDON, PROBE, RunnerMessage, TestBegin, TestOrder } from './protocol.ts';
 
 /** One process or thread of a test runner. */
 export class Worker {

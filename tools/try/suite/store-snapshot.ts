@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type ClientConnection, connect, plain } from '../../../src/base/client/index.js';
-import { OPERATOR_NAME } from '../../../src/contract/calls/client-fault.js';
-import type { StoreLogin } from '../operator/key-copies.js';
+import { type ClientConnection, connect, plain } from '../../../src/base/client/index.ts';
+import { OPERATOR_NAME } from '../../../src/contract/calls/client-fault.ts';
+import type { StoreLogin } from '../operator/key-copies.ts';
 
 export interface SavedKey {
   readonly database: number;

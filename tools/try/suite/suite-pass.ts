@@ -9,14 +9,14 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import type { Trial } from '../trial.js';
-import { firedFaultsIn, hasFailed, hasHung, type RunRequest } from '../verdict/run.js';
-import type { RunnerMessage, TestBegin } from './protocol.js';
-import { RunnerLink, type Worker } from './runner-link.js';
-import { giveUp, isSlow, nameOf, type SuiteTest, type WantedRun } from './suite-test.js';
-import { TestVisit, type VisitOptions } from './test-visit.js';
+import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import type { Trial } from '../trial.ts';
+import { firedFaultsIn, hasFailed, hasHung, type RunRequest } from '../verdict/run.ts';
+import type { RunnerMessage, TestBegin } from './protocol.ts';
+import { RunnerLink, type Worker } from './runner-link.ts';
+import { giveUp, isSlow, nameOf, type SuiteTest, type WantedRun } from './suite-test.ts';
+import { TestVisit, type VisitOptions } from './test-visit.ts';
 
 export interface PassOptions extends VisitOptions {
   readonly tests: ReadonlyMap<string, SuiteTest>;

@@ -4,10 +4,10 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Trial } from '../trial.js';
-import type { RunRequest } from '../verdict/run.js';
-import { type PassOptions, SuitePass } from './suite-pass.js';
-import { giveUp, type SuiteTest } from './suite-test.js';
+import type { Trial } from '../trial.ts';
+import type { RunRequest } from '../verdict/run.ts';
+import { type PassOptions, SuitePass } from './suite-pass.ts';
+import { giveUp, type SuiteTest } from './suite-test.ts';
 
 export class SuiteRunner {
   readonly #options: PassOptions;

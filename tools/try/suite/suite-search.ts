@@ -4,28 +4,28 @@
  *
  * @module
  */
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { callsIn } from '../search/calls.js';
-import { type CallState, type Coverage, stepsLeft } from '../search/coverage.js';
-import { canStopOperations, type FaultKind } from '../search/fault-kinds.js';
-import { Ledger } from '../search/ledger.js';
-import { type IsOwnCall, ownCallTest } from '../search/own-calls.js';
-import { handshakeIn } from '../search/plan-connections.js';
-import { type PlannedFault, RANK } from '../search/planned-fault.js';
-import { Search, type SuiteScope } from '../search/search.js';
-import { type Site, Sites } from '../search/sites.js';
-import type { Trial } from '../trial.js';
-import { expiringKeysIn } from '../verdict/findings/expiry.js';
-import type { Judge, Plan } from '../verdict/judge.js';
-import { secondWriteRefusals } from '../verdict/refusals.js';
-import { type Compute, drive, hasFailed, type RunRequest, type Runs } from '../verdict/run.js';
-import { scriptsIn } from './first-data.js';
-import { SuiteRunner } from './suite-runner.js';
-import type { SuiteStore } from './suite-store.js';
-import { isSlow, type SuiteTest } from './suite-test.js';
-import type { SurveyedTest } from './survey.js';
-import { compareTexts, hasIdlePauses, inOrderOfCost, lacksCalls } from './test-order.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { callsIn } from '../search/calls.ts';
+import { type CallState, type Coverage, stepsLeft } from '../search/coverage.ts';
+import { canStopOperations, type FaultKind } from '../search/fault-kinds.ts';
+import { Ledger } from '../search/ledger.ts';
+import { type IsOwnCall, ownCallTest } from '../search/own-calls.ts';
+import { handshakeIn } from '../search/plan-connections.ts';
+import { type PlannedFault, RANK } from '../search/planned-fault.ts';
+import { Search, type SuiteScope } from '../search/search.ts';
+import { type Site, Sites } from '../search/sites.ts';
+import type { Trial } from '../trial.ts';
+import { expiringKeysIn } from '../verdict/findings/expiry.ts';
+import type { Judge, Plan } from '../verdict/judge.ts';
+import { secondWriteRefusals } from '../verdict/refusals.ts';
+import { type Compute, drive, hasFailed, type RunRequest, type Runs } from '../verdict/run.ts';
+import { scriptsIn } from './first-data.ts';
+import { SuiteRunner } from './suite-runner.ts';
+import type { SuiteStore } from './suite-store.ts';
+import { isSlow, type SuiteTest } from './suite-test.ts';
+import type { SurveyedTest } from './survey.ts';
+import { compareTexts, hasIdlePauses, inOrderOfCost, lacksCalls } from './test-order.ts';
 
 export interface SuiteOptions {
   /** The first run of the command, and its tests. */

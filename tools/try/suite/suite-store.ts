@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.js';
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { StoreLogin } from '../operator/key-copies.js';
-import type { ProgramEnd } from '../program.js';
-import type { SourceLines } from '../source-lines.js';
-import type { Trial } from '../trial.js';
-import type { RunRequest } from '../verdict/run.js';
+import type { ConnectedClient } from '../../../src/cluster/control/clients/client-api.ts';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { StoreLogin } from '../operator/key-copies.ts';
+import type { ProgramEnd } from '../program.ts';
+import type { SourceLines } from '../source-lines.ts';
+import type { Trial } from '../trial.ts';
+import type { RunRequest } from '../verdict/run.ts';
 
 export interface SuiteStore {
   readonly sources: SourceLines;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { printableLine } from '../../../src/base/text/printable.js';
-import { nearPath } from '../hook-notes.js';
-import type { Trial } from '../trial.js';
-import type { RunRequest } from '../verdict/run.js';
-import type { TestBegin } from './protocol.js';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { nearPath } from '../hook-notes.ts';
+import type { Trial } from '../trial.ts';
+import type { RunRequest } from '../verdict/run.ts';
+import type { TestBegin } from './protocol.ts';
 
 /** Such as `test/queue.test.js > add > keeps the order`. */
 export const nameOf = ({ file, name }: Pick<TestBegin, 'file' | 'name'>): string =>

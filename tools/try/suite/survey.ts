@@ -7,14 +7,14 @@
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { noteBug, orElse } from '../../../src/base/text/bug-log.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { callsIn } from '../search/calls.js';
-import type { SourceLines } from '../source-lines.js';
-import { hasFailed, hasHung, type ObservedRun } from '../verdict/run.js';
-import type { TestBegin } from './protocol.js';
-import { RunnerLink, type TestListener } from './runner-link.js';
-import { nameOf } from './suite-test.js';
+import { noteBug, orElse } from '../../../src/base/text/bug-log.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { callsIn } from '../search/calls.ts';
+import type { SourceLines } from '../source-lines.ts';
+import { hasFailed, hasHung, type ObservedRun } from '../verdict/run.ts';
+import type { TestBegin } from './protocol.ts';
+import { RunnerLink, type TestListener } from './runner-link.ts';
+import { nameOf } from './suite-test.ts';
 
 export interface SurveyedTest extends Pick<TestBegin, 'isRepeatable' | 'hasFixedTimeout'> {
   readonly name: string;

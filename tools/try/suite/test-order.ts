@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { callsIn, hasSeveralActors, type ProgramCall } from '../search/calls.js';
-import { scriptOf } from '../search/sites.js';
-import { expiringKeysIn } from '../verdict/findings/expiry.js';
-import type { SurveyedTest } from './survey.js';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { callsIn, hasSeveralActors, type ProgramCall } from '../search/calls.ts';
+import { scriptOf } from '../search/sites.ts';
+import { expiringKeysIn } from '../verdict/findings/expiry.ts';
+import type { SurveyedTest } from './survey.ts';
 
 /** Tests count as equally fast between two of these times. A busy machine only adds time, so a test with a round pause stays in its step. */
 const STEPS_MS = [1_000, 4_000, 15_000, 60_000];

@@ -4,18 +4,18 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientFault, EVENT_MS } from '../../../src/contract/calls/client-fault.js';
-import { holdsIn } from '../hook-notes.js';
-import { seenCall } from '../hook-report.js';
-import type { ProgramEnd } from '../program.js';
-import type { Trial } from '../trial.js';
-import type { RunRequest } from '../verdict/run.js';
-import { withFirstData } from './first-data.js';
-import { ABANDON, PROBE, type RunnerMessage, type TestBegin, type TestEnd } from './protocol.js';
-import type { Worker } from './runner-link.js';
-import { restoreSnapshot, type StoreSnapshot, takeSnapshot } from './store-snapshot.js';
-import type { SuiteStore } from './suite-store.js';
-import type { SuiteTest } from './suite-test.js';
+import { type ClientFault, EVENT_MS } from '../../../src/contract/calls/client-fault.ts';
+import { holdsIn } from '../hook-notes.ts';
+import { seenCall } from '../hook-report.ts';
+import type { ProgramEnd } from '../program.ts';
+import type { Trial } from '../trial.ts';
+import type { RunRequest } from '../verdict/run.ts';
+import { withFirstData } from './first-data.ts';
+import { ABANDON, PROBE, type RunnerMessage, type TestBegin, type TestEnd } from './protocol.ts';
+import type { Worker } from './runner-link.ts';
+import { restoreSnapshot, type StoreSnapshot, takeSnapshot } from './store-snapshot.ts';
+import type { SuiteStore } from './suite-store.ts';
+import type { SuiteTest } from './suite-test.ts';
 
 export interface VisitOptions {
   readonly store: SuiteStore;

@@ -6,11 +6,11 @@
  * @module
  */
 
-import { bytesOfText } from '../../../src/base/stored-text.js';
-import { FINDING_KINDS, type FindingKind } from '../../../src/contract/calls/finding.js';
-import { globMatcher } from '../../../src/store/kv/glob.js';
-import { widePattern } from '../search/sites.js';
-import type { Finding } from './finding.js';
+import { bytesOfText } from '../../../src/base/stored-text.ts';
+import { FINDING_KINDS, type FindingKind } from '../../../src/contract/calls/finding.ts';
+import { globMatcher } from '../../../src/store/kv/glob.ts';
+import { widePattern } from '../search/sites.ts';
+import type { Finding } from './finding.ts';
 
 export interface Acceptance {
   readonly kind: FindingKind;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import type { CallEvent, ClientEffect, ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
-import { callsIn, callsMatching, type ProgramCall } from '../search/calls.js';
-import { NODE_LINES } from '../search/plan-faults.js';
-import { callText } from '../search/race.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import type { CallEvent, ClientEffect, ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { callsIn, callsMatching, type ProgramCall } from '../search/calls.ts';
+import { NODE_LINES } from '../search/plan-faults.ts';
+import { callText } from '../search/race.ts';
 
 export interface Cause {
   /** A sentence about `call`, without a full stop. */

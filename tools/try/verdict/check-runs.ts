@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.js';
-import { scheduleOf } from '../schedule.js';
-import { flakyFinding } from './diagnosis.js';
-import type { Evidence, FaultRun, FindingList, JudgedFinding } from './finding-list.js';
-import { expiryRulings } from './findings/expiry.js';
-import { racesIn, rulingsIn } from './findings/find.js';
-import type { CallErrors, RecordOptions } from './findings/record.js';
-import { KnownScripts } from './known-scripts.js';
-import { inconclusive, isProof, isProofOrRisk, type Ruling } from './rules.js';
-import { firedFaultsIn, hasFailed, type ObservedRun, type RunFaults, type RunOn, type Runs } from './run.js';
+import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.ts';
+import { scheduleOf } from '../schedule.ts';
+import { flakyFinding } from './diagnosis.ts';
+import type { Evidence, FaultRun, FindingList, JudgedFinding } from './finding-list.ts';
+import { expiryRulings } from './findings/expiry.ts';
+import { racesIn, rulingsIn } from './findings/find.ts';
+import type { CallErrors, RecordOptions } from './findings/record.ts';
+import { KnownScripts } from './known-scripts.ts';
+import { inconclusive, isProof, isProofOrRisk, type Ruling } from './rules.ts';
+import { firedFaultsIn, hasFailed, type ObservedRun, type RunFaults, type RunOn, type Runs } from './run.ts';
 
 export type Origin = Pick<FaultRun, 'seed' | 'unit'>;
 

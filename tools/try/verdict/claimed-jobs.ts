@@ -16,13 +16,13 @@
  *
  * @module
  */
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { isMove, type KeyChange, movesIn, nameOf, pairsOf, typeOf } from './findings/change.js';
-import { isSoon } from './findings/designs/lease.js';
-import { isExecuted, isLost, operationsIn, type ProgramOperation } from './findings/operation.js';
-import { effectsOf } from './findings/replay.js';
-import { settleUnknown } from './findings/unknown-outcomes.js';
-import { type Fact, keyOf } from './outcome.js';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { isMove, type KeyChange, movesIn, nameOf, pairsOf, typeOf } from './findings/change.ts';
+import { isSoon } from './findings/designs/lease.ts';
+import { isExecuted, isLost, operationsIn, type ProgramOperation } from './findings/operation.ts';
+import { effectsOf } from './findings/replay.ts';
+import { settleUnknown } from './findings/unknown-outcomes.ts';
+import { type Fact, keyOf } from './outcome.ts';
 
 /** One check marks the job, and the next one puts it back. Queues check about as often as a lock lasts. */
 const LOCKS_TO_RECOVER = 2;

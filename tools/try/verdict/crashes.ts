@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { printableLine } from '../../../src/base/text/printable.js';
-import type { Ruling } from './rules.js';
-import { firedFaultsIn, type ObservedRun } from './run.js';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import type { Ruling } from './rules.ts';
+import { firedFaultsIn, type ObservedRun } from './run.ts';
 
 export const crashesIn = (run: ObservedRun): readonly Ruling[] => [
   ...missingListener(run),

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { keySlot } from '../../../src/cluster/gateway/key-slot.js';
-import { wordText } from '../../../src/contract/calls/word-text.js';
-import { groupBy } from '../search/grouping.js';
-import { withoutDatabase } from './findings/change.js';
-import { commandText } from './findings/describe.js';
-import { operationsIn } from './findings/operation.js';
-import type { Ruling } from './rules.js';
-import { type ObservedRun, recordOf } from './run.js';
+import { keySlot } from '../../../src/cluster/gateway/key-slot.ts';
+import { wordText } from '../../../src/contract/calls/word-text.ts';
+import { groupBy } from '../search/grouping.ts';
+import { withoutDatabase } from './findings/change.ts';
+import { commandText } from './findings/describe.ts';
+import { operationsIn } from './findings/operation.ts';
+import type { Ruling } from './rules.ts';
+import { type ObservedRun, recordOf } from './run.ts';
 
 /** Only a client of Redis Cluster needs the owners of the slots. */
 const ASKS_FOR_SLOTS = /^cluster (slots|shards|nodes)$/i;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { textOfBytes } from '../../../src/base/stored-text.js';
-import { expiryOf } from '../../../src/contract/calls/client-fault.js';
-import { wordText } from '../../../src/contract/calls/word-text.js';
-import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import type { SeenCall } from '../hook-report.js';
-import { callsIn, type ProgramCall } from '../search/calls.js';
-import { overlapsIn } from '../search/overlap.js';
-import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
+import { textOfBytes } from '../../../src/base/stored-text.ts';
+import { expiryOf } from '../../../src/contract/calls/client-fault.ts';
+import { wordText } from '../../../src/contract/calls/word-text.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import type { SeenCall } from '../hook-report.ts';
+import { callsIn, type ProgramCall } from '../search/calls.ts';
+import { overlapsIn } from '../search/overlap.ts';
+import { conflictsOf, previousOf, racedCallIn } from '../search/race.ts';
 import {
   awaitedText,
   CHECK_OUTCOME,
@@ -21,14 +21,14 @@ import {
   SETTLE_CALLS,
   TIME_OUT,
   targetCallOf,
-} from './causes.js';
-import { lockedJobIn, polledDeadlineIn } from './claimed-jobs.js';
-import { exitText } from './exit-text.js';
-import { FailedRun, hasPassedToTest } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import { commandText } from './findings/describe.js';
-import { alikeIn, type ProgramOperation, waits } from './findings/operation.js';
-import { withDifference } from './first-difference.js';
+} from './causes.ts';
+import { lockedJobIn, polledDeadlineIn } from './claimed-jobs.ts';
+import { exitText } from './exit-text.ts';
+import { FailedRun, hasPassedToTest } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import { commandText } from './findings/describe.ts';
+import { alikeIn, type ProgramOperation, waits } from './findings/operation.ts';
+import { withDifference } from './first-difference.ts';
 import {
   missedMessage,
   neverExpiresAfterCrash,
@@ -36,9 +36,9 @@ import {
   neverReloaded,
   neverResubscribed,
   workerStopped,
-} from './recovery.js';
-import { inconclusive, type Ruling } from './rules.js';
-import { firedFaultsIn, hasHung, type ObservedRun } from './run.js';
+} from './recovery.ts';
+import { inconclusive, type Ruling } from './rules.ts';
+import { firedFaultsIn, hasHung, type ObservedRun } from './run.ts';
 
 const PASSED_ON = 'That is right if the caller can retry. To hide the fault from the caller, retry the call';
 const DROPPED_CALL =

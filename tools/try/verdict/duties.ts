@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
-import { groupBy } from '../search/grouping.js';
-import { FailedRun } from './failed-calls.js';
-import { isNamed, type ProgramOperation, SUBSCRIBE, waits } from './findings/operation.js';
-import { keyFormOf } from './findings/text-form.js';
-import { takesWork } from './recovery.js';
-import { type ObservedRun, stopMsOf } from './run.js';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { groupBy } from '../search/grouping.ts';
+import { FailedRun } from './failed-calls.ts';
+import { isNamed, type ProgramOperation, SUBSCRIBE, waits } from './findings/operation.ts';
+import { keyFormOf } from './findings/text-form.ts';
+import { takesWork } from './recovery.ts';
+import { type ObservedRun, stopMsOf } from './run.ts';
 
 /** A busy machine may delay the next call of a loop by this time. */
 const SLACK_MS = 1_000;

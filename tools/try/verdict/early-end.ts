@@ -4,21 +4,21 @@
  *
  * @module
  */
-import { plainCount } from '../../../src/base/text/count.js';
-import { BASELINE_RUNS, type CheckRuns } from './check-runs.js';
-import { neverReturned } from './diagnosis.js';
-import { FailedRun } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import type { FaultRun } from './finding-list.js';
-import { commandText } from './findings/describe.js';
-import { isCache } from './findings/designs/cache.js';
-import { isExecuted, operationsIn, type ProgramOperation } from './findings/operation.js';
-import { settleUnknown } from './findings/unknown-outcomes.js';
-import { withDifference } from './first-difference.js';
-import { differencesOf, hasUsualLines, outcomeOf } from './outcome.js';
-import { hasStoppedBeforeEnd, includesLastCall } from './program-end.js';
-import { inconclusive, isProof, type Ruling } from './rules.js';
-import { hasFailed, type ObservedRun, type Runs, recordOf } from './run.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import { BASELINE_RUNS, type CheckRuns } from './check-runs.ts';
+import { neverReturned } from './diagnosis.ts';
+import { FailedRun } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import type { FaultRun } from './finding-list.ts';
+import { commandText } from './findings/describe.ts';
+import { isCache } from './findings/designs/cache.ts';
+import { isExecuted, operationsIn, type ProgramOperation } from './findings/operation.ts';
+import { settleUnknown } from './findings/unknown-outcomes.ts';
+import { withDifference } from './first-difference.ts';
+import { differencesOf, hasUsualLines, outcomeOf } from './outcome.ts';
+import { hasStoppedBeforeEnd, includesLastCall } from './program-end.ts';
+import { inconclusive, isProof, type Ruling } from './rules.ts';
+import { hasFailed, type ObservedRun, type Runs, recordOf } from './run.ts';
 
 const REMEDY =
   'Retry the call, or end with its error. If the program waits for an event of its client, make sure that the event can still come';

@@ -3,32 +3,32 @@
  *
  * @module
  */
-import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.js';
-import { linesOf, scheduleOf } from '../schedule.js';
-import { replayFaults } from '../search/replay.js';
-import { acceptanceFor, accepts } from './acceptance.js';
-import { BASELINE_RUNS, type CheckRuns, type Origin, patternsIn } from './check-runs.js';
-import { crashesIn, hasCrashed } from './crashes.js';
-import { diagnose } from './diagnosis.js';
-import { judgeEarlyEnd, ruleOnEarlyEnd } from './early-end.js';
-import { ruleOnExpiry } from './expired-keys.js';
-import { FailedRun } from './failed-calls.js';
-import { judgeFailedProgram } from './failed-program.js';
-import { judgeFailedTest } from './failed-test.js';
-import type { Finding } from './finding.js';
-import type { FaultRun } from './finding-list.js';
-import { hiddenError } from './hidden-errors.js';
-import { checkLateReply, lateSuspectIn, probesFor } from './late-replies.js';
-import { LostWrite } from './lost-replies.js';
-import { otherDataIn } from './other-data.js';
-import { compareWithUsual } from './other-result.js';
-import { differencesOf, differenceText, endsAsUsual, outcomeOf, type RunResult } from './outcome.js';
-import { repeatedMessage } from './recovery.js';
-import { isProof, isProofOrRisk, levelOf, type Ruling } from './rules.js';
-import { hasFailed, hasHung, hungIn, longestDelayMs, type RunFaults, type Runs } from './run.js';
-import { RunningService } from './running-service.js';
-import { ruleOnScriptReload, testsScriptReload } from './script-reload.js';
-import { IgnoredError } from './swallowed-errors.js';
+import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.ts';
+import { linesOf, scheduleOf } from '../schedule.ts';
+import { replayFaults } from '../search/replay.ts';
+import { acceptanceFor, accepts } from './acceptance.ts';
+import { BASELINE_RUNS, type CheckRuns, type Origin, patternsIn } from './check-runs.ts';
+import { crashesIn, hasCrashed } from './crashes.ts';
+import { diagnose } from './diagnosis.ts';
+import { judgeEarlyEnd, ruleOnEarlyEnd } from './early-end.ts';
+import { ruleOnExpiry } from './expired-keys.ts';
+import { FailedRun } from './failed-calls.ts';
+import { judgeFailedProgram } from './failed-program.ts';
+import { judgeFailedTest } from './failed-test.ts';
+import type { Finding } from './finding.ts';
+import type { FaultRun } from './finding-list.ts';
+import { hiddenError } from './hidden-errors.ts';
+import { checkLateReply, lateSuspectIn, probesFor } from './late-replies.ts';
+import { LostWrite } from './lost-replies.ts';
+import { otherDataIn } from './other-data.ts';
+import { compareWithUsual } from './other-result.ts';
+import { differencesOf, differenceText, endsAsUsual, outcomeOf, type RunResult } from './outcome.ts';
+import { repeatedMessage } from './recovery.ts';
+import { isProof, isProofOrRisk, levelOf, type Ruling } from './rules.ts';
+import { hasFailed, hasHung, hungIn, longestDelayMs, type RunFaults, type Runs } from './run.ts';
+import { RunningService } from './running-service.ts';
+import { ruleOnScriptReload, testsScriptReload } from './script-reload.ts';
+import { IgnoredError } from './swallowed-errors.ts';
 
 /** These only say that a call was not retried. In a run that has failed, the diagnosis says more. */
 const LEFT_OPEN: readonly Finding['kind'][] = ['given-up', 'unconfirmed'];

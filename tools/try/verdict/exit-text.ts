@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RunEnd } from './run.js';
+import type { RunEnd } from './run.ts';
 
 /** Printed by Node.js if an event emitter emits `error` without a listener. */
 const UNHANDLED_ERROR = /Unhandled 'error' event/;

@@ -4,17 +4,17 @@
  *
  * @module
  */
-import { expiryOf } from '../../../src/contract/calls/client-fault.js';
-import { actorOf } from '../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply, leavesOf } from '../../../src/contract/calls/recorded-reply.js';
-import { storesIfMissing } from '../search/plan-extra-orders.js';
-import { NOTICE_LOSS } from './causes.js';
-import { exitText } from './exit-text.js';
-import { FailedRun } from './failed-calls.js';
-import { commandText } from './findings/describe.js';
-import { type ProgramOperation, shareKey } from './findings/operation.js';
-import type { Ruling } from './rules.js';
-import { firedFaultsIn, type ObservedRun } from './run.js';
+import { expiryOf } from '../../../src/contract/calls/client-fault.ts';
+import { actorOf } from '../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply, leavesOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { storesIfMissing } from '../search/plan-extra-orders.ts';
+import { NOTICE_LOSS } from './causes.ts';
+import { exitText } from './exit-text.ts';
+import { FailedRun } from './failed-calls.ts';
+import { commandText } from './findings/describe.ts';
+import { type ProgramOperation, shareKey } from './findings/operation.ts';
+import type { Ruling } from './rules.ts';
+import { firedFaultsIn, type ObservedRun } from './run.ts';
 
 const UNNOTICED =
   'a key expired, and its owner went on as if it had not. That is harmless if the TTL is longer than any pause, and wrong for a lock that must notice its loss';

@@ -6,20 +6,20 @@
  *
  * @module
  */
-import type { RecordedCall, RecordedConnection } from '../../../src/contract/calls/recorded-call.js';
+import type { RecordedCall, RecordedConnection } from '../../../src/contract/calls/recorded-call.ts';
 import {
   errorCodeOf,
   isEmptyReply,
   isSameReply,
   leavesOf,
-} from '../../../src/contract/calls/recorded-reply.js';
-import { callsIn } from '../search/calls.js';
-import { groupBy } from '../search/grouping.js';
-import { targetCallOf } from './causes.js';
-import { retryProfileOf } from './findings/client-library.js';
-import { alikeIn, isLost, type ProgramOperation, requestsIn, waits } from './findings/operation.js';
-import { ProgramRecord } from './findings/record.js';
-import { firedFaultsIn, longestDelayMs, type ObservedRun } from './run.js';
+} from '../../../src/contract/calls/recorded-reply.ts';
+import { callsIn } from '../search/calls.ts';
+import { groupBy } from '../search/grouping.ts';
+import { targetCallOf } from './causes.ts';
+import { retryProfileOf } from './findings/client-library.ts';
+import { alikeIn, isLost, type ProgramOperation, requestsIn, waits } from './findings/operation.ts';
+import { ProgramRecord } from './findings/record.ts';
+import { firedFaultsIn, longestDelayMs, type ObservedRun } from './run.ts';
 
 /** Errors that tell the state of the server, and nothing about the call. */
 const SERVER_ERRORS: readonly (string | null)[] = [

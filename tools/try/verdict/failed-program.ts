@@ -5,18 +5,18 @@
  * @module
  */
 
-import { BASELINE_RUNS, type CheckRuns, FIRST_ROUNDS } from './check-runs.js';
-import { diagnose } from './diagnosis.js';
-import { exitText } from './exit-text.js';
-import { FailedRun, failedElsewhere, mayShareError } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import { type Evidence, type FaultRun, isUnsteady } from './finding-list.js';
-import { withDifference } from './first-difference.js';
-import { hasErrorReachedCaller, hiddenError, unsettledCall } from './hidden-errors.js';
-import { abandonedReplyIn } from './late-replies.js';
-import { LostWrite } from './lost-replies.js';
-import { repeatedMessage } from './recovery.js';
-import { inconclusive, isProof, type Obstacle, type Ruling } from './rules.js';
+import { BASELINE_RUNS, type CheckRuns, FIRST_ROUNDS } from './check-runs.ts';
+import { diagnose } from './diagnosis.ts';
+import { exitText } from './exit-text.ts';
+import { FailedRun, failedElsewhere, mayShareError } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import { type Evidence, type FaultRun, isUnsteady } from './finding-list.ts';
+import { withDifference } from './first-difference.ts';
+import { hasErrorReachedCaller, hiddenError, unsettledCall } from './hidden-errors.ts';
+import { abandonedReplyIn } from './late-replies.ts';
+import { LostWrite } from './lost-replies.ts';
+import { repeatedMessage } from './recovery.ts';
+import { inconclusive, isProof, type Obstacle, type Ruling } from './rules.ts';
 import {
   hasFailed,
   hasHung,
@@ -25,9 +25,9 @@ import {
   type ObservedRun,
   type RunFaults,
   type Runs,
-} from './run.js';
-import { IgnoredError } from './swallowed-errors.js';
-import { failsAfterPause } from './time-controls.js';
+} from './run.ts';
+import { IgnoredError } from './swallowed-errors.ts';
+import { failsAfterPause } from './time-controls.ts';
 
 /** The record of such a failure shows no cause. If its repeat shows a failed call, the first record has only hidden that call. */
 const WITHOUT_CAUSE: readonly Finding['kind'][] = ['check-failed', 'race'];

@@ -5,15 +5,15 @@
  * @module
  */
 
-import type { CheckRuns } from './check-runs.js';
-import { diagnose } from './diagnosis.js';
-import { FailedRun } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import type { FaultRun } from './finding-list.js';
-import { withDifference } from './first-difference.js';
-import { hasErrorReachedCaller, hiddenError, unsettledCall } from './hidden-errors.js';
-import { isProof, type Ruling } from './rules.js';
-import { hasFailed, hasHung, hungIn, type ObservedRun, type RunFaults, type Runs } from './run.js';
+import type { CheckRuns } from './check-runs.ts';
+import { diagnose } from './diagnosis.ts';
+import { FailedRun } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import type { FaultRun } from './finding-list.ts';
+import { withDifference } from './first-difference.ts';
+import { hasErrorReachedCaller, hiddenError, unsettledCall } from './hidden-errors.ts';
+import { isProof, type Ruling } from './rules.ts';
+import { hasFailed, hasHung, hungIn, type ObservedRun, type RunFaults, type Runs } from './run.ts';
 
 /** The timeout of a test is often 2 or 5 s, and clients poll or reconnect after up to 10 s. */
 const RECOVERY_MS = 11_000;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { FindingKind } from '../../../src/contract/calls/finding.js';
-import type { Site } from '../search/sites.js';
+import type { FindingKind } from '../../../src/contract/calls/finding.ts';
+import type { Site } from '../search/sites.ts';
 import {
   type Acceptance,
   acceptanceFor,
@@ -15,8 +15,8 @@ import {
   causeOf,
   includes,
   sourceOf,
-} from './acceptance.js';
-import type { Finding } from './finding.js';
+} from './acceptance.ts';
+import type { Finding } from './finding.ts';
 import {
   inconclusive,
   isProof,
@@ -26,9 +26,9 @@ import {
   type Ruling,
   type Strictness,
   statusOf,
-} from './rules.js';
-import { hasHung, type ObservedRun, type RunFaults } from './run.js';
-import { failsJob, HARMS, LISTED, STATUSES, type Status, type Symptom } from './status.js';
+} from './rules.ts';
+import { hasHung, type ObservedRun, type RunFaults } from './run.ts';
+import { failsJob, HARMS, LISTED, STATUSES, type Status, type Symptom } from './status.ts';
 
 /** A run under faults. */
 export interface FaultRun {

@@ -3,6 +3,6 @@
  *
  * @module
  */
-import type { Finding as ReportedFinding } from '../../../src/contract/calls/finding.js';
+import type { Finding as ReportedFinding } from '../../../src/contract/calls/finding.ts';
 
 export type Finding = Omit<ReportedFinding, 'level'>;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { isSameReply } from '../../../src/contract/calls/recorded-reply.js';
-import { isSetUp } from '../match-notes.js';
-import { groupBy } from '../search/grouping.js';
-import { exitText } from './exit-text.js';
-import type { FailedRun } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import { commandText } from './findings/describe.js';
-import { isNamed, type ProgramOperation, SUBSCRIBE, waits } from './findings/operation.js';
+import { isSameReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { isSetUp } from '../match-notes.ts';
+import { groupBy } from '../search/grouping.ts';
+import { exitText } from './exit-text.ts';
+import type { FailedRun } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import { commandText } from './findings/describe.ts';
+import { isNamed, type ProgramOperation, SUBSCRIBE, waits } from './findings/operation.ts';
 
 const named = (request: ProgramOperation): string =>
   `${commandText(request)}${request.call.source === undefined ? '' : ` at ${request.call.source}`}`;

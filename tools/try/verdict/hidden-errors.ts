@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { printableLine } from '../../../src/base/text/printable.js';
-import { SETTLE_CALLS } from './causes.js';
-import { exitText } from './exit-text.js';
-import { type FailedRun, hasPassedToTest } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import { commandText } from './findings/describe.js';
-import { missedMessage } from './recovery.js';
-import { firedFaultsIn } from './run.js';
-import { atCatchingLine } from './swallowed-errors.js';
+import { printableLine } from '../../../src/base/text/printable.ts';
+import { SETTLE_CALLS } from './causes.ts';
+import { exitText } from './exit-text.ts';
+import { type FailedRun, hasPassedToTest } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import { commandText } from './findings/describe.ts';
+import { missedMessage } from './recovery.ts';
+import { firedFaultsIn } from './run.ts';
+import { atCatchingLine } from './swallowed-errors.ts';
 
 const OWN_TIMEOUT =
   'the program failed while a call had neither a reply nor an error. That is right after a timeout of its own, and wrong if the client has forgotten the call';

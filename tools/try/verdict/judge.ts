@@ -6,20 +6,20 @@
  * @module
  */
 
-import { minimize } from '../../../src/base/minimize.js';
-import { type FaultSchedule, scheduleOf } from '../schedule.js';
-import type { IsOwnCall } from '../search/own-calls.js';
-import type { Attempt, AttemptResult } from '../search/search.js';
-import type { Acceptance } from './acceptance.js';
-import { CheckRuns } from './check-runs.js';
-import { crossSlotCalls } from './cross-slot.js';
-import { diagnose } from './diagnosis.js';
-import { Examiner } from './examiner.js';
-import { FailedRun } from './failed-calls.js';
-import { observationOf } from './failed-test.js';
-import { FindingList, isUnsteady, type JudgedFinding, type ListOptions } from './finding-list.js';
-import { refuseEachLine, refuseSecondWrites } from './refusals.js';
-import { inconclusive } from './rules.js';
+import { minimize } from '../../../src/base/minimize.ts';
+import { type FaultSchedule, scheduleOf } from '../schedule.ts';
+import type { IsOwnCall } from '../search/own-calls.ts';
+import type { Attempt, AttemptResult } from '../search/search.ts';
+import type { Acceptance } from './acceptance.ts';
+import { CheckRuns } from './check-runs.ts';
+import { crossSlotCalls } from './cross-slot.ts';
+import { diagnose } from './diagnosis.ts';
+import { Examiner } from './examiner.ts';
+import { FailedRun } from './failed-calls.ts';
+import { observationOf } from './failed-test.ts';
+import { FindingList, isUnsteady, type JudgedFinding, type ListOptions } from './finding-list.ts';
+import { refuseEachLine, refuseSecondWrites } from './refusals.ts';
+import { inconclusive } from './rules.ts';
 import {
   firedFaultsIn,
   hasFallenSilent,
@@ -27,8 +27,8 @@ import {
   type ObservedRun,
   type RunRequest,
   type Runs,
-} from './run.js';
-import { LISTED } from './status.js';
+} from './run.ts';
+import { LISTED } from './status.ts';
 
 /** Chooses the faults of the runs. `Search` is one. */
 export interface Plan {

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { hashOf, scriptsIn } from './findings/operation.js';
-import type { ObservedRun } from './run.js';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { hashOf, scriptsIn } from './findings/operation.ts';
+import type { ObservedRun } from './run.ts';
 
 export class KnownScripts {
   /** By their hashes. */

@@ -9,22 +9,22 @@
  * @module
  */
 
-import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.js';
-import { isSameReply } from '../../../src/contract/calls/recorded-reply.js';
-import type { FaultSchedule } from '../schedule.js';
-import { groupBy, memoized } from '../search/grouping.js';
-import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
-import { exitText } from './exit-text.js';
-import { MIN_WAIT_MS } from './failed-calls.js';
-import type { Evidence, FaultRun } from './finding-list.js';
-import { retryProfileOf } from './findings/client-library.js';
-import { commandText } from './findings/describe.js';
-import type { ProgramOperation } from './findings/operation.js';
-import { formOf } from './findings/text-form.js';
-import { type CallPlace, faultAt, placesOf } from './lost-replies.js';
-import type { Ruling } from './rules.js';
-import { hasFailed, hasHung, longestDelayMs, type ObservedRun, type Runs } from './run.js';
-import { type Crossing, crossingIn, harmText, ownTexts, type Reading, UsedReplies } from './used-replies.js';
+import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.ts';
+import { isSameReply } from '../../../src/contract/calls/recorded-reply.ts';
+import type { FaultSchedule } from '../schedule.ts';
+import { groupBy, memoized } from '../search/grouping.ts';
+import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.ts';
+import { exitText } from './exit-text.ts';
+import { MIN_WAIT_MS } from './failed-calls.ts';
+import type { Evidence, FaultRun } from './finding-list.ts';
+import { retryProfileOf } from './findings/client-library.ts';
+import { commandText } from './findings/describe.ts';
+import type { ProgramOperation } from './findings/operation.ts';
+import { formOf } from './findings/text-form.ts';
+import { type CallPlace, faultAt, placesOf } from './lost-replies.ts';
+import type { Ruling } from './rules.ts';
+import { hasFailed, hasHung, longestDelayMs, type ObservedRun, type Runs } from './run.ts';
+import { type Crossing, crossingIn, harmText, ownTexts, type Reading, UsedReplies } from './used-replies.ts';
 
 /** The first delay outlasts time limits of up to two seconds. */
 const PROBE_DELAY_MS = 2_500;

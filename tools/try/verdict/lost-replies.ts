@@ -8,20 +8,20 @@
  * @module
  */
 
-import { ordinal } from '../../../src/cluster/chaos/language/ordinal.js';
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import { errorCodeOf, recordedOver } from '../../../src/contract/calls/recorded-reply.js';
-import { replyText } from '../../../src/contract/calls/reply-text.js';
-import { type FaultSchedule, scheduleOf } from '../schedule.js';
-import { lineOf } from '../search/planned-fault.js';
-import { CHECK_OUTCOME } from './causes.js';
-import { withoutAttempts } from './claimed-jobs.js';
-import type { Finding } from './finding.js';
-import { isMove, nameOf, removesElement } from './findings/change.js';
-import { sendsAgain } from './findings/client-library.js';
-import { commandText } from './findings/describe.js';
-import { type Design, designOf } from './findings/designs/designs.js';
-import type { Suspect } from './findings/designs/suspect.js';
+import { ordinal } from '../../../src/cluster/chaos/language/ordinal.ts';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import { errorCodeOf, recordedOver } from '../../../src/contract/calls/recorded-reply.ts';
+import { replyText } from '../../../src/contract/calls/reply-text.ts';
+import { type FaultSchedule, scheduleOf } from '../schedule.ts';
+import { lineOf } from '../search/planned-fault.ts';
+import { CHECK_OUTCOME } from './causes.ts';
+import { withoutAttempts } from './claimed-jobs.ts';
+import type { Finding } from './finding.ts';
+import { isMove, nameOf, removesElement } from './findings/change.ts';
+import { sendsAgain } from './findings/client-library.ts';
+import { commandText } from './findings/describe.ts';
+import { type Design, designOf } from './findings/designs/designs.ts';
+import type { Suspect } from './findings/designs/suspect.ts';
 import {
   alikeIn,
   isDelivery,
@@ -29,12 +29,12 @@ import {
   isLost,
   isTaken,
   type ProgramOperation,
-} from './findings/operation.js';
-import { cureOf, PENDING_ADVICE } from './findings/patterns/sent-twice.js';
-import { TAKEN_ADVICE } from './findings/patterns/taken.js';
-import type { ProgramRecord } from './findings/record.js';
-import { effectsOf } from './findings/replay.js';
-import { keyFormOf } from './findings/text-form.js';
+} from './findings/operation.ts';
+import { cureOf, PENDING_ADVICE } from './findings/patterns/sent-twice.ts';
+import { TAKEN_ADVICE } from './findings/patterns/taken.ts';
+import type { ProgramRecord } from './findings/record.ts';
+import { effectsOf } from './findings/replay.ts';
+import { keyFormOf } from './findings/text-form.ts';
 import {
   differencesOf,
   differenceText,
@@ -45,9 +45,9 @@ import {
   keyOf,
   outcomeOf,
   valueIn,
-} from './outcome.js';
-import type { Ruling } from './rules.js';
-import { type ObservedRun, recordOf } from './run.js';
+} from './outcome.ts';
+import type { Ruling } from './rules.ts';
+import { type ObservedRun, recordOf } from './run.ts';
 
 /** A command of a run, identified by its position among all commands with the same name. */
 export interface CallPlace {

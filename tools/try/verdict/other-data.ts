@@ -7,20 +7,20 @@
  *
  * @module
  */
-import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
-import { groupBy } from '../search/grouping.js';
-import { withoutAttempts } from './claimed-jobs.js';
-import { FailedRun } from './failed-calls.js';
-import { nameOf } from './findings/change.js';
-import { commandText } from './findings/describe.js';
-import { designOf } from './findings/designs/designs.js';
-import { alikeIn, isExecuted, type ProgramOperation, waits } from './findings/operation.js';
-import type { ProgramRecord } from './findings/record.js';
-import { effectsOf } from './findings/replay.js';
-import { keyFormOf } from './findings/text-form.js';
-import { LostWrite } from './lost-replies.js';
-import { additionsOf, differencesOf, differenceText, type Fact, keyFormIn, outcomeOf } from './outcome.js';
-import { type ObservedRun, recordOf } from './run.js';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { groupBy } from '../search/grouping.ts';
+import { withoutAttempts } from './claimed-jobs.ts';
+import { FailedRun } from './failed-calls.ts';
+import { nameOf } from './findings/change.ts';
+import { commandText } from './findings/describe.ts';
+import { designOf } from './findings/designs/designs.ts';
+import { alikeIn, isExecuted, type ProgramOperation, waits } from './findings/operation.ts';
+import type { ProgramRecord } from './findings/record.ts';
+import { effectsOf } from './findings/replay.ts';
+import { keyFormOf } from './findings/text-form.ts';
+import { LostWrite } from './lost-replies.ts';
+import { additionsOf, differencesOf, differenceText, type Fact, keyFormIn, outcomeOf } from './outcome.ts';
+import { type ObservedRun, recordOf } from './run.ts';
 
 const DOUBT =
   'the data differs after a retry, but the checks of the program pass. That is harmless for a statistic, and wrong if the program has repeated work';

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { BASELINE_RUNS, type CheckRuns, FIRST_ROUNDS } from './check-runs.js';
-import { hasPassedToTest } from './failed-calls.js';
-import type { FaultRun } from './finding-list.js';
-import { LostWrite } from './lost-replies.js';
-import { otherDataIn } from './other-data.js';
-import { outcomeOf, valueIn } from './outcome.js';
-import { hasFailed, type Runs } from './run.js';
-import { IgnoredError } from './swallowed-errors.js';
+import { BASELINE_RUNS, type CheckRuns, FIRST_ROUNDS } from './check-runs.ts';
+import { hasPassedToTest } from './failed-calls.ts';
+import type { FaultRun } from './finding-list.ts';
+import { LostWrite } from './lost-replies.ts';
+import { otherDataIn } from './other-data.ts';
+import { outcomeOf, valueIn } from './outcome.ts';
+import { hasFailed, type Runs } from './run.ts';
+import { IgnoredError } from './swallowed-errors.ts';
 
 /** If several clients race, the command at a position may come from a client that changed nothing this time. */
 const MAX_MISSES = 4;

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { wordText } from '../../../src/contract/calls/word-text.js';
-import { groupBy, memoized } from '../search/grouping.js';
-import { nameOf, pairsOf, withoutDatabase } from './findings/change.js';
-import { valueText } from './findings/describe.js';
-import { operationsIn } from './findings/operation.js';
-import { type KeptKey, storeAfter } from './findings/replay.js';
-import { formOf, keyFormOf } from './findings/text-form.js';
-import { settleUnknown } from './findings/unknown-outcomes.js';
-import type { ObservedRun } from './run.js';
+import { wordText } from '../../../src/contract/calls/word-text.ts';
+import { groupBy, memoized } from '../search/grouping.ts';
+import { nameOf, pairsOf, withoutDatabase } from './findings/change.ts';
+import { valueText } from './findings/describe.ts';
+import { operationsIn } from './findings/operation.ts';
+import { type KeptKey, storeAfter } from './findings/replay.ts';
+import { formOf, keyFormOf } from './findings/text-form.ts';
+import { settleUnknown } from './findings/unknown-outcomes.ts';
+import type { ObservedRun } from './run.ts';
 
 /** The property of a run that a fact describes. A form is a text with its numbers and ids replaced by `#`. */
 type Subject =

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { FailedRun } from './failed-calls.js';
-import type { ProgramOperation } from './findings/operation.js';
-import { formOf } from './findings/text-form.js';
-import { outcomeOf } from './outcome.js';
-import type { ObservedRun } from './run.js';
+import type { FailedRun } from './failed-calls.ts';
+import type { ProgramOperation } from './findings/operation.ts';
+import { formOf } from './findings/text-form.ts';
+import { outcomeOf } from './outcome.ts';
+import type { ObservedRun } from './run.ts';
 
 const countIn = (items: readonly string[], item: string | undefined): number =>
   items.filter(each => each === item).length;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { plainCount } from '../../../src/base/text/count.js';
-import type { FindingKind } from '../../../src/contract/calls/finding.js';
-import { errorCodeOf, isInteger, leavesOf } from '../../../src/contract/calls/recorded-reply.js';
-import { hasTrait } from '../../../src/store/kv/execution/usage.js';
-import { globMatcher } from '../../../src/store/kv/glob.js';
-import { callsIn } from '../search/calls.js';
-import { targetCallOf } from './causes.js';
-import { exitText } from './exit-text.js';
-import type { FailedRun } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import { commandText } from './findings/describe.js';
+import { plainCount } from '../../../src/base/text/count.ts';
+import type { FindingKind } from '../../../src/contract/calls/finding.ts';
+import { errorCodeOf, isInteger, leavesOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { hasTrait } from '../../../src/store/kv/execution/usage.ts';
+import { globMatcher } from '../../../src/store/kv/glob.ts';
+import { callsIn } from '../search/calls.ts';
+import { targetCallOf } from './causes.ts';
+import { exitText } from './exit-text.ts';
+import type { FailedRun } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import { commandText } from './findings/describe.ts';
 import {
   alikeIn,
   hashOf,
@@ -24,10 +24,10 @@ import {
   SUBSCRIBE,
   shareKey,
   waits,
-} from './findings/operation.js';
-import { ONE_STEP } from './findings/patterns/half-done.js';
-import { storeAfter } from './findings/replay.js';
-import { firedFaultsIn, hasFailed, hasHung, type ObservedRun } from './run.js';
+} from './findings/operation.ts';
+import { ONE_STEP } from './findings/patterns/half-done.ts';
+import { storeAfter } from './findings/replay.ts';
+import { firedFaultsIn, hasFailed, hasHung, type ObservedRun } from './run.ts';
 
 /** A program that ends this much later than without faults has waited for something. */
 const LINGER_MS = 1_000;

@@ -5,23 +5,23 @@
  * @module
  */
 
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.js';
-import { type FaultSchedule, scheduleOf } from '../schedule.js';
-import type { IsOwnCall } from '../search/own-calls.js';
-import { callerOf } from '../search/plan-callers.js';
-import { cause } from '../search/plan-faults.js';
-import { faultLine } from '../search/planned-fault.js';
-import { type CheckRuns, type Origin, patternsIn } from './check-runs.js';
-import { crashesIn } from './crashes.js';
-import { FailedRun } from './failed-calls.js';
-import { observationOf, ruleOnTest } from './failed-test.js';
-import type { Finding } from './finding.js';
-import { operationsIn, waits } from './findings/operation.js';
-import { renewalsIn, type SeparateWrites, writePairsIn } from './findings/patterns/write-pairs.js';
-import { faultAt, placesOf } from './lost-replies.js';
-import { isProof } from './rules.js';
-import { hasFailed, type Runs } from './run.js';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { type FaultSchedule, scheduleOf } from '../schedule.ts';
+import type { IsOwnCall } from '../search/own-calls.ts';
+import { callerOf } from '../search/plan-callers.ts';
+import { cause } from '../search/plan-faults.ts';
+import { faultLine } from '../search/planned-fault.ts';
+import { type CheckRuns, type Origin, patternsIn } from './check-runs.ts';
+import { crashesIn } from './crashes.ts';
+import { FailedRun } from './failed-calls.ts';
+import { observationOf, ruleOnTest } from './failed-test.ts';
+import type { Finding } from './finding.ts';
+import { operationsIn, waits } from './findings/operation.ts';
+import { renewalsIn, type SeparateWrites, writePairsIn } from './findings/patterns/write-pairs.ts';
+import { faultAt, placesOf } from './lost-replies.ts';
+import { isProof } from './rules.ts';
+import { hasFailed, type Runs } from './run.ts';
 
 const HALF_DONE: readonly Finding['kind'][] = ['never-expires', 'half-done'];
 const WRITE_REFUSAL = 'error READONLY';

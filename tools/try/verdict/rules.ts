@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Finding as ReportedFinding } from '../../../src/contract/calls/finding.js';
-import type { Finding } from './finding.js';
-import { LISTED, type Status } from './status.js';
+import type { Finding as ReportedFinding } from '../../../src/contract/calls/finding.ts';
+import type { Finding } from './finding.ts';
+import { LISTED, type Status } from './status.ts';
 
 /** The strongest first. */
 export const LEVELS = ['proof', 'risk', 'observation'] as const;

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.js';
-import type { TimersNote } from '../hook-notes.js';
-import type { HookReport } from '../hook-report.js';
-import type { FaultSchedule } from '../schedule.js';
-import type { Attempt } from '../search/search.js';
-import { ProgramRecord } from './findings/record.js';
-import { settleUnknown } from './findings/unknown-outcomes.js';
+import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import type { TimersNote } from '../hook-notes.ts';
+import type { HookReport } from '../hook-report.ts';
+import type { FaultSchedule } from '../schedule.ts';
+import type { Attempt } from '../search/search.ts';
+import { ProgramRecord } from './findings/record.ts';
+import { settleUnknown } from './findings/unknown-outcomes.ts';
 
 /** The time limit of a run, unless the user gives another. */
 export const USUAL_LIMIT_S = 120;

@@ -7,20 +7,20 @@
  *
  * @module
  */
-import { EVENT_MS } from '../../../src/contract/calls/client-fault.js';
-import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
-import type { NotedTimer } from '../hook-notes.js';
-import { NODE_LINES } from '../search/plan-faults.js';
-import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
-import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.js';
-import { hasReportedError } from './early-end.js';
-import { FailedRun } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import type { FaultRun } from './finding-list.js';
-import { commandText } from './findings/describe.js';
-import { isNamed, type ProgramOperation, SUBSCRIBE } from './findings/operation.js';
-import { KEEP_WORKING, keepsFailing, SUBSCRIBE_AGAIN } from './recovery.js';
-import { inconclusive, isProof, type Ruling } from './rules.js';
+import { EVENT_MS } from '../../../src/contract/calls/client-fault.ts';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import type { NotedTimer } from '../hook-notes.ts';
+import { NODE_LINES } from '../search/plan-faults.ts';
+import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.ts';
+import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.ts';
+import { hasReportedError } from './early-end.ts';
+import { FailedRun } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import type { FaultRun } from './finding-list.ts';
+import { commandText } from './findings/describe.ts';
+import { isNamed, type ProgramOperation, SUBSCRIBE } from './findings/operation.ts';
+import { KEEP_WORKING, keepsFailing, SUBSCRIBE_AGAIN } from './recovery.ts';
+import { inconclusive, isProof, type Ruling } from './rules.ts';
 import {
   firedFaultsIn,
   hasFailed,
@@ -29,7 +29,7 @@ import {
   type Runs,
   stopMsOf,
   USUAL_LIMIT_S,
-} from './run.js';
+} from './run.ts';
 
 /** Client libraries pause for up to about 2 s before they reconnect. */
 const RECONNECT_MS = 3_000;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { startsSecondRequest } from '../../../src/contract/calls/client-fault.js';
-import { actorOf, type RecordedCall } from '../../../src/contract/calls/recorded-call.js';
-import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.js';
-import { FailedRun } from './failed-calls.js';
-import { commandText } from './findings/describe.js';
-import { hashOf } from './findings/operation.js';
-import { RELOAD_SCRIPT } from './recovery.js';
-import type { Ruling } from './rules.js';
-import type { ObservedRun } from './run.js';
+import { startsSecondRequest } from '../../../src/contract/calls/client-fault.ts';
+import { actorOf, type RecordedCall } from '../../../src/contract/calls/recorded-call.ts';
+import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { FailedRun } from './failed-calls.ts';
+import { commandText } from './findings/describe.ts';
+import { hashOf } from './findings/operation.ts';
+import { RELOAD_SCRIPT } from './recovery.ts';
+import type { Ruling } from './rules.ts';
+import type { ObservedRun } from './run.ts';
 
 export const testsScriptReload = ({ injections }: ObservedRun): boolean =>
   injections.some(startsSecondRequest) &&

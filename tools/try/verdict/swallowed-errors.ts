@@ -7,14 +7,14 @@
  * @module
  */
 
-import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.js';
-import type { FaultSchedule } from '../schedule.js';
-import { stackOf } from '../search/own-calls.js';
-import { exitText } from './exit-text.js';
-import { FailedRun, hasPassedToTest } from './failed-calls.js';
-import type { Finding } from './finding.js';
-import { commandText } from './findings/describe.js';
-import { designOf, weightOf } from './findings/designs/designs.js';
+import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.ts';
+import type { FaultSchedule } from '../schedule.ts';
+import { stackOf } from '../search/own-calls.ts';
+import { exitText } from './exit-text.ts';
+import { FailedRun, hasPassedToTest } from './failed-calls.ts';
+import type { Finding } from './finding.ts';
+import { commandText } from './findings/describe.ts';
+import { designOf, weightOf } from './findings/designs/designs.ts';
 import {
   alikeIn,
   isDeletion,
@@ -23,10 +23,10 @@ import {
   type ProgramOperation,
   shareKey,
   waits,
-} from './findings/operation.js';
-import { faultAt, placesOf } from './lost-replies.js';
-import type { Ruling } from './rules.js';
-import { hasFailed, type ObservedRun } from './run.js';
+} from './findings/operation.ts';
+import { faultAt, placesOf } from './lost-replies.ts';
+import type { Ruling } from './rules.ts';
+import { hasFailed, type ObservedRun } from './run.ts';
 
 const REMEDY =
   'Retry the call, or pass its error on. If the code already reports the error, as with a 503, let the test check that result';

@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.js';
-import { type FaultSchedule, scheduleOf } from '../schedule.js';
-import { callsIn, hasSeveralActors } from '../search/calls.js';
-import { faultLine } from '../search/planned-fault.js';
-import type { CheckRuns } from './check-runs.js';
-import { FailedRun } from './failed-calls.js';
-import type { FaultRun } from './finding-list.js';
-import { expiringKeysIn } from './findings/expiry.js';
-import { isNamed, type ProgramOperation, SUBSCRIBE, waits } from './findings/operation.js';
-import { abandonedReplyIn } from './late-replies.js';
-import { faultAt, placesOf } from './lost-replies.js';
-import { firedFaultsIn, hasFailed, hasHung, longestDelayMs, type Runs } from './run.js';
+import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.ts';
+import { type FaultSchedule, scheduleOf } from '../schedule.ts';
+import { callsIn, hasSeveralActors } from '../search/calls.ts';
+import { faultLine } from '../search/planned-fault.ts';
+import type { CheckRuns } from './check-runs.ts';
+import { FailedRun } from './failed-calls.ts';
+import type { FaultRun } from './finding-list.ts';
+import { expiringKeysIn } from './findings/expiry.ts';
+import { isNamed, type ProgramOperation, SUBSCRIBE, waits } from './findings/operation.ts';
+import { abandonedReplyIn } from './late-replies.ts';
+import { faultAt, placesOf } from './lost-replies.ts';
+import { firedFaultsIn, hasFailed, hasHung, longestDelayMs, type Runs } from './run.ts';
 
 const MIN_PAUSE_MS = 20;
 

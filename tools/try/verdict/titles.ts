@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { FindingKind } from '../../../src/contract/calls/finding.js';
+import type { FindingKind } from '../../../src/contract/calls/finding.ts';
 
 export const PASSED_ON_TITLE = 'the program passed the error on after a fault at';
 /** For findings of several kinds that all follow from a lost reply. */

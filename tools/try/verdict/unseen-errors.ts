@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { JudgedFinding } from './finding-list.js';
-import { LISTED } from './status.js';
+import type { JudgedFinding } from './finding-list.ts';
+import { LISTED } from './status.ts';
 
 const CHECK_THE_ERROR =
   'Without the hook, try cannot tell whether the program has passed the error on. Check that it retries the call or reports the error';

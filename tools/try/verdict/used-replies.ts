@@ -7,14 +7,14 @@
  * @module
  */
 
-import { textOfStart } from '../../../src/base/stored-text.js';
-import { isSameReply, leavesOf, type RecordedReply } from '../../../src/contract/calls/recorded-reply.js';
-import { retryProfileOf } from './findings/client-library.js';
-import { commandText } from './findings/describe.js';
-import type { ProgramOperation } from './findings/operation.js';
-import { ProgramRecord } from './findings/record.js';
-import { quoted } from './outcome.js';
-import type { ObservedRun } from './run.js';
+import { textOfStart } from '../../../src/base/stored-text.ts';
+import { isSameReply, leavesOf, type RecordedReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { retryProfileOf } from './findings/client-library.ts';
+import { commandText } from './findings/describe.ts';
+import type { ProgramOperation } from './findings/operation.ts';
+import { ProgramRecord } from './findings/record.ts';
+import { quoted } from './outcome.ts';
+import type { ObservedRun } from './run.ts';
 
 /** A call whose reply contains text. */
 export interface Reading {

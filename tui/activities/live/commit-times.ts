@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { clockNs } from './clock.js';
+import { clockNs } from './clock.ts';
 
 /** For an older call, the check reads the whole log. */
 const MAX_WINDOWS = 1_000;

@@ -5,14 +5,14 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import { codeRange } from '../../../src/base/system/address-space.js';
-import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.js';
-import type { Bug } from '../../../src/base/text/bug.js';
-import { addBug } from '../../../src/base/text/bug-log.js';
-import { type LiveReport, type LiveView, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
-import { CommitTimes } from './commit-times.js';
-import type { ForeignChange, LiveLoadOptions, LoadPace } from './live-load.js';
-import type { UserCommand } from './user-keys.js';
+import { codeRange } from '../../../src/base/system/address-space.ts';
+import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.ts';
+import type { Bug } from '../../../src/base/text/bug.ts';
+import { addBug } from '../../../src/base/text/bug-log.ts';
+import { type LiveReport, type LiveView, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.ts';
+import { CommitTimes } from './commit-times.ts';
+import type { ForeignChange, LiveLoadOptions, LoadPace } from './live-load.ts';
+import type { UserCommand } from './user-keys.ts';
 
 /** Messages from the thread. */
 export type LoadMessage =
@@ -60,7 +60,7 @@ export class LiveCheck {
       isApart: options.isApart,
       problem: '',
     };
-    this.#worker = new Worker(new URL('../../../workers/live-load.js', import.meta.url), {
+    this.#worker = new Worker(new URL('../../../workers/live-load.ts', import.meta.url), {
       resourceLimits: codeRange(),
       name: 'live-load',
       workerData: options,

@@ -6,17 +6,17 @@
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientConnection, connect, type NodeAddress, plain } from '../../../src/base/client/index.js';
-import type { ClientAccess } from '../../../src/base/config/client-access.js';
-import { OWN_LOAD_CLIENT, OWN_LOAD_KEY } from '../../../src/cluster/control/clients/own-load.js';
-import { wholeReply } from '../../../src/contract/calls/recorded-reply.js';
-import { type LiveReport, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
-import { checkLinearizable, type Operation, type Violation } from '../../../src/harness/check.js';
-import { LoadClient, performCall } from '../../../src/harness/load/load-client.js';
-import { ask, type WorkloadCall } from '../../../src/harness/workloads/workload.js';
-import { clockNs } from './clock.js';
-import { userCommand } from './user-command.js';
-import { type UserCommand, UserKeys } from './user-keys.js';
+import { type ClientConnection, connect, type NodeAddress, plain } from '../../../src/base/client/index.ts';
+import type { ClientAccess } from '../../../src/base/config/client-access.ts';
+import { OWN_LOAD_CLIENT, OWN_LOAD_KEY } from '../../../src/cluster/control/clients/own-load.ts';
+import { wholeReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { type LiveReport, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.ts';
+import { checkLinearizable, type Operation, type Violation } from '../../../src/harness/check.ts';
+import { LoadClient, performCall } from '../../../src/harness/load/load-client.ts';
+import { ask, type WorkloadCall } from '../../../src/harness/workloads/workload.ts';
+import { clockNs } from './clock.ts';
+import { userCommand } from './user-command.ts';
+import { type UserCommand, UserKeys } from './user-keys.ts';
 
 export interface LiveLoadOptions {
   readonly nodes: readonly NodeAddress[];

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { EndedCall } from '../../../src/cluster/control/handle.js';
-import { modelledCall } from '../../../src/harness/script-calls/call-model.js';
-import { clockNs } from './clock.js';
-import type { UserCommand } from './user-keys.js';
+import type { EndedCall } from '../../../src/cluster/control/handle.ts';
+import { modelledCall } from '../../../src/harness/script-calls/call-model.ts';
+import { clockNs } from './clock.ts';
+import type { UserCommand } from './user-keys.ts';
 
 const NS_PER_MS = 1e6;
 

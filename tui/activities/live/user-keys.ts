@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { checkLinearizable, type Operation, type Violation } from '../../../src/harness/check.js';
+import { checkLinearizable, type Operation, type Violation } from '../../../src/harness/check.ts';
 
 /** A command of the user and its reply. */
 export interface UserCommand {

@@ -4,11 +4,11 @@
  * @module
  */
 import { basename } from 'node:path';
-import { nameOfFile } from '../../../src/base/text/read-text.js';
-import { pageOfTrace, titleOf } from '../../../src/explain/trace-page/trace-page.js';
-import type { ClusterView } from '../../state/picture.js';
-import type { State } from '../../state/state.js';
-import { pageOfSession } from './session-page.js';
+import { nameOfFile } from '../../../src/base/text/read-text.ts';
+import { pageOfTrace, titleOf } from '../../../src/explain/trace-page/trace-page.ts';
+import type { ClusterView } from '../../state/picture.ts';
+import type { State } from '../../state/state.ts';
+import { pageOfSession } from './session-page.ts';
 
 export interface ShownPast {
   /** Path of the trace; null: the cluster is live. */

@@ -4,19 +4,19 @@
  * @module
  */
 
-import { withoutTry } from '../../../src/cluster/chaos/language/command-table.js';
-import { logKindOf } from '../../../src/cluster/chaos/line-report.js';
-import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
-import { CallNotes, causesFirst } from '../../../src/explain/page/recorder/call-notes.js';
-import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
-import type { Note, Verdict } from '../../../src/explain/page/recording/recording.js';
-import { isCaption } from '../../../src/explain/page/recording/words.js';
-import { replayPage } from '../../../src/explain/page/replay-page.js';
-import { aboutText } from '../../../src/explain/trace-page/about.js';
-import { grouped } from '../../../src/harness/report/html.js';
-import type { EventLine } from '../../state/event-lines.js';
-import type { ClusterView } from '../../state/picture.js';
-import type { State } from '../../state/state.js';
+import { withoutTry } from '../../../src/cluster/chaos/language/command-table.ts';
+import { logKindOf } from '../../../src/cluster/chaos/line-report.ts';
+import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
+import { CallNotes, causesFirst } from '../../../src/explain/page/recorder/call-notes.ts';
+import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.ts';
+import type { Note, Verdict } from '../../../src/explain/page/recording/recording.ts';
+import { isCaption } from '../../../src/explain/page/recording/words.ts';
+import { replayPage } from '../../../src/explain/page/replay-page.ts';
+import { aboutText } from '../../../src/explain/trace-page/about.ts';
+import { grouped } from '../../../src/harness/report/html.ts';
+import type { EventLine } from '../../state/event-lines.ts';
+import type { ClusterView } from '../../state/picture.ts';
+import type { State } from '../../state/state.ts';
 
 /** Events up to this long before the first moment are included, because the first status arrives a little after the start. */
 const RECENT_MS = 10_000;

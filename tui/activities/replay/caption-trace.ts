@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { TraceFile } from '../../../src/cluster/common/trace-file.js';
-import type { LessonView, TourView } from '../../../src/explain/view/activity-views.js';
+import { TraceFile } from '../../../src/cluster/common/trace-file.ts';
+import type { LessonView, TourView } from '../../../src/explain/view/activity-views.ts';
 
 /** Value of the field `node` for events of the whole cluster. */
 const CLUSTER = -1;

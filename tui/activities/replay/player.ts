@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { SessionEvent } from '../../state/session-event.js';
-import type { ReplayPosition } from '../../state/state.js';
-import type { ReplayMove } from '../../state/step.js';
-import type { Recorded } from './recorded.js';
+import type { SessionEvent } from '../../state/session-event.ts';
+import type { ReplayPosition } from '../../state/state.ts';
+import type { ReplayMove } from '../../state/step.ts';
+import type { Recorded } from './recorded.ts';
 
 const FRAME_MS = 100;
 const MAX_SPEED = 64;

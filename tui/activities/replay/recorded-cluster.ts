@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { OperationFailed } from '../../../src/base/console/cli-error.js';
-import type { ClusterHandle, CommandResult } from '../../../src/cluster/control/handle.js';
-import type { SeenMessages } from '../../../src/cluster/router/message-tap.js';
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import type { LinkAt } from '../../../src/explain/view/selected.js';
-import type { SessionEvent } from '../../state/session-event.js';
-import { Player } from './player.js';
-import type { Replay } from './replay.js';
+import { OperationFailed } from '../../../src/base/console/cli-error.ts';
+import type { ClusterHandle, CommandResult } from '../../../src/cluster/control/handle.ts';
+import type { SeenMessages } from '../../../src/cluster/router/message-tap.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import type { LinkAt } from '../../../src/explain/view/selected.ts';
+import type { SessionEvent } from '../../state/session-event.ts';
+import { Player } from './player.ts';
+import type { Replay } from './replay.ts';
 
 const REFUSAL: CommandResult = {
   kind: 'failed',

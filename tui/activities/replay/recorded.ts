@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.js';
-import type { LinkMessages } from '../../../src/explain/view/link-messages.js';
-import type { EventLines } from '../../state/event-lines.js';
-import type { Picture } from '../../state/picture.js';
-import type { Replicas } from '../../state/replicas.js';
+import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
+import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import type { EventLines } from '../../state/event-lines.ts';
+import type { Picture } from '../../state/picture.ts';
+import type { Replicas } from '../../state/replicas.ts';
 
 export type Direction = 1 | -1;
 

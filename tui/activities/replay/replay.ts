@@ -4,20 +4,20 @@
  *
  * @module
  */
-import { joinFacts } from '../../../src/cluster/common/history/history.js';
-import type { Fact } from '../../../src/cluster/common/reasons/fact.js';
-import { factText } from '../../../src/cluster/common/reasons/step-text.js';
-import type { ClusterEvent } from '../../../src/contract/status/status.js';
-import { describeEvent, isListed } from '../../../src/explain/replay/describe-event.js';
-import { openingMs } from '../../../src/explain/replay/opening.js';
-import { Past } from '../../../src/explain/replay/past.js';
-import type { TracedEvent } from '../../../src/explain/replay/trace-events.js';
-import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.js';
-import type { SeenMessage } from '../../../src/explain/view/messages.js';
-import { addClusterEvents, type EventLines, MAX_EVENT_LINES, NO_EVENTS } from '../../state/event-lines.js';
-import { NO_PICTURE, nextPicture, type Picture } from '../../state/picture.js';
-import { MAX_SAMPLES, STEP_MS } from '../../state/samples.js';
-import { type Direction, isSameStep, type Recorded } from './recorded.js';
+import { joinFacts } from '../../../src/cluster/common/history/history.ts';
+import type { Fact } from '../../../src/cluster/common/reasons/fact.ts';
+import { factText } from '../../../src/cluster/common/reasons/step-text.ts';
+import type { ClusterEvent } from '../../../src/contract/status/status.ts';
+import { describeEvent, isListed } from '../../../src/explain/replay/describe-event.ts';
+import { openingMs } from '../../../src/explain/replay/opening.ts';
+import { Past } from '../../../src/explain/replay/past.ts';
+import type { TracedEvent } from '../../../src/explain/replay/trace-events.ts';
+import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
+import type { SeenMessage } from '../../../src/explain/view/messages.ts';
+import { addClusterEvents, type EventLines, MAX_EVENT_LINES, NO_EVENTS } from '../../state/event-lines.ts';
+import { NO_PICTURE, nextPicture, type Picture } from '../../state/picture.ts';
+import { MAX_SAMPLES, STEP_MS } from '../../state/samples.ts';
+import { type Direction, isSameStep, type Recorded } from './recorded.ts';
 
 const MAX_EVENTS = 200;
 

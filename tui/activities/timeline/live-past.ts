@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { SessionEvent } from '../../state/session-event.js';
-import type { State } from '../../state/state.js';
-import type { ReplayMove } from '../../state/step.js';
-import { Player } from '../replay/player.js';
-import { Recall } from './recall.js';
-import { TimeLine } from './time-line.js';
+import type { SessionEvent } from '../../state/session-event.ts';
+import type { State } from '../../state/state.ts';
+import type { ReplayMove } from '../../state/step.ts';
+import { Player } from '../replay/player.ts';
+import { Recall } from './recall.ts';
+import { TimeLine } from './time-line.ts';
 
 export class LivePast {
   readonly #timeLine = new TimeLine();

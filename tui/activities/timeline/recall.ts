@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.js';
-import type { LinkMessages } from '../../../src/explain/view/link-messages.js';
-import { type EventLines, NO_EVENTS } from '../../state/event-lines.js';
-import { nextRates } from '../../state/link-rates.js';
-import { type ClusterView, NO_PICTURE, type Picture } from '../../state/picture.js';
-import type { Replicas } from '../../state/replicas.js';
-import { type CaptionedStep, type Direction, isSameStep, type Recorded } from '../replay/recorded.js';
-import type { TimeLine } from './time-line.js';
+import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
+import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import { type EventLines, NO_EVENTS } from '../../state/event-lines.ts';
+import { nextRates } from '../../state/link-rates.ts';
+import { type ClusterView, NO_PICTURE, type Picture } from '../../state/picture.ts';
+import type { Replicas } from '../../state/replicas.ts';
+import { type CaptionedStep, type Direction, isSameStep, type Recorded } from '../replay/recorded.ts';
+import type { TimeLine } from './time-line.ts';
 
 /** Number of earlier moments from which the rates are computed. */
 const RATE_MOMENTS = 20;

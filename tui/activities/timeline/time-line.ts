@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../../src/contract/status/status.js';
-import type { LessonView } from '../../../src/explain/view/activity-views.js';
-import type { EventLine, EventLines } from '../../state/event-lines.js';
-import type { ClusterView, Picture } from '../../state/picture.js';
-import type { Replicas } from '../../state/replicas.js';
-import type { Sample } from '../../state/samples.js';
-import { listPacker, valuePacker } from './packing.js';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import type { LessonView } from '../../../src/explain/view/activity-views.ts';
+import type { EventLine, EventLines } from '../../state/event-lines.ts';
+import type { ClusterView, Picture } from '../../state/picture.ts';
+import type { Replicas } from '../../state/replicas.ts';
+import type { Sample } from '../../state/samples.ts';
+import { listPacker, valuePacker } from './packing.ts';
 
 export const KEPT_MS = 600_000;
 const MAX_MOMENTS = 6_000;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClientsStatus, ConnectedClient } from '../../../src/cluster/control/clients/client-api.js';
-import type { ClientsView, ShownClient } from '../../../src/explain/view/activity-views.js';
-import { ordered, type SortColumn } from '../ordering.js';
-import type { State } from '../state.js';
+import type { ClientsStatus, ConnectedClient } from '../../../src/cluster/control/clients/client-api.ts';
+import type { ClientsView, ShownClient } from '../../../src/explain/view/activity-views.ts';
+import { ordered, type SortColumn } from '../ordering.ts';
+import type { State } from '../state.ts';
 
 /** Command that returns the clients as JSON. */
 export const CLIENTS_QUERY = 'debug clients';

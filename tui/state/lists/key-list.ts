@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { StoredKey, StoreView } from '../../../src/explain/view/activity-views.js';
-import { ordered, type SortColumn } from '../ordering.js';
-import type { State } from '../state.js';
+import type { StoredKey, StoreView } from '../../../src/explain/view/activity-views.ts';
+import { ordered, type SortColumn } from '../ordering.ts';
+import type { State } from '../state.ts';
 
 export const KEY_ORDERS: readonly SortColumn<StoredKey>[] = [
   { name: 'key', value: ({ key }) => key },

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { isPerfect } from '../../../src/contract/link-faults.js';
-import type { ClusterStatus, LinkStatus } from '../../../src/contract/status/status.js';
-import { linkFaultTexts } from '../../../src/explain/view/link-fault-texts.js';
-import type { State } from '../state.js';
-import { textFilter } from '../text-filter.js';
+import { isPerfect } from '../../../src/contract/link-faults.ts';
+import type { ClusterStatus, LinkStatus } from '../../../src/contract/status/status.ts';
+import { linkFaultTexts } from '../../../src/explain/view/link-fault-texts.ts';
+import type { State } from '../state.ts';
+import { textFilter } from '../text-filter.ts';
 
 function linkText({ from, to, faults }: LinkStatus): string {
   const words = isPerfect(faults) ? ['perfect'] : [...linkFaultTexts(faults, 'keywords'), 'faulty'];

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { MESSAGE_FILTERS, type MessageFilter } from '../../../src/explain/view/link-messages.js';
-import { isRoutine, type SeenMessage } from '../../../src/explain/view/messages.js';
-import type { LinkAt } from '../../../src/explain/view/selected.js';
-import { isForeign } from '../../../src/explain/view/status-facts.js';
-import type { State } from '../state.js';
+import { MESSAGE_FILTERS, type MessageFilter } from '../../../src/explain/view/link-messages.ts';
+import { isRoutine, type SeenMessage } from '../../../src/explain/view/messages.ts';
+import type { LinkAt } from '../../../src/explain/view/selected.ts';
+import { isForeign } from '../../../src/explain/view/status-facts.ts';
+import type { State } from '../state.ts';
 
 /** Returns all filters: the fixed ones, then one for each message type that was seen on the link. */
 export function messageFilters({ messages }: State): readonly MessageFilter[] {

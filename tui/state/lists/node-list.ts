@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { hasLeftWithHost } from '../../../src/cluster/control/status/host-states.js';
-import type { ClusterStatus, NodeStatus } from '../../../src/contract/status/status.js';
-import { ordered, type SortColumn } from '../ordering.js';
-import { type Activity, activityOf } from '../samples.js';
-import type { State } from '../state.js';
-import { textFilter } from '../text-filter.js';
+import { hasLeftWithHost } from '../../../src/cluster/control/status/host-states.ts';
+import type { ClusterStatus, NodeStatus } from '../../../src/contract/status/status.ts';
+import { ordered, type SortColumn } from '../ordering.ts';
+import { type Activity, activityOf } from '../samples.ts';
+import type { State } from '../state.ts';
+import { textFilter } from '../text-filter.ts';
 
 const ofLog =
   (pick: 'term' | 'lastIndex' | 'commit') =>

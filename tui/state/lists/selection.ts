@@ -1,11 +1,11 @@
-import { longestLog, oldestReported } from '../../../src/explain/view/log-terms.js';
-import type { EntryAt, LinkAt } from '../../../src/explain/view/selected.js';
-import type { EventLine } from '../event-lines.js';
-import { selectLines } from '../event-lines.js';
-import type { State } from '../state.js';
-import { listedLinks } from './link-list.js';
-import { selectedMessage, shownMessages } from './message-list.js';
-import { listedNodes } from './node-list.js';
+import { longestLog, oldestReported } from '../../../src/explain/view/log-terms.ts';
+import type { EntryAt, LinkAt } from '../../../src/explain/view/selected.ts';
+import type { EventLine } from '../event-lines.ts';
+import { selectLines } from '../event-lines.ts';
+import type { State } from '../state.ts';
+import { listedLinks } from './link-list.ts';
+import { selectedMessage, shownMessages } from './message-list.ts';
+import { listedNodes } from './node-list.ts';
 
 /** Larger than the length of any list: moves to the first or last item. */
 export const FAR = 100_000;

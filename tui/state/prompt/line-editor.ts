@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { clusterAfter, clusterBefore } from '../../../src/base/display/clusters.js';
-import type { KeyPress } from '../../terminal/input.js';
+import { clusterAfter, clusterBefore } from '../../../src/base/display/clusters.ts';
+import type { KeyPress } from '../../terminal/input.ts';
 
 export interface Line {
   readonly text: string;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { GATEWAY_COMMANDS, READ_COMMANDS, WRITE_COMMANDS } from '../../../src/base/command-names.js';
-import { isCommandName } from '../../../src/cluster/chaos/language/command-table.js';
-import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
+import { GATEWAY_COMMANDS, READ_COMMANDS, WRITE_COMMANDS } from '../../../src/base/command-names.ts';
+import { isCommandName } from '../../../src/cluster/chaos/language/command-table.ts';
+import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
 
 export const REDIS_NAMES: ReadonlySet<string> = new Set([
   ...READ_COMMANDS,

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { withDecimalPoint } from '../../../base/text/decimal-comma.js';
-import { CommandSyntaxError } from './syntax-error.js';
-import type { Token } from './tokenizer.js';
-import { isOneTypoAway } from './typo.js';
+import { withDecimalPoint } from '../../../base/text/decimal-comma.ts';
+import { CommandSyntaxError } from './syntax-error.ts';
+import type { Token } from './tokenizer.ts';
+import { isOneTypoAway } from './typo.ts';
 
 /** Facts about the cluster and the session that the parser checks arguments against. Absent fields are not checked. */
 export interface ParseContext {

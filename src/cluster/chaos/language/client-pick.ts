@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { ArgumentReader } from './argument-reader.js';
-import { quoteBytes } from './quote.js';
-import { type NodePick, printPick, readPick } from './selector.js';
+import type { ArgumentReader } from './argument-reader.ts';
+import { quoteBytes } from './quote.ts';
+import { type NodePick, printPick, readPick } from './selector.ts';
 
 /** Conditions that a client must meet. Patterns are byte strings, one character per byte. */
 export interface ClientPick {

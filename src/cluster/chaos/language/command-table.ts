@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { ArgumentReader } from './argument-reader.js';
-import { CALL_COMMANDS } from './commands/calls.js';
-import { CLIENT_COMMANDS } from './commands/clients.js';
-import { CLUSTER_COMMANDS } from './commands/cluster.js';
-import type { CommandRow, CommandSpec } from './commands/command-row.js';
-import { HOST_COMMANDS } from './commands/hosts.js';
-import { KV_COMMANDS } from './commands/kv.js';
-import { LEASE_COMMANDS } from './commands/lease.js';
-import { LINK_COMMANDS } from './commands/links.js';
-import { MATRIX_COMMANDS } from './commands/matrix.js';
-import { NODE_COMMANDS } from './commands/nodes.js';
-import { SESSION_COMMANDS } from './commands/session.js';
-import { SHAPE_COMMANDS } from './commands/shapes.js';
-import { TIME_COMMANDS } from './commands/time.js';
-import { WORKLOAD_COMMANDS } from './commands/workload.js';
+import type { ArgumentReader } from './argument-reader.ts';
+import { CALL_COMMANDS } from './commands/calls.ts';
+import { CLIENT_COMMANDS } from './commands/clients.ts';
+import { CLUSTER_COMMANDS } from './commands/cluster.ts';
+import type { CommandRow, CommandSpec } from './commands/command-row.ts';
+import { HOST_COMMANDS } from './commands/hosts.ts';
+import { KV_COMMANDS } from './commands/kv.ts';
+import { LEASE_COMMANDS } from './commands/lease.ts';
+import { LINK_COMMANDS } from './commands/links.ts';
+import { MATRIX_COMMANDS } from './commands/matrix.ts';
+import { NODE_COMMANDS } from './commands/nodes.ts';
+import { SESSION_COMMANDS } from './commands/session.ts';
+import { SHAPE_COMMANDS } from './commands/shapes.ts';
+import { TIME_COMMANDS } from './commands/time.ts';
+import { WORKLOAD_COMMANDS } from './commands/workload.ts';
 
 export const COMMANDS = {
   ...KV_COMMANDS,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.js';
+import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.ts';
 import {
   COMMAND_NAMES,
   COMMANDS,
@@ -12,12 +12,12 @@ import {
   formHelpOf,
   isCommandName,
   usageOf,
-} from './command-table.js';
-import { COMMAND_GROUPS, type CommandGroup } from './commands/command-row.js';
-import { expandForm, nextWords, plainRestAfter, restAfter } from './form.js';
-import { type ParseContext, parse } from './parse.js';
-import { CommandSyntaxError } from './syntax-error.js';
-import { WORKLOAD_WORDS } from './workload.js';
+} from './command-table.ts';
+import { COMMAND_GROUPS, type CommandGroup } from './commands/command-row.ts';
+import { expandForm, nextWords, plainRestAfter, restAfter } from './form.ts';
+import { type ParseContext, parse } from './parse.ts';
+import { CommandSyntaxError } from './syntax-error.ts';
+import { WORKLOAD_WORDS } from './workload.ts';
 
 export interface CompletionContext {
   /** Number of nodes in the cluster. */

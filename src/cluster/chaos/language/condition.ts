@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { ArgumentReader } from './argument-reader.js';
-import { OPERATORS, type Operator } from './operator.js';
-import { printReplyCondition, type ReplyCondition, readReplyCondition } from './reply-condition.js';
-import { type NodePick, printPick, readPick, variableIn } from './selector.js';
-import { printWord, readNameOrText, type Word } from './word.js';
+import type { ArgumentReader } from './argument-reader.ts';
+import { OPERATORS, type Operator } from './operator.ts';
+import { printReplyCondition, type ReplyCondition, readReplyCondition } from './reply-condition.ts';
+import { type NodePick, printPick, readPick, variableIn } from './selector.ts';
+import { printWord, readNameOrText, type Word } from './word.ts';
 
 export const ROLE_WORDS = ['leader', 'follower', 'candidate', 'pre-candidate', 'voter', 'learner'] as const;
 export const STATE_WORDS = ['up', 'down', 'paused', 'faulty', 'starting', 'removed'] as const;

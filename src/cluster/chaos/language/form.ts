@@ -4,15 +4,15 @@
  * @module
  */
 
-import { CALL_EVENTS, ERROR_CODES } from '../../../contract/calls/client-fault.js';
-import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.js';
-import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
-import { REDIS_COMMANDS } from '../../control/clients/redis-commands.js';
-import { COMMAND_NAMES } from './command-table.js';
-import { MEASURES, ROLE_WORDS, STATE_WORDS } from './condition.js';
-import { OPERATORS } from './operator.js';
-import { quoteBytes } from './quote.js';
-import { WORKLOAD_WORDS } from './workload.js';
+import { CALL_EVENTS, ERROR_CODES } from '../../../contract/calls/client-fault.ts';
+import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.ts';
+import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
+import { REDIS_COMMANDS } from '../../control/clients/redis-commands.ts';
+import { COMMAND_NAMES } from './command-table.ts';
+import { MEASURES, ROLE_WORDS, STATE_WORDS } from './condition.ts';
+import { OPERATORS } from './operator.ts';
+import { quoteBytes } from './quote.ts';
+import { WORKLOAD_WORDS } from './workload.ts';
 
 interface FormContext {
   readonly nodes?: number;

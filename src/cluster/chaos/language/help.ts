@@ -4,7 +4,7 @@
  * @module
  */
 
-import { wrap } from '../../../base/display/text.js';
+import { wrap } from '../../../base/display/text.ts';
 import {
   COMMAND_NAMES,
   COMMANDS,
@@ -12,8 +12,8 @@ import {
   type FormHelp,
   formHelpOf,
   isCommandName,
-} from './command-table.js';
-import { COMMAND_GROUPS } from './commands/command-row.js';
+} from './command-table.ts';
+import { COMMAND_GROUPS } from './commands/command-row.ts';
 
 const LINE_WIDTH = 76;
 const USAGE_WIDTH = 24;

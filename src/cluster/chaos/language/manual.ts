@@ -4,8 +4,8 @@
  * @module
  */
 
-import { COMMAND_NAMES, COMMANDS, type CommandName, formHelpOf, usageOf } from './command-table.js';
-import { COMMAND_GROUPS } from './commands/command-row.js';
+import { COMMAND_NAMES, COMMANDS, type CommandName, formHelpOf, usageOf } from './command-table.ts';
+import { COMMAND_GROUPS } from './commands/command-row.ts';
 
 const MANUAL_BEGIN = '<!-- commands: begin (generated) -->';
 const MANUAL_END = '<!-- commands: end -->';

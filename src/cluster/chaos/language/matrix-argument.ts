@@ -4,9 +4,9 @@
  * @module
  */
 
-import { plainCount } from '../../../base/text/count.js';
-import { withDecimalPoint } from '../../../base/text/decimal-comma.js';
-import type { ArgumentReader } from './argument-reader.js';
+import { plainCount } from '../../../base/text/count.ts';
+import { withDecimalPoint } from '../../../base/text/decimal-comma.ts';
+import type { ArgumentReader } from './argument-reader.ts';
 
 interface Piece {
   readonly text: string;

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { REDIS_COMMANDS } from '../../control/clients/redis-commands.js';
-import { ArgumentReader, type ParseContext } from './argument-reader.js';
-import { type Action, COMMAND_NAMES, COMMANDS, type CommandName, isCommandName } from './command-table.js';
-import { isChangeNext, readWithVariables } from './commands/calls.js';
-import { isBareRedis, KV_COMMANDS, parseKvCommand } from './commands/kv.js';
-import { CommandSyntaxError } from './syntax-error.js';
-import { type Token, tokenize } from './tokenizer.js';
-import { isOneTypoAway } from './typo.js';
+import { REDIS_COMMANDS } from '../../control/clients/redis-commands.ts';
+import { ArgumentReader, type ParseContext } from './argument-reader.ts';
+import { type Action, COMMAND_NAMES, COMMANDS, type CommandName, isCommandName } from './command-table.ts';
+import { isChangeNext, readWithVariables } from './commands/calls.ts';
+import { isBareRedis, KV_COMMANDS, parseKvCommand } from './commands/kv.ts';
+import { CommandSyntaxError } from './syntax-error.ts';
+import { type Token, tokenize } from './tokenizer.ts';
+import { isOneTypoAway } from './typo.ts';
 
-export type { ParseContext } from './argument-reader.js';
+export type { ParseContext } from './argument-reader.ts';
 
 /** Maximum line length. The longest key and value still fit if every byte is escaped (`\xHH`). */
 const MAX_LINE_LENGTH = 4 * (8 * 1024 * 1024 + 64 * 1024) + 1024;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Action, rowOf } from './command-table.js';
+import { type Action, rowOf } from './command-table.ts';
 
 /** `parse(print(action))` equals `action`. */
 export const print = (action: Action): string =>

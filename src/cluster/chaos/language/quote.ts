@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { bytesOfText, printBytes, textOfBytes } from '../../../base/stored-text.js';
-import { TYPOGRAPHIC_QUOTE } from '../../../base/text/typographic-quotes.js';
+import { bytesOfText, printBytes, textOfBytes } from '../../../base/stored-text.ts';
+import { TYPOGRAPHIC_QUOTE } from '../../../base/text/typographic-quotes.ts';
 
 /** Fast path for plain ASCII words. Most words match it, and even a value of one megabyte is checked quickly. */
 const SIMPLE = /^[\w.:+@/-]+$/;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RandomFaultKind } from '../../../contract/faults/fault-kinds.js';
+import type { RandomFaultKind } from '../../../contract/faults/fault-kinds.ts';
 
 /** The data of the command's answer. */
 export interface RandomOutcome {

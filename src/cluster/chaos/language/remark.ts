@@ -4,9 +4,9 @@
  * @module
  */
 
-import { found } from '../../../base/text/found.js';
-import type { Token } from './tokenizer.js';
-import { nameIn, textsIn } from './word.js';
+import { found } from '../../../base/text/found.ts';
+import type { Token } from './tokenizer.ts';
+import { nameIn, textsIn } from './word.ts';
 
 const CLOCK_WITHOUT_UNIT = /^\s*(?:try\s+)?clock\s+\S+\s+([+\u2212-]?\d[\d.,]*)(?:\s|$)/i;
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ArgumentReader } from './argument-reader.js';
-import { OPERATORS, type Operator } from './operator.js';
-import { words } from './quote.js';
-import { nameIn, printWord, readWord, type Word } from './word.js';
+import type { ArgumentReader } from './argument-reader.ts';
+import { OPERATORS, type Operator } from './operator.ts';
+import { words } from './quote.ts';
+import { nameIn, printWord, readWord, type Word } from './word.ts';
 
 const CALL_STATES = ['pending', 'unknown', 'refused', 'error'] as const;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ArgumentReader } from './argument-reader.js';
+import type { ArgumentReader } from './argument-reader.ts';
 
 /** One node. `follower` and `random` choose a random node among those that are up. */
 export type NodePick =

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { found as shortened, withoutPossibleSecret } from '../../../base/text/found.js';
-import { hideSecrets } from '../../../base/text/secrets.js';
+import { found as shortened, withoutPossibleSecret } from '../../../base/text/found.ts';
+import { hideSecrets } from '../../../base/text/secrets.ts';
 
 /** Thrown if a line cannot be parsed. Line and column start at 1. `line` is 0 for a line that is not part of a file. */
 export class CommandSyntaxError extends Error {

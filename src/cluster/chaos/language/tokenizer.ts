@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { bytesOfText, textOfBytes } from '../../../base/stored-text.js';
-import { TYPOGRAPHIC_QUOTE } from '../../../base/text/typographic-quotes.js';
-import { CommandSyntaxError } from './syntax-error.js';
+import { bytesOfText, textOfBytes } from '../../../base/stored-text.ts';
+import { TYPOGRAPHIC_QUOTE } from '../../../base/text/typographic-quotes.ts';
+import { CommandSyntaxError } from './syntax-error.ts';
 
 export interface Token {
   /** The word as bytes, one character per byte. Used for keys and values. */

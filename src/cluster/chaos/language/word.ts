@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ArgumentReader, ParseContext } from './argument-reader.js';
-import { quoteBytes } from './quote.js';
-import { variableIn } from './selector.js';
-import type { Token } from './tokenizer.js';
+import type { ArgumentReader, ParseContext } from './argument-reader.ts';
+import { quoteBytes } from './quote.ts';
+import { variableIn } from './selector.ts';
+import type { Token } from './tokenizer.ts';
 
 /** Bytes, or the name of a variable. */
 export type Word = string | { readonly name: string };

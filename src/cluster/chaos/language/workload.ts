@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { HistoryGaps, HistoryQuestion, ScriptCalls } from '../../../contract/calls/script-call.js';
+import type { HistoryGaps, HistoryQuestion, ScriptCalls } from '../../../contract/calls/script-call.ts';
 
 /** The kinds of workload. `docs/reference/harness.md` describes each. */
 export const WORKLOAD_WORDS = [

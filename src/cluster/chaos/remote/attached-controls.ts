@@ -4,15 +4,15 @@
  * @module
  */
 
-import { type ClientConnection, connect, type NodeAddress, plain } from '../../../base/client/index.js';
-import { objectOfReply } from '../../../base/client/json-reply.js';
-import type { Access, ControlAnswer, TestControls } from '../../../contract/faults/controls.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import { faultChangeOf } from '../fault-change.js';
-import { controlAnswer } from '../harness-controls.js';
-import { isOnceOnly, rowOf, withoutTry } from '../language/command-table.js';
-import { parseQuietly } from '../local-files.js';
-import { executeRemotely, type RemoteOutcome } from './remote-command.js';
+import { type ClientConnection, connect, type NodeAddress, plain } from '../../../base/client/index.ts';
+import { objectOfReply } from '../../../base/client/json-reply.ts';
+import type { Access, ControlAnswer, TestControls } from '../../../contract/faults/controls.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import { faultChangeOf } from '../fault-change.ts';
+import { controlAnswer } from '../harness-controls.ts';
+import { isOnceOnly, rowOf, withoutTry } from '../language/command-table.ts';
+import { parseQuietly } from '../local-files.ts';
+import { executeRemotely, type RemoteOutcome } from './remote-command.ts';
 
 /** Timeout after which a node counts as paused or gone, and the next one is tried. */
 const SILENCE_MS = 1_000;

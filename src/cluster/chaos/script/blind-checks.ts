@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { activeFaultsOf } from '../../../contract/faults/active-faults.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import { isOfHistory } from '../language/condition.js';
-import { startsFault } from './fault-periods.js';
-import type { ScriptStep } from './run-script.js';
+import { activeFaultsOf } from '../../../contract/faults/active-faults.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import { isOfHistory } from '../language/condition.ts';
+import { startsFault } from './fault-periods.ts';
+import type { ScriptStep } from './run-script.ts';
 
 export interface BlindCheck {
   readonly kind: 'blind-check';

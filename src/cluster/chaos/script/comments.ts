@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { wordsOf } from '../language/parse.js';
+import { wordsOf } from '../language/parse.ts';
 
 export interface ScriptComments {
   /** The comment at the top of the file. */

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { FAULT_TABLE } from '../../../contract/faults/fault-kinds.js';
-import type { FaultPeriod } from '../../../contract/faults/fault-period.js';
-import type { DrawnFault, RandomOutcome } from '../language/random-fault.js';
-import type { ScriptStep } from './run-script.js';
+import { FAULT_TABLE } from '../../../contract/faults/fault-kinds.ts';
+import type { FaultPeriod } from '../../../contract/faults/fault-period.ts';
+import type { DrawnFault, RandomOutcome } from '../language/random-fault.ts';
+import type { ScriptStep } from './run-script.ts';
 
 type Domain = 'nodes' | 'paused' | 'links' | 'clock' | 'disk' | 'clients';
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import type { FaultTargets } from '../../control/handle.js';
-import type { IdleFault } from './idle-faults.js';
-import type { ScriptStep } from './run-script.js';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { FaultTargets } from '../../control/handle.ts';
+import type { IdleFault } from './idle-faults.ts';
+import type { ScriptStep } from './run-script.ts';
 
 /** Returns a text that changes when the node writes to its disk, or fails to. */
 function signsOfWrites({ nodes, events }: ClusterStatus, index: number): string {

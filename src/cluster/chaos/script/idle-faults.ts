@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { isPerfect, linkSettings } from '../../../contract/link-faults.js';
-import type { LinkStatus } from '../../../contract/status/status.js';
-import type { ClientsStatus } from '../../control/clients/client-api.js';
-import { drawnFaultsOf, startsFault } from './fault-periods.js';
-import type { ScriptStep } from './run-script.js';
+import { isPerfect, linkSettings } from '../../../contract/link-faults.ts';
+import type { LinkStatus } from '../../../contract/status/status.ts';
+import type { ClientsStatus } from '../../control/clients/client-api.ts';
+import { drawnFaultsOf, startsFault } from './fault-periods.ts';
+import type { ScriptStep } from './run-script.ts';
 
 export interface IdleFault {
   readonly line: number;

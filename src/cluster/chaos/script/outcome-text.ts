@@ -4,21 +4,21 @@
  * @module
  */
 
-import { tableLines } from '../../../base/display/table.js';
-import { bugText } from '../../../base/text/bug-text.js';
-import { plainCount } from '../../../base/text/count.js';
-import { excerpt } from '../../../base/text/found.js';
-import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
-import { isPassable } from '../../../contract/link-faults.js';
-import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
-import { replyHeading } from '../open-calls.js';
-import { roleOf } from '../status-text.js';
-import type { BlindCheck } from './blind-checks.js';
-import type { IdleFault } from './idle-faults.js';
-import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.js';
-import type { ScriptStep } from './run-script.js';
-import type { ScriptReply } from './script-clients.js';
-import { skippedText } from './skipped-lines.js';
+import { tableLines } from '../../../base/display/table.ts';
+import { bugText } from '../../../base/text/bug-text.ts';
+import { plainCount } from '../../../base/text/count.ts';
+import { excerpt } from '../../../base/text/found.ts';
+import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
+import { isPassable } from '../../../contract/link-faults.ts';
+import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.ts';
+import { replyHeading } from '../open-calls.ts';
+import { roleOf } from '../status-text.ts';
+import type { BlindCheck } from './blind-checks.ts';
+import type { IdleFault } from './idle-faults.ts';
+import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.ts';
+import type { ScriptStep } from './run-script.ts';
+import type { ScriptReply } from './script-clients.ts';
+import { skippedText } from './skipped-lines.ts';
 
 /** A value may have megabytes. A longer line or answer is marked as cut. */
 const MAX_CHARACTERS = 400;

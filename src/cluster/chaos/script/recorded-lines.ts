@@ -4,17 +4,17 @@
  * @module
  */
 
-import { hideSecrets, maskLogin } from '../../../base/text/secrets.js';
-import type { CommandResult, FaultTargets } from '../../control/handle.js';
-import { printDuration } from '../language/argument-reader.js';
-import { type Action, opensCall, type PlainAction, withoutTry } from '../language/command-table.js';
-import { kvArguments } from '../language/commands/kv.js';
-import type { ExecutionContext } from '../language/execution/execution-context.js';
-import { UNNAMED } from '../language/execution/session-clients.js';
-import type { KvAction } from '../language/kv-action.js';
-import { print } from '../language/print.js';
-import type { NodePick } from '../language/selector.js';
-import { drawnFaultsOf } from './fault-periods.js';
+import { hideSecrets, maskLogin } from '../../../base/text/secrets.ts';
+import type { CommandResult, FaultTargets } from '../../control/handle.ts';
+import { printDuration } from '../language/argument-reader.ts';
+import { type Action, opensCall, type PlainAction, withoutTry } from '../language/command-table.ts';
+import { kvArguments } from '../language/commands/kv.ts';
+import type { ExecutionContext } from '../language/execution/execution-context.ts';
+import { UNNAMED } from '../language/execution/session-clients.ts';
+import type { KvAction } from '../language/kv-action.ts';
+import { print } from '../language/print.ts';
+import type { NodePick } from '../language/selector.ts';
+import { drawnFaultsOf } from './fault-periods.ts';
 
 export interface RanCommand {
   readonly action: Action;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
-import type { CommandResult, EndedCall } from '../../control/handle.js';
-import { type Action, isCommandName, rowOf, withoutTry } from '../language/command-table.js';
-import type { ExecutionContext, Recording } from '../language/execution/execution-context.js';
-import { quoteBytes, quoteText } from '../language/quote.js';
-import { parseQuietly } from '../local-files.js';
-import { type RanCommand, type TimedLine, timedLines } from './recorded-lines.js';
+import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
+import type { CommandResult, EndedCall } from '../../control/handle.ts';
+import { type Action, isCommandName, rowOf, withoutTry } from '../language/command-table.ts';
+import type { ExecutionContext, Recording } from '../language/execution/execution-context.ts';
+import { quoteBytes, quoteText } from '../language/quote.ts';
+import { parseQuietly } from '../local-files.ts';
+import { type RanCommand, type TimedLine, timedLines } from './recorded-lines.ts';
 
 /** Maximum number of recorded lines. Later commands are dropped, and the script ends with a note about it. */
 const MAX_LINES = 10_000;

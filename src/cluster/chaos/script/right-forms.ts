@@ -4,11 +4,11 @@
  * @module
  */
 
-import { COMMANDS, isCommandName, usageOf } from '../language/command-table.js';
-import { CONDITION_FORMS, expandForm } from '../language/form.js';
-import { nearestName } from '../language/parse.js';
-import type { CommandSyntaxError } from '../language/syntax-error.js';
-import { isOneTypoAway } from '../language/typo.js';
+import { COMMANDS, isCommandName, usageOf } from '../language/command-table.ts';
+import { CONDITION_FORMS, expandForm } from '../language/form.ts';
+import { nearestName } from '../language/parse.ts';
+import type { CommandSyntaxError } from '../language/syntax-error.ts';
+import { isOneTypoAway } from '../language/typo.ts';
 
 const SCRIPT_FORMS: ReadonlyMap<string, string> = new Map([
   ['nodes', 'nodes N'],

@@ -5,24 +5,24 @@
  * @module
  */
 
-import type { Bug } from '../../../base/text/bug.js';
-import { NewBugs } from '../../../contract/status/new-bugs.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import type { ClientsStatus } from '../../control/clients/client-api.js';
-import type { ClusterHandle, CommandResult, OwnedSource } from '../../control/handle.js';
-import { isOfHistory } from '../language/condition.js';
-import type { WorkloadCounts } from '../language/workload.js';
-import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.js';
-import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.js';
-import { IdleDisks } from './idle-disks.js';
-import { type IdleFault, IdleFaults } from './idle-faults.js';
-import { runScript, type ScriptContext, type ScriptReport, type ScriptStep } from './run-script.js';
-import { commandsIn, type Script } from './script.js';
-import { ScriptClients, type ScriptReply } from './script-clients.js';
-import { scriptExecutor } from './script-executor.js';
-import type { ScriptFile } from './script-files.js';
-import { ignoredLines, type SkippedLines, unreachedLines } from './skipped-lines.js';
-import { type StepNote, StepNotes } from './step-notes.js';
+import type { Bug } from '../../../base/text/bug.ts';
+import { NewBugs } from '../../../contract/status/new-bugs.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { ClientsStatus } from '../../control/clients/client-api.ts';
+import type { ClusterHandle, CommandResult, OwnedSource } from '../../control/handle.ts';
+import { isOfHistory } from '../language/condition.ts';
+import type { WorkloadCounts } from '../language/workload.ts';
+import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.ts';
+import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.ts';
+import { IdleDisks } from './idle-disks.ts';
+import { type IdleFault, IdleFaults } from './idle-faults.ts';
+import { runScript, type ScriptContext, type ScriptReport, type ScriptStep } from './run-script.ts';
+import { commandsIn, type Script } from './script.ts';
+import { ScriptClients, type ScriptReply } from './script-clients.ts';
+import { scriptExecutor } from './script-executor.ts';
+import type { ScriptFile } from './script-files.ts';
+import { ignoredLines, type SkippedLines, unreachedLines } from './skipped-lines.ts';
+import { type StepNote, StepNotes } from './step-notes.ts';
 
 export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
 

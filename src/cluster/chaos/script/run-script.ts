@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { CommandResult } from '../../control/handle.js';
-import { type PlainAction, withoutTry } from '../language/command-table.js';
-import { print } from '../language/print.js';
-import { commentsOf } from './comments.js';
-import { type CommandStatement, commandsIn, isLesson, type Script, type Statement } from './script.js';
-import { untilAbort } from './until-abort.js';
+import type { CommandResult } from '../../control/handle.ts';
+import { type PlainAction, withoutTry } from '../language/command-table.ts';
+import { print } from '../language/print.ts';
+import { commentsOf } from './comments.ts';
+import { type CommandStatement, commandsIn, isLesson, type Script, type Statement } from './script.ts';
+import { untilAbort } from './until-abort.ts';
 
 export interface ScriptContext {
   /** Ends the current line and the script. */

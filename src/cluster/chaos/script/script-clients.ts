@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ClusterHandle, OwnedSource } from '../../control/handle.js';
-import { type LateReply, lateReplyTo } from '../open-calls.js';
-import { END_REQUEST } from '../owner-requests.js';
-import type { ScriptStep } from './run-script.js';
+import type { ClusterHandle, OwnedSource } from '../../control/handle.ts';
+import { type LateReply, lateReplyTo } from '../open-calls.ts';
+import { END_REQUEST } from '../owner-requests.ts';
+import type { ScriptStep } from './run-script.ts';
 
 /** The reply to a line with `start`. */
 export interface ScriptReply extends LateReply {

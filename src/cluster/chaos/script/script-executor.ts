@@ -4,11 +4,11 @@
  * @module
  */
 import { dirname, resolve } from 'node:path';
-import { loadMatrix } from '../../../base/config/load-config.js';
-import { fromHome } from '../../../base/text/home-path.js';
-import { outputFile, writeOutputFile } from '../../../base/text/output-file.js';
-import type { ClusterHandle, CommandResult, Sender } from '../../control/handle.js';
-import { withFiles } from '../local-files.js';
+import { loadMatrix } from '../../../base/config/load-config.ts';
+import { fromHome } from '../../../base/text/home-path.ts';
+import { outputFile, writeOutputFile } from '../../../base/text/output-file.ts';
+import type { ClusterHandle, CommandResult, Sender } from '../../control/handle.ts';
+import { withFiles } from '../local-files.ts';
 
 /** @param path the script; paths are relative to the current directory if there is none */
 export const scriptExecutor = (

@@ -6,18 +6,18 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { ClusterConfig } from '../../../base/config/cluster-config.js';
-import { onLoopback } from '../../../base/config/cluster-config.js';
-import { loadMatrix } from '../../../base/config/load-config.js';
-import type { MatrixRows } from '../../../base/config/matrix-file.js';
-import { scriptFileOf } from '../../../base/config/shipped-scripts.js';
-import { withSettings } from '../../../base/config/with-settings.js';
-import { OperationFailed, UnusableFile } from '../../../base/console/cli-error.js';
-import { fromHome } from '../../../base/text/home-path.js';
-import { isStandardInput, nameOfFile, readText } from '../../../base/text/read-text.js';
-import { effectiveAction } from '../language/command-table.js';
-import { rightFormsOf } from './right-forms.js';
-import { commandsIn, hasCommands, parseScript, type Script, ScriptError, type Statement } from './script.js';
+import type { ClusterConfig } from '../../../base/config/cluster-config.ts';
+import { onLoopback } from '../../../base/config/cluster-config.ts';
+import { loadMatrix } from '../../../base/config/load-config.ts';
+import type { MatrixRows } from '../../../base/config/matrix-file.ts';
+import { scriptFileOf } from '../../../base/config/shipped-scripts.ts';
+import { withSettings } from '../../../base/config/with-settings.ts';
+import { OperationFailed, UnusableFile } from '../../../base/console/cli-error.ts';
+import { fromHome } from '../../../base/text/home-path.ts';
+import { isStandardInput, nameOfFile, readText } from '../../../base/text/read-text.ts';
+import { effectiveAction } from '../language/command-table.ts';
+import { rightFormsOf } from './right-forms.ts';
+import { commandsIn, hasCommands, parseScript, type Script, ScriptError, type Statement } from './script.ts';
 
 export interface ScriptFile {
   readonly path: string;

@@ -6,17 +6,17 @@
  * @module
  */
 
-import { addSecretOfLogin } from '../../../base/text/secrets.js';
-import { isRedisCommand } from '../../control/clients/redis-commands.js';
-import { ArgumentReader, type ParseContext, printDuration } from '../language/argument-reader.js';
-import type { Action } from '../language/command-table.js';
-import { effectiveAction, isCommandName, withoutTry } from '../language/command-table.js';
-import { parseTokens, wordsOf } from '../language/parse.js';
-import { remarkOn, remarkOnNames } from '../language/remark.js';
-import type { NodePick } from '../language/selector.js';
-import { CommandSyntaxError } from '../language/syntax-error.js';
-import type { Token } from '../language/tokenizer.js';
-import { isOneTypoAway } from '../language/typo.js';
+import { addSecretOfLogin } from '../../../base/text/secrets.ts';
+import { isRedisCommand } from '../../control/clients/redis-commands.ts';
+import { ArgumentReader, type ParseContext, printDuration } from '../language/argument-reader.ts';
+import type { Action } from '../language/command-table.ts';
+import { effectiveAction, isCommandName, withoutTry } from '../language/command-table.ts';
+import { parseTokens, wordsOf } from '../language/parse.ts';
+import { remarkOn, remarkOnNames } from '../language/remark.ts';
+import type { NodePick } from '../language/selector.ts';
+import { CommandSyntaxError } from '../language/syntax-error.ts';
+import type { Token } from '../language/tokenizer.ts';
+import { isOneTypoAway } from '../language/typo.ts';
 
 export interface CommandStatement {
   readonly kind: 'command';

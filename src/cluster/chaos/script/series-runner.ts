@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { ScriptHooks, ScriptRunner } from '../../../contract/faults/script-runner.js';
-import type { CommandResult } from '../../control/handle.js';
-import { circumstanceLines, noteText } from './outcome-text.js';
-import { runOnCluster, type ScriptCluster } from './run-on-cluster.js';
-import { parseScript } from './script.js';
-import { untilAbort } from './until-abort.js';
+import type { ScriptHooks, ScriptRunner } from '../../../contract/faults/script-runner.ts';
+import type { CommandResult } from '../../control/handle.ts';
+import { circumstanceLines, noteText } from './outcome-text.ts';
+import { runOnCluster, type ScriptCluster } from './run-on-cluster.ts';
+import { parseScript } from './script.ts';
+import { untilAbort } from './until-abort.ts';
 
 async function withHooks(
   { before, after, signal }: ScriptHooks,

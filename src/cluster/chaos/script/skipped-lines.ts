@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { plainCount } from '../../../base/text/count.js';
-import type { Script } from './script.js';
+import { plainCount } from '../../../base/text/count.ts';
+import type { Script } from './script.ts';
 
 export type SkippedLines = { readonly line: number } & (
   | { readonly kind: 'ignored-nodes'; readonly wanted: number; readonly members: number }

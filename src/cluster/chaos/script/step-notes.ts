@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { HistoryGaps } from '../../../contract/calls/script-call.js';
-import { opensCall, rowOf } from '../language/command-table.js';
-import { isOfAbsence } from '../language/condition.js';
-import { print } from '../language/print.js';
-import type { RandomOutcome } from '../language/random-fault.js';
-import { isHistoryCheck } from './blind-checks.js';
-import type { ScriptStep } from './run-script.js';
-import { commandsIn, type Script } from './script.js';
-import type { ScriptReply } from './script-clients.js';
+import type { HistoryGaps } from '../../../contract/calls/script-call.ts';
+import { opensCall, rowOf } from '../language/command-table.ts';
+import { isOfAbsence } from '../language/condition.ts';
+import { print } from '../language/print.ts';
+import type { RandomOutcome } from '../language/random-fault.ts';
+import { isHistoryCheck } from './blind-checks.ts';
+import type { ScriptStep } from './run-script.ts';
+import { commandsIn, type Script } from './script.ts';
+import type { ScriptReply } from './script-clients.ts';
 
 export type StepNote = { readonly line: number } & (
   | { readonly kind: 'late'; readonly lateMs: number; readonly laterLines: number }

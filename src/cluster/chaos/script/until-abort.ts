@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CommandResult } from '../../control/handle.js';
+import type { CommandResult } from '../../control/handle.ts';
 
 /** The line has no answer, so it is no evidence against the cluster. */
 const INTERRUPTED: CommandResult = {

@@ -7,12 +7,12 @@
  * @module
  */
 
-import type { RecordedReply } from '../../../contract/calls/recorded-reply.js';
-import type { LinkFaults, MessageName } from '../../../contract/link-faults.js';
-import type { HostList } from '../../../store/kv/host-list.js';
-import type { ControlRequest } from '../../../store/node/control.js';
-import type { Followed } from './followed.js';
-import type { WriteFate } from './write-fate.js';
+import type { RecordedReply } from '../../../contract/calls/recorded-reply.ts';
+import type { LinkFaults, MessageName } from '../../../contract/link-faults.ts';
+import type { HostList } from '../../../store/kv/host-list.ts';
+import type { ControlRequest } from '../../../store/node/control.ts';
+import type { Followed } from './followed.ts';
+import type { WriteFate } from './write-fate.ts';
 
 export type DiskFault =
   { readonly kind: 'ok' | 'full' | 'eio' } | { readonly kind: 'slow'; readonly delayMs: number };

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import { type CommittedWrite, NIL_TEXT } from './write-fate.js';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import { type CommittedWrite, NIL_TEXT } from './write-fate.ts';
 
 export const entryText = ({ index, term }: EntryPosition): string => `entry ${index} of term ${term}`;
 

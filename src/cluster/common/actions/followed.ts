@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { Answer, Fact, FollowedMessage } from '../reasons/fact.js';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import type { Answer, Fact, FollowedMessage } from '../reasons/fact.ts';
 
 export type Subject =
   /** `origin` is the node that got the command. `command` is the beginning of the command, one character for each byte. */

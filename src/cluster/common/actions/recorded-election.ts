@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { RefusalReason } from '../../../store/raft/types/decision.js';
-import type { Role } from '../../../store/raft/types/ready.js';
-import type { Decided, Fact, FollowedMessage, LossCause } from '../reasons/fact.js';
+import type { RefusalReason } from '../../../store/raft/types/decision.ts';
+import type { Role } from '../../../store/raft/types/ready.ts';
+import type { Decided, Fact, FollowedMessage, LossCause } from '../reasons/fact.ts';
 
 export interface RecordedMessage extends FollowedMessage {
   readonly cause?: LossCause;

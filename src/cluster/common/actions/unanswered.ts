@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { KvResult } from './action.js';
+import type { KvResult } from './action.ts';
 
 /** The command was sent, so it may be in the log. */
 export const unanswered = (text: string, startedAtMs: number): KvResult => ({

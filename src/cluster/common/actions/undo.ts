@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ActionKind, AnyAction, ClusterAction } from './action.js';
+import type { ActionKind, AnyAction, ClusterAction } from './action.ts';
 
 /** The part of a node's status that shows its faults. */
 export interface NodeFaults {

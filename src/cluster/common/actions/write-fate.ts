@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { WriteCopy } from './followed.js';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import type { WriteCopy } from './followed.ts';
 
 /** Why the outcome of a write is still unknown. */
 export type Doubt =

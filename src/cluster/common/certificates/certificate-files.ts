@@ -5,9 +5,9 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { readCertificates, readPrivateKey } from '../../../base/config/pem-files.js';
-import { messageOf } from '../../../base/text/errors.js';
-import type { TlsMaterial } from './shared-certificates.js';
+import { readCertificates, readPrivateKey } from '../../../base/config/pem-files.ts';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { TlsMaterial } from './shared-certificates.ts';
 
 export interface CertificateFiles {
   readonly certFile: string;

@@ -6,10 +6,10 @@
  */
 import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { messageOf } from '../../../base/text/errors.js';
-import { type Expiry, expiryOf } from './certificate-files.js';
-import { type CertificateUse, certificateProblem, trustingItself } from './certificate-uses.js';
-import { SharedCertificates, type TlsMaterial } from './shared-certificates.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import { type Expiry, expiryOf } from './certificate-files.ts';
+import { type CertificateUse, certificateProblem, trustingItself } from './certificate-uses.ts';
+import { SharedCertificates, type TlsMaterial } from './shared-certificates.ts';
 
 const DAY_MS = 86_400_000;
 const WARNING_DAYS = 30;

@@ -10,8 +10,8 @@ import {
   createSecureContext,
   type SecureContext,
 } from 'node:tls';
-import type { ClusterConfig } from '../../../base/config/cluster-config.js';
-import { systemAuthorities } from '../../../base/config/system-authorities.js';
+import type { ClusterConfig } from '../../../base/config/cluster-config.ts';
+import { systemAuthorities } from '../../../base/config/system-authorities.ts';
 import {
   authoritiesOf,
   type CertificateFiles,
@@ -19,9 +19,9 @@ import {
   datesProblem,
   readKeyPair,
   readMutualTls,
-} from './certificate-files.js';
-import type { TlsMaterial } from './shared-certificates.js';
-import { handshakeProblem } from './trial-handshake.js';
+} from './certificate-files.ts';
+import type { TlsMaterial } from './shared-certificates.ts';
+import { handshakeProblem } from './trial-handshake.ts';
 
 export interface CertificateUse<Material extends TlsMaterial = TlsMaterial> {
   readonly kind: 'client ports' | 'host links';

@@ -6,7 +6,7 @@
 
 import { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, createServer, type TlsOptions } from 'node:tls';
-import { messageOf } from '../../../base/text/errors.js';
+import { messageOf } from '../../../base/text/errors.ts';
 
 function socketPair(): readonly [Duplex, Duplex] {
   const endTo = (other: () => Duplex): Duplex =>

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { DetailOf, EventCode, EventDetail } from '../../../contract/status/event-detail.js';
-import type { RaftReport } from '../../../store/node/trace/reporter.js';
+import type { DetailOf, EventCode, EventDetail } from '../../../contract/status/event-detail.ts';
+import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 
 type Check = (value: unknown) => boolean;
 

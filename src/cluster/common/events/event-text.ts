@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { grouped } from '../../../base/text/count.js';
+import { grouped } from '../../../base/text/count.ts';
 import type {
   ClusterEventKind,
   CommandDetail,
@@ -13,9 +13,9 @@ import type {
   LoggedEvent,
   LossDetail,
   Notice,
-} from '../../../contract/status/event-detail.js';
-import { healthText } from '../../../contract/status/node-health.js';
-import { stepDownText } from '../reasons/reason-text.js';
+} from '../../../contract/status/event-detail.ts';
+import { healthText } from '../../../contract/status/node-health.ts';
+import { stepDownText } from '../reasons/reason-text.ts';
 
 type Row<Detail> = readonly [
   kind: ClusterEventKind | ((detail: Detail) => ClusterEventKind),

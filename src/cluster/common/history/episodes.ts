@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { RaftReport } from '../../../store/node/trace/reporter.js';
+import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import {
   type Ballot,
   type Campaign,
@@ -14,9 +14,9 @@ import {
   type NodeRole,
   type RecordedMessage,
   type Round,
-} from '../actions/recorded-election.js';
-import type { Fact } from '../reasons/fact.js';
-import { type History, joinFacts } from './history.js';
+} from '../actions/recorded-election.ts';
+import type { Fact } from '../reasons/fact.ts';
+import { type History, joinFacts } from './history.ts';
 
 /** A message of an election. `term` is null if the message does not say to which term it belongs. */
 export interface Heard {

@@ -5,9 +5,9 @@
  *
  * @module
  */
-import type { Members, RaftReport } from '../../../store/node/trace/reporter.js';
-import type { Role } from '../../../store/raft/types/ready.js';
-import type { Fact } from '../reasons/fact.js';
+import type { Members, RaftReport } from '../../../store/node/trace/reporter.ts';
+import type { Role } from '../../../store/raft/types/ready.ts';
+import type { Fact } from '../reasons/fact.ts';
 
 export interface Standing {
   readonly isUp: boolean;

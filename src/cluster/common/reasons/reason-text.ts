@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { EntryPosition, RefusalReason, StepDownReason } from '../../../store/raft/types/decision.js';
+import type { EntryPosition, RefusalReason, StepDownReason } from '../../../store/raft/types/decision.ts';
 
 /** The tour states this half of a rule first, and then shows the reason. */
 export const COUNTS_OWN_TERM = 'A leader counts copies only for entries of its own term';

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { choiceProblem } from '../../../base/config/given-options.js';
+import { choiceProblem } from '../../../base/config/given-options.ts';
 
 export type ControlErrorCode =
   | 'bad-node'

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { withVerdict } from '../../../base/text/bug-log.js';
-import { bugText } from '../../../base/text/bug-text.js';
-import { ControlError, type ControlErrorCode } from './control-error.js';
-import { describeError } from './rpc.js';
+import { withVerdict } from '../../../base/text/bug-log.ts';
+import { bugText } from '../../../base/text/bug-text.ts';
+import { ControlError, type ControlErrorCode } from './control-error.ts';
+import { describeError } from './rpc.ts';
 
 const CONTROL_CODES: ReadonlySet<string> = new Set<ControlErrorCode>([
   'bad-node',

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ActionKind, ClusterAction, Performed } from '../actions/action.js';
-import { ControlError } from './control-error.js';
+import type { ActionKind, ClusterAction, Performed } from '../actions/action.ts';
+import { ControlError } from './control-error.ts';
 
 /** The actions that a cluster, or a part of it, can perform. */
 export type Performers = {

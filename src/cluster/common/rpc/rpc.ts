@@ -9,11 +9,11 @@
 
 import type { MessagePort } from 'node:worker_threads';
 import * as Comlink from 'comlink';
-import { type Arrival, BUG_CODES, type Bug } from '../../../base/text/bug.js';
-import { noteBug, withVerdict } from '../../../base/text/bug-log.js';
-import { bugText } from '../../../base/text/bug-text.js';
-import { codeOf, messageOf } from '../../../base/text/errors.js';
-import { clearTimeout, setTimeout } from '../time/real-time.js';
+import { type Arrival, BUG_CODES, type Bug } from '../../../base/text/bug.ts';
+import { noteBug, withVerdict } from '../../../base/text/bug-log.ts';
+import { bugText } from '../../../base/text/bug-text.ts';
+import { codeOf, messageOf } from '../../../base/text/errors.ts';
+import { clearTimeout, setTimeout } from '../time/real-time.ts';
 
 /** Thrown if the called thread has ended or ends before it replies. */
 export class NodeGone extends Error {

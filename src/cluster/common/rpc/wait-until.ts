@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { ControlError } from './control-error.js';
+import { ControlError } from './control-error.ts';
 
 const POLL_MS = 20;
 

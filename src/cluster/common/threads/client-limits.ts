@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../../base/config/cluster-config.js';
-import type { Limits } from '../../../store/kv/limits.js';
+import type { ClusterConfig } from '../../../base/config/cluster-config.ts';
+import type { Limits } from '../../../store/kv/limits.ts';
 
 export function clientLimits(
   config: Pick<ClusterConfig, 'maxKeyBytes' | 'maxValueBytes' | 'maxScriptSteps' | 'maxScriptMb'>,

@@ -15,8 +15,8 @@ import {
   type Worker,
   workerData,
 } from 'node:worker_threads';
-import { collectSharedFiles, trackSharedFiles } from './shared-garbage.js';
-import { type StartTask, startThread, type TaskListeners, type TaskOptions } from './thread-task.js';
+import { collectSharedFiles, trackSharedFiles } from './shared-garbage.ts';
+import { type StartTask, startThread, type TaskListeners, type TaskOptions } from './thread-task.ts';
 
 /** The `workerData` of a kept thread. */
 const KEPT = 'kept';

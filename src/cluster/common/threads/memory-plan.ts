@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type AllowedMemory, allowedMemory } from '../../../base/system/allowed-memory.js';
+import { type AllowedMemory, allowedMemory } from '../../../base/system/allowed-memory.ts';
 
 export interface MemoryPlan {
   /** Memory limit of the process. Above it, the system kills the process, or the machine starts to swap. */

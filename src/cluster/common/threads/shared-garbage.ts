@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { collectGarbage } from '../../../base/system/collect-garbage.js';
-import type { SharedFileChange } from '../../../store/storage/disk/shared-memory-disk.js';
+import { collectGarbage } from '../../../base/system/collect-garbage.ts';
+import type { SharedFileChange } from '../../../store/storage/disk/shared-memory-disk.ts';
 
 const COLLECT_FROM_BYTES = 32 * 1024 * 1024;
 

@@ -18,7 +18,7 @@ import { cachedDataVersionTag } from 'node:v8';
 import { constants, Script } from 'node:vm';
 import { threadId } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
-import { withDescriptor } from '../../../base/system/with-descriptor.js';
+import { withDescriptor } from '../../../base/system/with-descriptor.ts';
 
 /**
  * Times after which the compiled code is saved. At the first one, the thread has started, and the code for its start is

@@ -7,9 +7,9 @@
 
 import type { Readable } from 'node:stream';
 import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads';
-import { THREAD_FLAGS } from '../../../base/system/thread-flags.js';
-import type { PassedBug } from '../../../base/text/bug.js';
-import { addBug, noteBug } from '../../../base/text/bug-log.js';
+import { THREAD_FLAGS } from '../../../base/system/thread-flags.ts';
+import type { PassedBug } from '../../../base/text/bug.ts';
+import { addBug, noteBug } from '../../../base/text/bug-log.ts';
 
 export interface TaskOptions {
   readonly entry: URL;

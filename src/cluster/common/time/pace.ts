@@ -12,7 +12,7 @@
  * @module
  */
 
-import { MACHINE_TIME } from './cluster-time.js';
+import { MACHINE_TIME } from './cluster-time.ts';
 
 /** Version counter. An odd value means that a thread is writing the numbers below. */
 const VERSION = 0;

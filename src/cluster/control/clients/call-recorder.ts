@@ -11,8 +11,8 @@ import type {
   RecordedCall,
   RecordedConnection,
   RecordedEvent,
-} from '../../../contract/calls/recorded-call.js';
-import type { CallReport } from './node-clients.js';
+} from '../../../contract/calls/recorded-call.ts';
+import type { CallReport } from './node-clients.ts';
 
 /** Maximum number of recorded events, and approximate size of their arguments and replies. Later events are dropped. */
 const MAX_EVENTS = 500_000;

@@ -8,9 +8,9 @@ import {
   type ClientEffect,
   type ClientFaultRequest,
   ERROR_CODES,
-} from '../../../contract/calls/client-fault.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import { isRedisCommand } from './redis-commands.js';
+} from '../../../contract/calls/client-fault.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import { isRedisCommand } from './redis-commands.ts';
 
 const LONGEST_MS = 24 * 3_600_000;
 const isCount = (value: number): boolean => Number.isInteger(value) && value >= 1 && value <= 0x7fff_ffff;

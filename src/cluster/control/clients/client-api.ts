@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClientFault, ErrorCode } from '../../../contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../contract/calls/recorded-call.js';
+import type { ClientFault, ErrorCode } from '../../../contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../contract/calls/recorded-call.ts';
 
 /** Selects the clients that a fault affects. Names, addresses and users are patterns with the syntax of KEYS. */
 export interface ClientSelection {

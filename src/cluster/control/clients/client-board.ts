@@ -5,17 +5,17 @@
  * @module
  */
 
-import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../../contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../contract/calls/recorded-call.js';
-import type { EventDetail } from '../../../contract/status/event-detail.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import type { EntryTimes, LogTimes } from '../status/log-times.js';
-import { CallRecorder } from './call-recorder.js';
-import type { ClientsStatus, ConnectedClient } from './client-api.js';
-import type { ClientsControl } from './clients-control.js';
-import { FaultList, type FaultListOptions } from './fault-list.js';
-import type { CallReport, NodeClients, SharedClientFault } from './node-clients.js';
-import { type CallLife, RecentCalls, type RecentList } from './recent-calls.js';
+import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../../contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../contract/calls/recorded-call.ts';
+import type { EventDetail } from '../../../contract/status/event-detail.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import type { EntryTimes, LogTimes } from '../status/log-times.ts';
+import { CallRecorder } from './call-recorder.ts';
+import type { ClientsStatus, ConnectedClient } from './client-api.ts';
+import type { ClientsControl } from './clients-control.ts';
+import { FaultList, type FaultListOptions } from './fault-list.ts';
+import type { CallReport, NodeClients, SharedClientFault } from './node-clients.ts';
+import { type CallLife, RecentCalls, type RecentList } from './recent-calls.ts';
 
 export interface RunningGateway {
   readonly isPaused: boolean;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { messageOf } from '../../../base/text/errors.js';
-import { commandNamed } from '../../../store/kv/commands/all-commands.js';
-import { hasRightArity } from '../../../store/kv/execution/command.js';
-import type { ConnectionAnswer, ConnectionRequest } from '../../common/actions/action.js';
-import { unanswered } from '../../common/actions/unanswered.js';
-import { LONGEST_TIMER_MS } from '../../common/time/real-time.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import { commandNamed } from '../../../store/kv/commands/all-commands.ts';
+import { hasRightArity } from '../../../store/kv/execution/command.ts';
+import type { ConnectionAnswer, ConnectionRequest } from '../../common/actions/action.ts';
+import { unanswered } from '../../common/actions/unanswered.ts';
+import { LONGEST_TIMER_MS } from '../../common/time/real-time.ts';
 
 /** A node answers within its request timeout, so a client waits a little longer than that. */
 const MARGIN_MS = 3_000;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../../contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../contract/calls/recorded-call.js';
-import type { EntryTimes } from '../status/log-times.js';
-import type { ClientsStatus } from './client-api.js';
-import type { CallLife, RecentList } from './recent-calls.js';
+import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../../contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../contract/calls/recorded-call.ts';
+import type { EntryTimes } from '../status/log-times.ts';
+import type { ClientsStatus } from './client-api.ts';
+import type { CallLife, RecentList } from './recent-calls.ts';
 
 /** Controls faults, connections and recordings between clients and their nodes. */
 export interface ClientsControl {

@@ -5,17 +5,17 @@
  * @module
  */
 
-import { type OptionNames, rejectUnknown } from '../../../base/config/given-options.js';
+import { type OptionNames, rejectUnknown } from '../../../base/config/given-options.ts';
 import type {
   ClientEffect,
   ClientPattern,
   CommandPattern,
   ErrorCode,
-} from '../../../contract/calls/client-fault.js';
-import type { RecordedEvent } from '../../../contract/calls/recorded-call.js';
-import { demandChoice } from '../../common/rpc/control-error.js';
-import type { ClientControl, ClientSelection, ClientsStatus, CommandSelection } from './client-api.js';
-import type { ClientsControl } from './clients-control.js';
+} from '../../../contract/calls/client-fault.ts';
+import type { RecordedEvent } from '../../../contract/calls/recorded-call.ts';
+import { demandChoice } from '../../common/rpc/control-error.ts';
+import type { ClientControl, ClientSelection, ClientsStatus, CommandSelection } from './client-api.ts';
+import type { ClientsControl } from './clients-control.ts';
 
 const OF_CLIENTS: OptionNames<ClientSelection> = {
   name: true,

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { deriveSeed } from '../../../base/random.js';
-import type { ClientFault, ClientFaultRequest } from '../../../contract/calls/client-fault.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import { checkRequest } from './check-request.js';
-import type { ClientFaultStatus } from './client-api.js';
-import type { SharedClientFault } from './node-clients.js';
+import { deriveSeed } from '../../../base/random.ts';
+import type { ClientFault, ClientFaultRequest } from '../../../contract/calls/client-fault.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import { checkRequest } from './check-request.ts';
+import type { ClientFaultStatus } from './client-api.ts';
+import type { SharedClientFault } from './node-clients.ts';
 
 /**
  * Maximum number of faults. At this limit, the oldest fault that cannot take effect any more is removed. If there is

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ClientFault, ClientPattern } from '../../../contract/calls/client-fault.js';
-import type { CallOutcome, RecordedCall, RecordedConnection } from '../../../contract/calls/recorded-call.js';
-import type { RecordedReply } from '../../../contract/calls/recorded-reply.js';
-import type { ConnectedClient } from './client-api.js';
+import type { ClientFault, ClientPattern } from '../../../contract/calls/client-fault.ts';
+import type { CallOutcome, RecordedCall, RecordedConnection } from '../../../contract/calls/recorded-call.ts';
+import type { RecordedReply } from '../../../contract/calls/recorded-reply.ts';
+import type { ConnectedClient } from './client-api.ts';
 
 /** Shared counters, each a 32-bit integer. */
 export interface SharedCounts {

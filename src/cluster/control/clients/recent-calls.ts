@@ -5,10 +5,10 @@
  * @module
  */
 
-import type { RecordedCall } from '../../../contract/calls/recorded-call.js';
-import type { EntryTimes } from '../status/log-times.js';
-import type { CallReport } from './node-clients.js';
-import { OWN_LOAD_CLIENT, OWN_LOAD_KEY } from './own-load.js';
+import type { RecordedCall } from '../../../contract/calls/recorded-call.ts';
+import type { EntryTimes } from '../status/log-times.ts';
+import type { CallReport } from './node-clients.ts';
+import { OWN_LOAD_CLIENT, OWN_LOAD_KEY } from './own-load.ts';
 
 /** A call with the id under which it can be looked up. */
 export interface RecentCall extends RecordedCall {

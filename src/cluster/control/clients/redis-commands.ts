@@ -8,7 +8,7 @@ import {
   GATEWAY_COMMANDS,
   READ_COMMANDS,
   WRITE_COMMANDS,
-} from '../../../base/command-names.js';
+} from '../../../base/command-names.ts';
 
 /** Commands that faults never affect: `CHAOS` removes faults, and `QUIT` closes the connection. */
 const WITHOUT_FAULTS: ReadonlySet<string> = new Set(['chaos', 'quit']);

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { RunningGateway } from './client-board.js';
-import type { NodeClients } from './node-clients.js';
+import type { RunningGateway } from './client-board.ts';
+import type { NodeClients } from './node-clients.ts';
 
 export const runningGateway = (clients: NodeClients): RunningGateway => ({
   isPaused: false,

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { isPassable } from '../../../contract/link-faults.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import { ControlError } from '../../common/rpc/control-error.js';
+import { isPassable } from '../../../contract/link-faults.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
 
 /**
  * Returns the node with working links to the most other nodes, because it will find the next leader.

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { isFit } from '../../../contract/status/node-health.js';
-import type { ClusterStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.js';
-import { hasReachableLeader, isCut } from './conditions.js';
+import { isFit } from '../../../contract/status/node-health.ts';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.ts';
+import { hasReachableLeader, isCut } from './conditions.ts';
 
 /** Whether the node is fit, follows the leader of a majority, and has links to and from that leader. */
 export function canServe(status: ClusterStatus, node: NodeStatus): boolean {

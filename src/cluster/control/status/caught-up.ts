@@ -6,8 +6,8 @@
  * @module
  */
 
-import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
-import { lastInheritedIndex } from './conditions.js';
+import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.ts';
+import { lastInheritedIndex } from './conditions.ts';
 
 /**
  * An idle cluster becomes equal up to the last entry within this time, and `isConverged` detects that. This check only

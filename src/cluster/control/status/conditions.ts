@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../../contract/status/status.js';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
 
 /** True if there is a running leader, and if every running node has applied the leader's whole log and has the same state. */
 export function isConverged(status: ClusterStatus): boolean {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Failover, RaftStatus } from '../../../contract/status/status.js';
+import type { Failover, RaftStatus } from '../../../contract/status/status.ts';
 
 /** The log drops older failovers. A test reads the status far more often than it kills leaders. */
 const MAX_FAILOVERS = 16;

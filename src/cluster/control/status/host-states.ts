@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClusterStatus, HostStatus, NodeStatus } from '../../../contract/status/status.js';
-import { canServe, hasVote } from './can-serve.js';
-import { membersOf } from './votes.js';
+import type { ClusterStatus, HostStatus, NodeStatus } from '../../../contract/status/status.ts';
+import { canServe, hasVote } from './can-serve.ts';
+import { membersOf } from './votes.ts';
 
 /**
  * - `added`: the host is in the list, but none of its nodes has joined.

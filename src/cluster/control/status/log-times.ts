@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { RaftStatus } from '../../../contract/status/status.js';
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import { shrinkable } from '../../../store/thresholds.js';
+import type { RaftStatus } from '../../../contract/status/status.ts';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import { shrinkable } from '../../../store/thresholds.ts';
 
 interface Growth {
   readonly atMs: number;

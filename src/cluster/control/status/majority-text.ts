@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { plainCount } from '../../../base/text/count.js';
-import type { ClusterStatus, LogEnd, NodeStatus } from '../../../contract/status/status.js';
-import { hostRows } from './host-states.js';
-import { reliableVoters } from './reliable-voters.js';
-import { isRefused, isVoter, membersOf, workingVoters } from './votes.js';
+import { plainCount } from '../../../base/text/count.ts';
+import type { ClusterStatus, LogEnd, NodeStatus } from '../../../contract/status/status.ts';
+import { hostRows } from './host-states.ts';
+import { reliableVoters } from './reliable-voters.ts';
+import { isRefused, isVoter, membersOf, workingVoters } from './votes.ts';
 
 const named = (noun: string, names: readonly (number | string)[]): string =>
   `${noun}${names.length === 1 ? '' : 's'} ${names.join(', ')}`;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { HealthProblem } from '../../../contract/status/node-health.js';
-import type { NodeFigures, RaftStatus } from '../../../contract/status/status.js';
+import type { HealthProblem } from '../../../contract/status/node-health.ts';
+import type { NodeFigures, RaftStatus } from '../../../contract/status/status.ts';
 
 /** How much data a node can hold. */
 export interface DataRoom {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ClusterStatus, OtherCluster } from '../../../contract/status/status.js';
+import type { ClusterStatus, OtherCluster } from '../../../contract/status/status.ts';
 
 /** Hosts without a link greet each other about once per second. */
 const FORGET_AFTER_MS = 10_000;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { LatencySum } from '../../../store/engine/latency-histogram.js';
+import { LatencySum } from '../../../store/engine/latency-histogram.ts';
 
 const SLOT_MS = 100;
 const SLOTS = 10;

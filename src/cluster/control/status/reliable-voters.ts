@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { ClusterStatus, LinkStatus, NodeStatus } from '../../../contract/status/status.js';
-import { workingVoters } from './votes.js';
+import type { ClusterStatus, LinkStatus, NodeStatus } from '../../../contract/status/status.ts';
+import { workingVoters } from './votes.ts';
 
 /** From this loss on, three of four round trips fail. */
 const HEAVY_LOSS = 0.5;

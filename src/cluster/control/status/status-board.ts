@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Endpoint } from '../../../base/config/cluster-config.js';
-import type { Bugs } from '../../../base/text/bug.js';
-import { BugWatch } from '../../../base/text/bug-log.js';
-import type { EventDetail, LoggedEvent, Notice } from '../../../contract/status/event-detail.js';
-import { healthOf, isDiskProblem } from '../../../contract/status/node-health.js';
+import type { Endpoint } from '../../../base/config/cluster-config.ts';
+import type { Bugs } from '../../../base/text/bug.ts';
+import { BugWatch } from '../../../base/text/bug-log.ts';
+import type { EventDetail, LoggedEvent, Notice } from '../../../contract/status/event-detail.ts';
+import { healthOf, isDiskProblem } from '../../../contract/status/node-health.ts';
 import type {
   ClusterEvent,
   ClusterStatus,
@@ -17,13 +17,13 @@ import type {
   NodeState,
   NodeStatus,
   RaftStatus,
-} from '../../../contract/status/status.js';
-import { FIRST_LEVEL } from '../../../store/kv/level.js';
-import { eventOf, noticeOf } from '../../common/events/event-text.js';
-import { FailoverLog } from './failover-log.js';
-import type { NodeReport } from './node-report.js';
-import { RateWindow } from './rate-window.js';
-import { Transcript } from './transcript.js';
+} from '../../../contract/status/status.ts';
+import { FIRST_LEVEL } from '../../../store/kv/level.ts';
+import { eventOf, noticeOf } from '../../common/events/event-text.ts';
+import { FailoverLog } from './failover-log.ts';
+import type { NodeReport } from './node-report.ts';
+import { RateWindow } from './rate-window.ts';
+import { Transcript } from './transcript.ts';
 
 /** Properties of the cluster that never change while it runs. */
 interface ClusterFacts {

@@ -5,7 +5,7 @@
  * @module
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { ClusterStatus } from '../../../contract/status/status.js';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
 
 /** Minimum interval, which allows at most 20 snapshots per second. */
 export const MIN_STATUS_INTERVAL_MS = 50;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { type OptionNames, rejectUnknown } from '../../../base/config/given-options.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import { clearTimeout, LONGEST_TIMER_MS, setTimeout } from '../../common/time/real-time.js';
-import { MIN_STATUS_INTERVAL_MS } from './status-feed.js';
-import type { Subscriptions } from './subscriptions.js';
+import { type OptionNames, rejectUnknown } from '../../../base/config/given-options.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import { clearTimeout, LONGEST_TIMER_MS, setTimeout } from '../../common/time/real-time.ts';
+import { MIN_STATUS_INTERVAL_MS } from './status-feed.ts';
+import type { Subscriptions } from './subscriptions.ts';
 
 export interface WaitOptions {
   /** Default: 10 s. */

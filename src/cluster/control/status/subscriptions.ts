@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import { runningMs } from '../../common/time/real-time.js';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import { runningMs } from '../../common/time/real-time.ts';
 
 interface Subscription {
   readonly listener: (status: ClusterStatus) => void;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type CallReply, type ClientCall, withCall } from '../../../contract/status/client-call.js';
-import type { EventDetail } from '../../../contract/status/event-detail.js';
+import { type CallReply, type ClientCall, withCall } from '../../../contract/status/client-call.ts';
+import type { EventDetail } from '../../../contract/status/event-detail.ts';
 
 export class Transcript {
   readonly #now: () => number;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RuntimeSpec, RuntimeWorkerData } from '../../runtime/runtime-protocol.js';
+import type { RuntimeSpec, RuntimeWorkerData } from '../../runtime/runtime-protocol.ts';
 
 export interface EtcdClusterSpec extends RuntimeSpec {
   /** Port at which etcd clients reach member 0. Each further member has the next port. Null: any free ports. */

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { runToEnd } from '../../../base/system/run-to-end.js';
-import { isMissingProgram } from '../../../base/system/search-path.js';
-import { EtcdClusterError } from './etcd-cluster-error.js';
+import { runToEnd } from '../../../base/system/run-to-end.ts';
+import { isMissingProgram } from '../../../base/system/search-path.ts';
+import { EtcdClusterError } from './etcd-cluster-error.ts';
 
 const LIMIT_MS = 10_000;
 

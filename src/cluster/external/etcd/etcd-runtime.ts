@@ -6,24 +6,24 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeSocketFolder } from '../../../base/system/socket-folder.js';
-import { EtcdEngine } from '../../../store/engine/etcd/etcd-engine.js';
-import { ETCD_DEFAULTS } from '../../../store/engine/etcd/options.js';
-import { makeDirectory, OWNER_ENTERS } from '../../../store/storage/disk/make-directory.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import { clientLimits } from '../../common/threads/client-limits.js';
-import type { CommandResult } from '../../control/handle.js';
-import type { LifecycleEvent } from '../../supervisor/supervisor.js';
-import { ProcessCluster } from '../process-nodes/process-cluster.js';
-import { EtcdClusterError } from './etcd-cluster-error.js';
-import { ETCD_STAMP, type EtcdClusterSpec } from './etcd-cluster-spec.js';
-import { canSkipSync, etcdEnvironment, etcdVersion } from './etcd-program.js';
-import { checkTimings, type MemberPlan, memberArguments, planMembers } from './member-plan.js';
-import { MemberProcess } from './member-process.js';
-import { MemberSightings, reportOf } from './member-report.js';
-import { type MemberView, MemberWatch } from './member-watch.js';
-import type { PeerMessage } from './peer-message.js';
-import { PeerNetwork } from './peer-network.js';
+import { makeSocketFolder } from '../../../base/system/socket-folder.ts';
+import { EtcdEngine } from '../../../store/engine/etcd/etcd-engine.ts';
+import { ETCD_DEFAULTS } from '../../../store/engine/etcd/options.ts';
+import { makeDirectory, OWNER_ENTERS } from '../../../store/storage/disk/make-directory.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import { clientLimits } from '../../common/threads/client-limits.ts';
+import type { CommandResult } from '../../control/handle.ts';
+import type { LifecycleEvent } from '../../supervisor/supervisor.ts';
+import { ProcessCluster } from '../process-nodes/process-cluster.ts';
+import { EtcdClusterError } from './etcd-cluster-error.ts';
+import { ETCD_STAMP, type EtcdClusterSpec } from './etcd-cluster-spec.ts';
+import { canSkipSync, etcdEnvironment, etcdVersion } from './etcd-program.ts';
+import { checkTimings, type MemberPlan, memberArguments, planMembers } from './member-plan.ts';
+import { MemberProcess } from './member-process.ts';
+import { MemberSightings, reportOf } from './member-report.ts';
+import { type MemberView, MemberWatch } from './member-watch.ts';
+import type { PeerMessage } from './peer-message.ts';
+import { PeerNetwork } from './peer-network.ts';
 
 interface Member {
   readonly plan: MemberPlan;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { messageOf } from '../../../base/text/errors.js';
-import type { ClusterAction, KvResult } from '../../common/actions/action.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import type { AllPerformers } from '../../common/rpc/perform.js';
-import { waitUntil } from '../../common/rpc/wait-until.js';
-import type { OpenControlPort } from '../../control/control-port.js';
-import { StatusFeed } from '../../control/status/status-feed.js';
-import { type CreateInterpreter, exposeCluster, type HostedCluster } from '../../library/runtime-host.js';
-import { type ProcessAction, ProcessControl, refuse } from '../process-nodes/process-control.js';
-import type { EtcdClusterData } from './etcd-cluster-spec.js';
-import { EtcdRuntime } from './etcd-runtime.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { ClusterAction, KvResult } from '../../common/actions/action.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import type { AllPerformers } from '../../common/rpc/perform.ts';
+import { waitUntil } from '../../common/rpc/wait-until.ts';
+import type { OpenControlPort } from '../../control/control-port.ts';
+import { StatusFeed } from '../../control/status/status-feed.ts';
+import { type CreateInterpreter, exposeCluster, type HostedCluster } from '../../library/runtime-host.ts';
+import { type ProcessAction, ProcessControl, refuse } from '../process-nodes/process-control.ts';
+import type { EtcdClusterData } from './etcd-cluster-spec.ts';
+import { EtcdRuntime } from './etcd-runtime.ts';
 
 export function hostEtcd(
   data: EtcdClusterData,

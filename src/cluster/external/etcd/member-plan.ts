@@ -10,9 +10,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
-import type { ClusterConfig } from '../../../base/config/cluster-config.js';
-import { messageOf } from '../../../base/text/errors.js';
-import { EtcdClusterError } from './etcd-cluster-error.js';
+import type { ClusterConfig } from '../../../base/config/cluster-config.ts';
+import { messageOf } from '../../../base/text/errors.ts';
+import { EtcdClusterError } from './etcd-cluster-error.ts';
 
 export interface MemberPlan {
   readonly node: number;

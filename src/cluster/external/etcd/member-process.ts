@@ -7,12 +7,12 @@
 import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { Child, type ChildExit, childExitText } from '../../../base/system/child.js';
-import type { Watchdog } from '../../../base/system/watchdog.js';
-import type { NodeExit } from '../../supervisor/node-worker.js';
-import type { SupervisedProcess } from '../../supervisor/supervisor.js';
-import { EtcdClusterError } from './etcd-cluster-error.js';
-import type { MemberPlan } from './member-plan.js';
+import { Child, type ChildExit, childExitText } from '../../../base/system/child.ts';
+import type { Watchdog } from '../../../base/system/watchdog.ts';
+import type { NodeExit } from '../../supervisor/node-worker.ts';
+import type { SupervisedProcess } from '../../supervisor/supervisor.ts';
+import { EtcdClusterError } from './etcd-cluster-error.ts';
+import type { MemberPlan } from './member-plan.ts';
 
 export interface MemberProcessOptions {
   readonly member: MemberPlan;

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { FollowerProgress, RaftStatus } from '../../../contract/status/status.js';
-import { problemOfAlarms } from '../../../store/engine/etcd/alarms.js';
-import type { NodeReport } from '../../control/status/node-report.js';
-import type { MemberMetrics, MemberStatus } from './member-status.js';
-import type { PeerMessage } from './peer-message.js';
+import type { FollowerProgress, RaftStatus } from '../../../contract/status/status.ts';
+import { problemOfAlarms } from '../../../store/engine/etcd/alarms.ts';
+import type { NodeReport } from '../../control/status/node-report.ts';
+import type { MemberMetrics, MemberStatus } from './member-status.ts';
+import type { PeerMessage } from './peer-message.ts';
 
 /** Facts about one member, taken from its messages. */
 export class MemberSightings {

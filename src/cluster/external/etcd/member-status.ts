@@ -6,8 +6,8 @@
  */
 import { Agent, request } from 'node:http';
 import { join } from 'node:path';
-import { alarmsIn } from '../../../store/engine/etcd/alarms.js';
-import type { MemberPlan } from './member-plan.js';
+import { alarmsIn } from '../../../store/engine/etcd/alarms.ts';
+import type { MemberPlan } from './member-plan.ts';
 
 export interface MemberStatus {
   /** 64-bit member id in decimal. */

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { MemberPlan } from './member-plan.js';
-import { MemberClient, type MemberMetrics, type MemberStatus } from './member-status.js';
+import type { MemberPlan } from './member-plan.ts';
+import { MemberClient, type MemberMetrics, type MemberStatus } from './member-status.ts';
 
 const STATUS_INTERVAL_MS = 100;
 const METRICS_EVERY_MS = 1_000;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { InvalidValue } from '../../../base/text/invalid-value.js';
+import { InvalidValue } from '../../../base/text/invalid-value.ts';
 
 const HEADER_BYTES = 8;
 /** Maximum size of a message. etcd's own limit is larger, but test clusters do not need such messages. */

@@ -25,15 +25,15 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { join } from 'node:path';
-import { nodeIndex } from '../../../store/node/peer-id.js';
-import type { Frame } from '../../../store/node/wire/frame.js';
-import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
-import { messageAt, messageCount } from '../../router/frame-pack.js';
-import type { Router } from '../../router/router.js';
-import { RecentNumbers, seal, unseal } from './link-envelope.js';
-import type { MemberPlan } from './member-plan.js';
-import { MAX_MESSAGE_BYTES, MessageReader, withHeader } from './message-stream.js';
-import { type PeerMessage, peekMessage } from './peer-message.js';
+import { nodeIndex } from '../../../store/node/peer-id.ts';
+import type { Frame } from '../../../store/node/wire/frame.ts';
+import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
+import { messageAt, messageCount } from '../../router/frame-pack.ts';
+import type { Router } from '../../router/router.ts';
+import { RecentNumbers, seal, unseal } from './link-envelope.ts';
+import type { MemberPlan } from './member-plan.ts';
+import { MAX_MESSAGE_BYTES, MessageReader, withHeader } from './message-stream.ts';
+import { type PeerMessage, peekMessage } from './peer-message.ts';
 
 /** Called for each message that was sent, even if it is lost later. */
 export type MessageObserver = (from: number, to: number, message: PeerMessage) => void;

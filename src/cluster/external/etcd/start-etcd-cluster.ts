@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { Cluster } from '../../library/cluster.js';
-import type { ClusterOptions } from '../../library/cluster-options.js';
-import { resolveOptions } from '../../library/cluster-options.js';
-import { openCluster } from '../../library/start-cluster.js';
-import { EtcdClusterError } from './etcd-cluster-error.js';
-import type { EtcdClusterSpec } from './etcd-cluster-spec.js';
-import { MAX_MEMBERS } from './member-plan.js';
+import type { Cluster } from '../../library/cluster.ts';
+import type { ClusterOptions } from '../../library/cluster-options.ts';
+import { resolveOptions } from '../../library/cluster-options.ts';
+import { openCluster } from '../../library/start-cluster.ts';
+import { EtcdClusterError } from './etcd-cluster-error.ts';
+import type { EtcdClusterSpec } from './etcd-cluster-spec.ts';
+import { MAX_MEMBERS } from './member-plan.ts';
 
-const ENTRY = new URL('../../../../workers/etcd-runtime.js', import.meta.url);
+const ENTRY = new URL('../../../../workers/etcd-runtime.ts', import.meta.url);
 
 /** The cluster options that apply to etcd. Without a data directory, the members' data is removed at the end. */
 export interface EtcdClusterOptions

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { BatchId, Engine, Outcome } from '../../../store/engine/engine.js';
-import { LatencyHistogram } from '../../../store/engine/latency-histogram.js';
+import type { BatchId, Engine, Outcome } from '../../../store/engine/engine.ts';
+import { LatencyHistogram } from '../../../store/engine/latency-histogram.ts';
 
 interface Pending {
   readonly isWrite: boolean;

@@ -6,25 +6,25 @@
  * @module
  */
 
-import { controlEndpointsOf, endpointsOf } from '../../../base/config/cluster-config.js';
-import { Watchdog } from '../../../base/system/watchdog.js';
-import { messageOf } from '../../../base/text/errors.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.js';
-import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import { MACHINE_TIME } from '../../common/time/cluster-time.js';
-import { ClientBoard } from '../../control/clients/client-board.js';
-import type { CommandResult } from '../../control/handle.js';
-import type { NodeAddress } from '../../control/node-protocol.js';
-import { StatusBoard } from '../../control/status/status-board.js';
-import { DropSampler } from '../../router/drop-sampler.js';
-import type { MessageLanguage } from '../../router/message-language.js';
-import { Router } from '../../router/router.js';
-import type { RuntimeSpec } from '../../runtime/runtime-protocol.js';
-import { lifecycleDetail } from '../../supervisor/lifecycle-detail.js';
-import { type LifecycleEvent, type SupervisedProcess, Supervisor } from '../../supervisor/supervisor.js';
-import { GatewayHub, type ProcessEngine, ProcessGateway } from './process-gateway.js';
+import { controlEndpointsOf, endpointsOf } from '../../../base/config/cluster-config.ts';
+import { Watchdog } from '../../../base/system/watchdog.ts';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.ts';
+import type { SharedCertificates } from '../../common/certificates/shared-certificates.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import { MACHINE_TIME } from '../../common/time/cluster-time.ts';
+import { ClientBoard } from '../../control/clients/client-board.ts';
+import type { CommandResult } from '../../control/handle.ts';
+import type { NodeAddress } from '../../control/node-protocol.ts';
+import { StatusBoard } from '../../control/status/status-board.ts';
+import { DropSampler } from '../../router/drop-sampler.ts';
+import type { MessageLanguage } from '../../router/message-language.ts';
+import { Router } from '../../router/router.ts';
+import type { RuntimeSpec } from '../../runtime/runtime-protocol.ts';
+import { lifecycleDetail } from '../../supervisor/lifecycle-detail.ts';
+import { type LifecycleEvent, type SupervisedProcess, Supervisor } from '../../supervisor/supervisor.ts';
+import { GatewayHub, type ProcessEngine, ProcessGateway } from './process-gateway.ts';
 
 export interface ProcessClusterOptions {
   readonly spec: RuntimeSpec;

@@ -5,9 +5,9 @@
  * @module
  */
 
-import { ControlError } from '../../common/rpc/control-error.js';
-import { type SupervisedAction, SupervisedControl } from '../../control/supervised-control.js';
-import type { Router } from '../../router/router.js';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import { type SupervisedAction, SupervisedControl } from '../../control/supervised-control.ts';
+import type { Router } from '../../router/router.ts';
 
 type Cluster = ConstructorParameters<typeof SupervisedControl>[0] & { readonly router: Router };
 

@@ -7,26 +7,26 @@
  * @module
  */
 
-import type { ClusterConfig } from '../../../base/config/cluster-config.js';
-import type { UserAccount } from '../../../base/config/users.js';
-import type { Engine, LeaderHint } from '../../../store/engine/engine.js';
-import type { Limits } from '../../../store/kv/limits.js';
-import type { GatewayMessage } from '../../../store/node/environment.js';
-import { nodeIndex, raftIdOf } from '../../../store/node/peer-id.js';
-import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.js';
-import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
-import { clientLimits } from '../../common/threads/client-limits.js';
-import type { ClientBoard, RunningGateway } from '../../control/clients/client-board.js';
-import { answerInTime } from '../../control/clients/client-timeout.js';
-import { runningGateway } from '../../control/clients/running-gateway.js';
-import type { ClusterHandle } from '../../control/handle.js';
-import type { NodeAddress } from '../../control/node-protocol.js';
-import type { NodeReport } from '../../control/status/node-report.js';
-import { Gateway } from '../../gateway/gateway.js';
-import { LocalClients } from '../../gateway/local-clients.js';
-import { KvCalls } from '../../node-worker/kv-calls.js';
-import type { OtherGateways } from '../../node-worker/node-gateway.js';
-import { CountingEngine } from './counting-engine.js';
+import type { ClusterConfig } from '../../../base/config/cluster-config.ts';
+import type { UserAccount } from '../../../base/config/users.ts';
+import type { Engine, LeaderHint } from '../../../store/engine/engine.ts';
+import type { Limits } from '../../../store/kv/limits.ts';
+import type { GatewayMessage } from '../../../store/node/environment.ts';
+import { nodeIndex, raftIdOf } from '../../../store/node/peer-id.ts';
+import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.ts';
+import type { SharedCertificates } from '../../common/certificates/shared-certificates.ts';
+import { clientLimits } from '../../common/threads/client-limits.ts';
+import type { ClientBoard, RunningGateway } from '../../control/clients/client-board.ts';
+import { answerInTime } from '../../control/clients/client-timeout.ts';
+import { runningGateway } from '../../control/clients/running-gateway.ts';
+import type { ClusterHandle } from '../../control/handle.ts';
+import type { NodeAddress } from '../../control/node-protocol.ts';
+import type { NodeReport } from '../../control/status/node-report.ts';
+import { Gateway } from '../../gateway/gateway.ts';
+import { LocalClients } from '../../gateway/local-clients.ts';
+import { KvCalls } from '../../node-worker/kv-calls.ts';
+import type { OtherGateways } from '../../node-worker/node-gateway.ts';
+import { CountingEngine } from './counting-engine.ts';
 
 type Listener = (message: GatewayMessage) => void;
 

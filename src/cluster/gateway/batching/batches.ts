@@ -11,21 +11,21 @@
  * @module
  */
 
-import type { BatchId, CommandArguments, Engine, Outcome } from '../../../store/engine/engine.js';
-import { withNamedLimit } from '../../../store/engine/named-limit.js';
-import { failureReply } from '../../../store/engine/outcome-replies.js';
-import type { Urgency } from '../../../store/engine/waiting/waiting-store.js';
-import { assert } from '../../../store/kv/assert.js';
-import { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
-import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import { shrinkable } from '../../../store/thresholds.js';
-import { batchLimitOf, type Settings } from '../config/settings.js';
-import type { GatewayMetrics } from '../metrics/metrics.js';
-import { BATCH_INTERVAL_MS, FULL_BATCH_BYTES, Lane } from './lane.js';
-import { LongCommands, ScriptBackoff } from './long-commands.js';
-import type { Segment } from './segment.js';
-import type { Receipt, Submitter } from './submitter.js';
+import type { BatchId, CommandArguments, Engine, Outcome } from '../../../store/engine/engine.ts';
+import { withNamedLimit } from '../../../store/engine/named-limit.ts';
+import { failureReply } from '../../../store/engine/outcome-replies.ts';
+import type { Urgency } from '../../../store/engine/waiting/waiting-store.ts';
+import { assert } from '../../../store/kv/assert.ts';
+import { BatchBuilder } from '../../../store/kv/batch/batch-builder.ts';
+import { DEFERRED } from '../../../store/kv/execution/entry-budget.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import { shrinkable } from '../../../store/thresholds.ts';
+import { batchLimitOf, type Settings } from '../config/settings.ts';
+import type { GatewayMetrics } from '../metrics/metrics.ts';
+import { BATCH_INTERVAL_MS, FULL_BATCH_BYTES, Lane } from './lane.ts';
+import { LongCommands, ScriptBackoff } from './long-commands.ts';
+import type { Segment } from './segment.ts';
+import type { Receipt, Submitter } from './submitter.ts';
 
 /** A queue for segments of one kind. Segments of one queue can overtake the segments of another queue. */
 interface Way {

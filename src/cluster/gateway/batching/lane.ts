@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { shrinkable } from '../../../store/thresholds.js';
+import { shrinkable } from '../../../store/thresholds.ts';
 
 /** About the time of a commit on one busy host. If a reply takes longer, the node has time for another batch. */
 export const BATCH_INTERVAL_MS = 2;

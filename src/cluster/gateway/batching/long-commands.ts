@@ -5,14 +5,14 @@
  * @module
  */
 
-import type { CommandArguments, Engine } from '../../../store/engine/engine.js';
-import { type Command, keysOf } from '../../../store/kv/execution/command.js';
-import { ONE_KEY } from '../../../store/kv/execution/key-places.js';
-import type { KeySizes } from '../../../store/kv/execution/reach.js';
-import { LONG_ELEMENTS } from '../../../store/kv/pausing.js';
-import { limitOf } from '../../../store/kv/replies/limit-errors.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Segment } from './segment.js';
+import type { CommandArguments, Engine } from '../../../store/engine/engine.ts';
+import { type Command, keysOf } from '../../../store/kv/execution/command.ts';
+import { ONE_KEY } from '../../../store/kv/execution/key-places.ts';
+import type { KeySizes } from '../../../store/kv/execution/reach.ts';
+import { LONG_ELEMENTS } from '../../../store/kv/pausing.ts';
+import { limitOf } from '../../../store/kv/replies/limit-errors.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import type { Segment } from './segment.ts';
 
 /** Maximum number of remembered scripts that exceeded their step limit. The oldest ones are forgotten first. */
 const REMEMBERED_SCRIPTS = 64;

@@ -1,9 +1,9 @@
 /** @module Converts the dumps of RESTORE before the log and those of DUMP after it. `src/store/kv/rdb/portable.ts` says why. */
-import type { CommandArguments } from '../../../store/engine/engine.js';
-import { OPCODE_DUMP, OPCODE_RESTORE } from '../../../store/kv/commands/dump-restore.js';
-import type { Command } from '../../../store/kv/execution/command.js';
-import { dumpForClient, dumpForLog } from '../../../store/kv/rdb/portable.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
+import type { CommandArguments } from '../../../store/engine/engine.ts';
+import { OPCODE_DUMP, OPCODE_RESTORE } from '../../../store/kv/commands/dump-restore.ts';
+import type { Command } from '../../../store/kv/execution/command.ts';
+import { dumpForClient, dumpForLog } from '../../../store/kv/rdb/portable.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
 
 const DUMP_PLACE = 3;
 

@@ -5,13 +5,13 @@
  * @module
  */
 
-import type { CommandArguments } from '../../../store/engine/engine.js';
-import { assert } from '../../../store/kv/assert.js';
-import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
-import { type Command, readingWords } from '../../../store/kv/execution/command.js';
-import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.js';
-import type { CachedRead } from '../tracking/tracked-client.js';
-import { isDumping, replyForClient } from './portable-dumps.js';
+import type { CommandArguments } from '../../../store/engine/engine.ts';
+import { assert } from '../../../store/kv/assert.ts';
+import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.ts';
+import { type Command, readingWords } from '../../../store/kv/execution/command.ts';
+import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { CachedRead } from '../tracking/tracked-client.ts';
+import { isDumping, replyForClient } from './portable-dumps.ts';
 
 /** Encodes a log record that is not a plain command: a transaction, or a command of a session. */
 export type RecordEncoder = (builder: BatchBuilder) => void;

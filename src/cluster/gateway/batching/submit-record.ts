@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Outcome } from '../../../store/engine/engine.js';
-import type { Urgency } from '../../../store/engine/waiting/waiting-store.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Batches } from './batches.js';
-import { type RecordEncoder, Segment } from './segment.js';
-import type { Submitter } from './submitter.js';
+import type { Outcome } from '../../../store/engine/engine.ts';
+import type { Urgency } from '../../../store/engine/waiting/waiting-store.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import type { Batches } from './batches.ts';
+import { type RecordEncoder, Segment } from './segment.ts';
+import type { Submitter } from './submitter.ts';
 
 /** Null if the record was not executed because too much is in flight. */
 export type RecordOutcome =

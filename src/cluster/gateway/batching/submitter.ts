@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Outcome, ReadConsistency } from '../../../store/engine/engine.js';
-import type { Segment } from './segment.js';
+import type { Outcome, ReadConsistency } from '../../../store/engine/engine.ts';
+import type { Segment } from './segment.ts';
 
 /** The segments of the same connection that are in flight before a segment. */
 export interface Predecessors {

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { SubscriptionKind } from './subscriptions.js';
+import type { SubscriptionKind } from './subscriptions.ts';
 
 /** A channel, pattern or shard channel: the letter of its kind, followed by its name. */
 export type Topic = string;

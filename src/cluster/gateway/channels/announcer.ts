@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { shrinkable } from '../../../store/thresholds.js';
-import { type Announcement, kindOf, nameOf, type Topic, topicOf } from './announcement.js';
-import { SUBSCRIPTION_KINDS, type Subscriptions } from './subscriptions.js';
+import { shrinkable } from '../../../store/thresholds.ts';
+import { type Announcement, kindOf, nameOf, type Topic, topicOf } from './announcement.ts';
+import { SUBSCRIPTION_KINDS, type Subscriptions } from './subscriptions.ts';
 
 /** An announcement takes no further topic above this size. The remaining topics go into the next announcements. */
 let ANNOUNCEMENT_BYTES = 128 * 1024;

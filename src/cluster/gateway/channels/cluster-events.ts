@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { ClusterEvent } from '../../../contract/status/status.js';
-import type { ClusterHandle } from '../../control/handle.js';
+import type { ClusterEvent } from '../../../contract/status/status.ts';
+import type { ClusterHandle } from '../../control/handle.ts';
 
 const POLL_INTERVAL_MS = 200;
 

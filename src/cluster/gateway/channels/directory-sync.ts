@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { type Announcement, decodeAnnouncement } from './announcement.js';
-import { Announcer, type AnnouncerParts } from './announcer.js';
-import { Directory } from './directory.js';
+import { type Announcement, decodeAnnouncement } from './announcement.ts';
+import { Announcer, type AnnouncerParts } from './announcer.ts';
+import { Directory } from './directory.ts';
 
 const HEARTBEAT_MS = 250;
 

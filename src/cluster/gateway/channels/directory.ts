@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { Glob } from '../../../store/kv/glob.js';
-import { type Announcement, kindOf, nameOf, type Topic, topicOf } from './announcement.js';
-import type { SubscriptionKind } from './subscriptions.js';
+import { Glob } from '../../../store/kv/glob.ts';
+import { type Announcement, kindOf, nameOf, type Topic, topicOf } from './announcement.ts';
+import type { SubscriptionKind } from './subscriptions.ts';
 
 /** The directory forgets a node after this number of missed heartbeats. */
 const MISSED_HEARTBEATS_MAX = 12;

@@ -5,11 +5,11 @@
  *
  * @module
  */
-import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.js';
-import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.js';
-import type { Settings } from '../config/settings.js';
-import { type KeyWatch, SKIP_REASONS } from '../key-watch.js';
-import { CLUSTER_CHANNELS, isKeyEventName, type Subscriptions, SWITCH_MASTER } from './subscriptions.js';
+import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.ts';
+import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.ts';
+import type { Settings } from '../config/settings.ts';
+import { type KeyWatch, SKIP_REASONS } from '../key-watch.ts';
+import { CLUSTER_CHANNELS, isKeyEventName, type Subscriptions, SWITCH_MASTER } from './subscriptions.ts';
 
 const TOO_MANY_EVENTS = 'which has missed messages: one transaction or script had more than 32 MiB of events';
 const LOADING = 'which would miss messages: it subscribed before this node had caught up';

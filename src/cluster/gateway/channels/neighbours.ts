@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { OtherGateways } from '../../node-worker/node-gateway.js';
+import type { OtherGateways } from '../../node-worker/node-gateway.ts';
 
 /** Timeout for the answers of other nodes, in milliseconds. */
 const WAIT_TIMEOUT_MS = 500;

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { Glob } from '../../../store/kv/glob.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { UserRole } from '../config/users.js';
-import type { Message } from '../message.js';
+import { Glob } from '../../../store/kv/glob.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import type { UserRole } from '../config/users.ts';
+import type { Message } from '../message.ts';
 
 /** The sections of a client's output (`withheld-output.ts`) that confirm the start and the end of a subscription. */
 export interface Span {

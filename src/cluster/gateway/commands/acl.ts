@@ -4,13 +4,13 @@
  * @module
  */
 
-import { error, type Reply } from '../../../store/kv/replies/reply.js';
-import type { UserAccount, UserRole } from '../config/users.js';
-import { digestsOf, roleSuffices } from '../config/users.js';
-import type { Client, CommandTable, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { READING_SUBCOMMANDS, roleOf } from '../permission.js';
-import { categoriesOf } from './categories.js';
-import { dispatch, subcommandsOf } from './subcommands.js';
+import { error, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { UserAccount, UserRole } from '../config/users.ts';
+import { digestsOf, roleSuffices } from '../config/users.ts';
+import type { Client, CommandTable, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { READING_SUBCOMMANDS, roleOf } from '../permission.ts';
+import { categoriesOf } from './categories.ts';
+import { dispatch, subcommandsOf } from './subcommands.ts';
 
 const FROM_A_FILE = error(
   'ERR users come from the config (users_file); nothing changes them while a node runs',

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CommandEntry } from '../gateway-command.js';
+import type { CommandEntry } from '../gateway-command.ts';
 
 /** Redis names of the command groups that have another name here. */
 const CATEGORY_NAMES: Readonly<Record<string, string>> = {

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { type ErrorReply, error, OK, type Reply, verbatim } from '../../../store/kv/replies/reply.js';
-import { sha1 } from '../../../store/kv/scripts/sha1.js';
-import { announcedLeader, announcedNode, announcedNodes } from '../announced-nodes.js';
-import type { NodeEndpoint } from '../config/options.js';
-import type { Settings } from '../config/settings.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { keySlot, SLOT_COUNT } from '../key-slot.js';
-import { dispatch } from './subcommands.js';
+import { type ErrorReply, error, OK, type Reply, verbatim } from '../../../store/kv/replies/reply.ts';
+import { sha1 } from '../../../store/kv/scripts/sha1.ts';
+import { announcedLeader, announcedNode, announcedNodes } from '../announced-nodes.ts';
+import type { NodeEndpoint } from '../config/options.ts';
+import type { Settings } from '../config/settings.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { keySlot, SLOT_COUNT } from '../key-slot.ts';
+import { dispatch } from './subcommands.ts';
 
 const NO_LEADER: ErrorReply = error('CLUSTERDOWN no leader is known');
 const DISABLED: ErrorReply = error('ERR This instance has cluster support disabled');

@@ -3,21 +3,21 @@
  *
  * @module
  */
-import { hasRightArity, keysOf } from '../../../store/kv/execution/command.js';
-import { Glob } from '../../../store/kv/glob.js';
-import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.js';
-import { error, isArrayReply, type Reply, simple } from '../../../store/kv/replies/reply.js';
+import { hasRightArity, keysOf } from '../../../store/kv/execution/command.ts';
+import { Glob } from '../../../store/kv/glob.ts';
+import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.ts';
+import { error, isArrayReply, type Reply, simple } from '../../../store/kv/replies/reply.ts';
 import type {
   Client,
   CommandEntry,
   CommandTable,
   GatewayCommand,
   GatewayServices,
-} from '../gateway-command.js';
-import { toWire } from '../wire-text.js';
-import { categoriesOf } from './categories.js';
-import { keyFlags, keySpecifications } from './key-specifications.js';
-import { dispatch, subcommandsOf } from './subcommands.js';
+} from '../gateway-command.ts';
+import { toWire } from '../wire-text.ts';
+import { categoriesOf } from './categories.ts';
+import { keyFlags, keySpecifications } from './key-specifications.ts';
+import { dispatch, subcommandsOf } from './subcommands.ts';
 
 /** Commands that also read keys built from patterns in their arguments. */
 const LOOKING_UP = new Set(['sort', 'sort_ro']);

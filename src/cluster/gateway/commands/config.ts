@@ -4,18 +4,18 @@
  * @module
  */
 
-import type { Engine } from '../../../store/engine/engine.js';
-import { globMatcher } from '../../../store/kv/glob.js';
-import { error, OK, type Reply } from '../../../store/kv/replies/reply.js';
-import { formatEventClasses, parseEventClasses } from '../config/key-events.js';
-import type { GatewayLimits } from '../config/options.js';
-import { memoryLimitOf, type Settings } from '../config/settings.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { permissionRefusal } from '../permission.js';
-import { fromWire, toWire } from '../wire-text.js';
-import { writeCopies } from '../write-copies.js';
-import { KEPT_PARAMETERS, type KeptParameter, OTHER_NAMES, parseSize } from './config-kept.js';
-import { dispatch } from './subcommands.js';
+import type { Engine } from '../../../store/engine/engine.ts';
+import { globMatcher } from '../../../store/kv/glob.ts';
+import { error, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import { formatEventClasses, parseEventClasses } from '../config/key-events.ts';
+import type { GatewayLimits } from '../config/options.ts';
+import { memoryLimitOf, type Settings } from '../config/settings.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { permissionRefusal } from '../permission.ts';
+import { fromWire, toWire } from '../wire-text.ts';
+import { writeCopies } from '../write-copies.ts';
+import { KEPT_PARAMETERS, type KeptParameter, OTHER_NAMES, parseSize } from './config-kept.ts';
+import { dispatch } from './subcommands.ts';
 
 interface Parameter {
   readonly get: (settings: Settings, engine: Engine) => string;

@@ -5,11 +5,11 @@
  * @module
  */
 
-import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.js';
-import { error, OK, type Reply, simple } from '../../../store/kv/replies/reply.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { toWire } from '../wire-text.js';
-import { writeCopies } from '../write-copies.js';
+import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.ts';
+import { error, OK, type Reply, simple } from '../../../store/kv/replies/reply.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { toWire } from '../wire-text.ts';
+import { writeCopies } from '../write-copies.ts';
 
 const NOT_AN_INTEGER = error('ERR value is not an integer or out of range');
 const NOT_A_TIMEOUT = error('ERR timeout is not an integer or out of range');

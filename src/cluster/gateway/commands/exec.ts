@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CommandDescription } from '../gateway-command.js';
+import type { CommandDescription } from '../gateway-command.ts';
 
 export const EXEC: CommandDescription = {
   name: 'exec',

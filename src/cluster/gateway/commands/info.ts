@@ -5,16 +5,16 @@
  */
 
 import { machine, release, totalmem, type } from 'node:os';
-import { isDiskProblem } from '../../../contract/status/node-health.js';
-import { type Reply, verbatim } from '../../../store/kv/replies/reply.js';
-import type { Asker } from '../announced-nodes.js';
-import { memoryLimitOf } from '../config/settings.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { toWire } from '../wire-text.js';
-import { modeOf, nodeId, self } from './cluster.js';
-import { ALLOCATED_AT_START, clientBytes, memoryFigures } from './memory.js';
-import { isFacts, replicationOf } from './replication.js';
-import { SERVER_VERSION } from './version.js';
+import { isDiskProblem } from '../../../contract/status/node-health.ts';
+import { type Reply, verbatim } from '../../../store/kv/replies/reply.ts';
+import type { Asker } from '../announced-nodes.ts';
+import { memoryLimitOf } from '../config/settings.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { toWire } from '../wire-text.ts';
+import { modeOf, nodeId, self } from './cluster.ts';
+import { ALLOCATED_AT_START, clientBytes, memoryFigures } from './memory.ts';
+import { isFacts, replicationOf } from './replication.ts';
+import { SERVER_VERSION } from './version.ts';
 
 /**
  * Statistics of Redis for things that never happen here. No process is forked to save data or to rewrite a log, no memory is defragmented,

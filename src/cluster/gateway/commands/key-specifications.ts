@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Command } from '../../../store/kv/execution/command.js';
-import type { KeyPositions } from '../../../store/kv/execution/key-places.js';
-import { type Reply, simple } from '../../../store/kv/replies/reply.js';
+import type { Command } from '../../../store/kv/execution/command.ts';
+import type { KeyPositions } from '../../../store/kv/execution/key-places.ts';
+import { type Reply, simple } from '../../../store/kv/replies/reply.ts';
 
 const CHANGED = 'RW access update';
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Reply, verbatim } from '../../../store/kv/replies/reply.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { dispatch } from './subcommands.js';
+import { type Reply, verbatim } from '../../../store/kv/replies/reply.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { dispatch } from './subcommands.ts';
 
 const SWITCHED_OFF =
   'Nothing is noted: CONFIG SET latency-monitor-threshold MILLISECONDS begins it. SLOWLOG GET shows slow commands in any case.\n';

@@ -3,28 +3,28 @@
  *
  * @module
  */
-import { OPCODE_ONCE } from '../../../store/kv/batch/batch.js';
-import { COMMANDS } from '../../../store/kv/commands/all-commands.js';
-import type { CommandEntry, CommandTable, GatewayCommand } from '../gateway-command.js';
-import { ACL_COMMANDS } from './acl.js';
-import { CLIENT_COMMANDS } from './client/client.js';
-import { CLUSTER_COMMANDS } from './cluster.js';
-import { COMMAND_COMMANDS } from './command.js';
-import { CONFIG_COMMANDS } from './config.js';
-import { CONNECTION_COMMANDS } from './connection.js';
-import { DURABILITY_COMMANDS } from './durability.js';
-import { EXEC } from './exec.js';
-import { INFO_COMMANDS } from './info.js';
-import { LATENCY_COMMANDS } from './latency.js';
-import { MEMORY_OF_NODE } from './memory.js';
-import { RAFT_COMMANDS } from './raft.js';
-import { RDB_TRANSFER_COMMANDS } from './rdb-transfer.js';
-import { REPLICATION_COMMANDS } from './replication.js';
-import { SENTINEL_COMMANDS } from './sentinel.js';
-import { SERVER_COMMANDS } from './server.js';
-import { SUBSCRIPTION_COMMANDS } from './subscriptions.js';
-import { TRANSACTION_COMMANDS } from './transactions.js';
-import { WATCHING_COMMANDS } from './watching.js';
+import { OPCODE_ONCE } from '../../../store/kv/batch/batch.ts';
+import { COMMANDS } from '../../../store/kv/commands/all-commands.ts';
+import type { CommandEntry, CommandTable, GatewayCommand } from '../gateway-command.ts';
+import { ACL_COMMANDS } from './acl.ts';
+import { CLIENT_COMMANDS } from './client/client.ts';
+import { CLUSTER_COMMANDS } from './cluster.ts';
+import { COMMAND_COMMANDS } from './command.ts';
+import { CONFIG_COMMANDS } from './config.ts';
+import { CONNECTION_COMMANDS } from './connection.ts';
+import { DURABILITY_COMMANDS } from './durability.ts';
+import { EXEC } from './exec.ts';
+import { INFO_COMMANDS } from './info.ts';
+import { LATENCY_COMMANDS } from './latency.ts';
+import { MEMORY_OF_NODE } from './memory.ts';
+import { RAFT_COMMANDS } from './raft.ts';
+import { RDB_TRANSFER_COMMANDS } from './rdb-transfer.ts';
+import { REPLICATION_COMMANDS } from './replication.ts';
+import { SENTINEL_COMMANDS } from './sentinel.ts';
+import { SERVER_COMMANDS } from './server.ts';
+import { SUBSCRIPTION_COMMANDS } from './subscriptions.ts';
+import { TRANSACTION_COMMANDS } from './transactions.ts';
+import { WATCHING_COMMANDS } from './watching.ts';
 
 const GATEWAY_COMMANDS: readonly GatewayCommand[] = [
   ...CONNECTION_COMMANDS,

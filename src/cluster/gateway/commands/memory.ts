@@ -5,10 +5,10 @@
  */
 
 import { getHeapStatistics } from 'node:v8';
-import { memoryUsage } from '../../../base/system/this-process.js';
-import { OK, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { dispatch } from './subcommands.js';
+import { memoryUsage } from '../../../base/system/this-process.ts';
+import { OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { dispatch } from './subcommands.ts';
 
 /** Heap memory of this node's thread and resident memory of the process, for INFO and MEMORY STATS. */
 interface MemoryFigures {

@@ -4,15 +4,15 @@
  * @module
  */
 
-import { messageOf } from '../../../base/text/errors.js';
-import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
-import { AwaitedLines } from '../../control/awaited-lines.js';
-import type { CommandResult } from '../../control/handle.js';
-import type { BackupSource } from '../../node-worker/backups.js';
-import { AS_JSON, lineOf } from '../chaos-line.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { fromWire, toWire } from '../wire-text.js';
-import { dispatch } from './subcommands.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import { AwaitedLines } from '../../control/awaited-lines.ts';
+import type { CommandResult } from '../../control/handle.ts';
+import type { BackupSource } from '../../node-worker/backups.ts';
+import { AS_JSON, lineOf } from '../chaos-line.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { fromWire, toWire } from '../wire-text.ts';
+import { dispatch } from './subcommands.ts';
 
 type Control = Pick<GatewayServices, 'admin'>;
 

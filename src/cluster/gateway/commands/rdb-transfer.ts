@@ -5,18 +5,18 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { DataMissing } from '../../../base/console/missing-data.js';
-import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
-import { exportRdb } from '../../common/rdb-export.js';
-import type { BackupSource } from '../../node-worker/backups.js';
+import { DataMissing } from '../../../base/console/missing-data.ts';
+import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import { exportRdb } from '../../common/rdb-export.ts';
+import type { BackupSource } from '../../node-worker/backups.ts';
 import {
   type Client,
   type CommandResultReply,
   type GatewayCommand,
   type GatewayServices,
   NO_REPLY,
-} from '../gateway-command.js';
-import { toWire } from '../wire-text.js';
+} from '../gateway-command.ts';
+import { toWire } from '../wire-text.ts';
 
 const NO_REPLICAS = error(
   'ERR this store has no Redis replicas; redis-cli --rdb of Redis 6.2 or later downloads its data',

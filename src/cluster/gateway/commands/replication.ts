@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { LeaderHint } from '../../../store/engine/engine.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import { type Asker, announcedLeader, announcedNodes } from '../announced-nodes.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { isHealthy } from './cluster.js';
+import type { LeaderHint } from '../../../store/engine/engine.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import { type Asker, announcedLeader, announcedNodes } from '../announced-nodes.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { isHealthy } from './cluster.ts';
 
 export interface Replica {
   readonly host: string;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { error, NULL_ARRAY, type Reply } from '../../../store/kv/replies/reply.js';
-import { type Asker, announcedLeader, announcedNodes } from '../announced-nodes.js';
-import { MASTER_NAME } from '../channels/pubsub.js';
-import type { NodeEndpoint } from '../config/options.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import { isHealthy, nodeId } from './cluster.js';
-import { dispatch } from './subcommands.js';
+import { error, NULL_ARRAY, type Reply } from '../../../store/kv/replies/reply.ts';
+import { type Asker, announcedLeader, announcedNodes } from '../announced-nodes.ts';
+import { MASTER_NAME } from '../channels/pubsub.ts';
+import type { NodeEndpoint } from '../config/options.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { isHealthy, nodeId } from './cluster.ts';
+import { dispatch } from './subcommands.ts';
 
 const UNKNOWN_MASTER = error('ERR No such master with that name');
 

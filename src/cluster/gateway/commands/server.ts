@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Engine } from '../../../store/engine/engine.js';
-import { error, type Reply } from '../../../store/kv/replies/reply.js';
-import type { GatewayCommand } from '../gateway-command.js';
-import { dispatch } from './subcommands.js';
+import type { Engine } from '../../../store/engine/engine.ts';
+import { error, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { GatewayCommand } from '../gateway-command.ts';
+import { dispatch } from './subcommands.ts';
 
 function time(engine: Engine): Reply {
   const microseconds = Math.floor(engine.unixMs() * 1000);

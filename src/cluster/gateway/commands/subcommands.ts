@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { hasRightArity } from '../../../store/kv/execution/command.js';
-import { unknownSubcommand } from '../../../store/kv/replies/error-replies.js';
-import { error, simple } from '../../../store/kv/replies/reply.js';
-import type { UserRole } from '../config/users.js';
-import type { Client, CommandEntry, CommandResultReply, GatewayServices } from '../gateway-command.js';
-import { permissionRefusal } from '../permission.js';
+import { hasRightArity } from '../../../store/kv/execution/command.ts';
+import { unknownSubcommand } from '../../../store/kv/replies/error-replies.ts';
+import { error, simple } from '../../../store/kv/replies/reply.ts';
+import type { UserRole } from '../config/users.ts';
+import type { Client, CommandEntry, CommandResultReply, GatewayServices } from '../gateway-command.ts';
+import { permissionRefusal } from '../permission.ts';
 
 export interface Subcommand {
   /** Number of words including the command and the subcommand. A negative number is a minimum. */

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { PUBLISH, SPUBLISH } from '../../../store/kv/commands/channel-commands.js';
-import { Glob } from '../../../store/kv/glob.js';
-import { error, type Reply } from '../../../store/kv/replies/reply.js';
-import type { SubscriptionKind } from '../channels/subscriptions.js';
-import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.js';
-import { phaseRefusal } from '../phase-refusal.js';
-import { detached } from '../wire-text.js';
-import { dispatch } from './subcommands.js';
+import { PUBLISH, SPUBLISH } from '../../../store/kv/commands/channel-commands.ts';
+import { Glob } from '../../../store/kv/glob.ts';
+import { error, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { SubscriptionKind } from '../channels/subscriptions.ts';
+import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.ts';
+import { phaseRefusal } from '../phase-refusal.ts';
+import { detached } from '../wire-text.ts';
+import { dispatch } from './subcommands.ts';
 
 /**
  * Maximum number of subscriptions per connection. The limit for patterns is low because the node compares every published message with

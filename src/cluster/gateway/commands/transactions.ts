@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { error, OK, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Client, GatewayCommand } from '../gateway-command.js';
-import { Transaction } from '../transaction.js';
-import { watch } from './watch.js';
+import { error, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { Client, GatewayCommand } from '../gateway-command.ts';
+import { Transaction } from '../transaction.ts';
+import { watch } from './watch.ts';
 
 function multi({ state }: Client): Reply {
   if (state.transaction !== null) return error('ERR MULTI calls can not be nested');

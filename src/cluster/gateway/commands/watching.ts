@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { error, OK, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
-import type { SlowCommand } from '../slow-log.js';
-import { dispatch } from './subcommands.js';
+import { error, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import type { SlowCommand } from '../slow-log.ts';
+import { dispatch } from './subcommands.ts';
 
 const ANOTHER_MONITOR = error('ERR another client is monitoring this node');
 const BAD_COUNT = error('ERR count should be greater than or equal to -1');

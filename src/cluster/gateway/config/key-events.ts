@@ -4,8 +4,8 @@
  * @module
  */
 
-import { commandNamed } from '../../../store/kv/commands/all-commands.js';
-import type { CommandFamily } from '../../../store/kv/execution/command.js';
+import { commandNamed } from '../../../store/kv/commands/all-commands.ts';
+import type { CommandFamily } from '../../../store/kv/execution/command.ts';
 
 /** The event classes that `A` stands for, as in Redis: all classes except `m` and `n`. `K` and `E` choose the channels, not the events. */
 const CLASSES_OF_A = 'g$lshzxetd';

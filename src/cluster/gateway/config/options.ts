@@ -4,13 +4,13 @@
  * @module
  */
 
-import { DEFAULT_LIMITS, type Limits, type StoreLimit } from '../../../store/kv/limits.js';
-import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
-import type { CallReport } from '../../control/clients/node-clients.js';
-import type { BackupSource } from '../../node-worker/backups.js';
-import type { OtherGateways, Sharing } from '../../node-worker/node-gateway.js';
-import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../resp/limits.js';
-import type { UserAccount } from './users.js';
+import { DEFAULT_LIMITS, type Limits, type StoreLimit } from '../../../store/kv/limits.ts';
+import type { SharedCertificates } from '../../common/certificates/shared-certificates.ts';
+import type { CallReport } from '../../control/clients/node-clients.ts';
+import type { BackupSource } from '../../node-worker/backups.ts';
+import type { OtherGateways, Sharing } from '../../node-worker/node-gateway.ts';
+import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../resp/limits.ts';
+import type { UserAccount } from './users.ts';
 
 /** Sizes are in bytes unless the name says otherwise. Each limit describes what happens above it. */
 export interface GatewayLimits {

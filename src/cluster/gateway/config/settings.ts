@@ -4,19 +4,19 @@
  * @module
  */
 
-import { listenHost } from '../../../base/addresses/listen-addresses.js';
-import { type DataLimit, NO_STORE_LIMIT, type StoreLimit } from '../../../store/kv/limits.js';
-import { OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
-import type { ErrorReply } from '../../../store/kv/replies/reply.js';
-import type { Sharing } from '../../node-worker/node-gateway.js';
-import { ALL_EVENTS, parseEventClasses } from './key-events.js';
+import { listenHost } from '../../../base/addresses/listen-addresses.ts';
+import { type DataLimit, NO_STORE_LIMIT, type StoreLimit } from '../../../store/kv/limits.ts';
+import { OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.ts';
+import type { ErrorReply } from '../../../store/kv/replies/reply.ts';
+import type { Sharing } from '../../node-worker/node-gateway.ts';
+import { ALL_EVENTS, parseEventClasses } from './key-events.ts';
 import {
   DEFAULT_GATEWAY_LIMITS,
   type GatewayLimits,
   type GatewayOptions,
   type NodeEndpoint,
-} from './options.js';
-import { Users } from './users.js';
+} from './options.ts';
+import { Users } from './users.ts';
 
 export interface Settings {
   readonly node: number;

@@ -5,7 +5,7 @@
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { toWire } from '../wire-text.js';
+import { toWire } from '../wire-text.ts';
 
 /** Each role includes the rights of the roles before it. CHAOS, RAFT and commands that affect other clients require `admin`. */
 export type UserRole = 'read-only' | 'read-write' | 'admin';

@@ -4,13 +4,13 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import { refusal } from '../../../store/engine/outcome-replies.js';
-import type { ClientState } from '../client-state.js';
-import type { GatewayServices } from '../gateway-command.js';
-import type { ConnectedClient, ConnectionContext } from './connection-context.js';
-import type { Input } from './input.js';
-import type { Output } from './output.js';
-import type { SegmentRunner } from './segment-runner.js';
+import { refusal } from '../../../store/engine/outcome-replies.ts';
+import type { ClientState } from '../client-state.ts';
+import type { GatewayServices } from '../gateway-command.ts';
+import type { ConnectedClient, ConnectionContext } from './connection-context.ts';
+import type { Input } from './input.ts';
+import type { Output } from './output.ts';
+import type { SegmentRunner } from './segment-runner.ts';
 
 const HELD_TOO_MUCH = refusal('overloaded', 'the input of all clients is over its limit; not executed');
 const PIPELINE_TOO_LONG = refusal(

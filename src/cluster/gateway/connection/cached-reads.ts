@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { CommandArguments } from '../../../store/engine/engine.js';
-import { hasRightArity, keysOf } from '../../../store/kv/execution/command.js';
-import type { ClientState } from '../client-state.js';
-import type { CommandTable } from '../gateway-command.js';
-import type { CachedRead } from '../tracking/tracked-client.js';
+import type { CommandArguments } from '../../../store/engine/engine.ts';
+import { hasRightArity, keysOf } from '../../../store/kv/execution/command.ts';
+import type { ClientState } from '../client-state.ts';
+import type { CommandTable } from '../gateway-command.ts';
+import type { CachedRead } from '../tracking/tracked-client.ts';
 
 const NONE: readonly CachedRead[] = [];
 

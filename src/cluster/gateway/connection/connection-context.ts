@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ReadConsistency } from '../../../store/engine/engine.js';
-import type { Client, GatewayServices } from '../gateway-command.js';
-import type { Input } from './input.js';
-import type { Output } from './output.js';
+import type { ReadConsistency } from '../../../store/engine/engine.ts';
+import type { Client, GatewayServices } from '../gateway-command.ts';
+import type { Input } from './input.ts';
+import type { Output } from './output.ts';
 
 /**
  * The life of a connection, which only moves forward. `ending`: the gateway accepts no more commands, and closes the connection after the

@@ -7,23 +7,23 @@
  * @module
  */
 
-import { type ClientFault, OPERATOR_NAME } from '../../../contract/calls/client-fault.js';
-import type { CallHold } from '../../../contract/calls/recorded-call.js';
-import type { CommandArguments } from '../../../store/engine/engine.js';
-import type { Segment } from '../batching/segment.js';
-import { affectsReply, SOUND_LINE } from '../faults/client-faults.js';
-import { onStaleCopies, replyAtReplica, textAtReplica } from '../faults/imitations.js';
-import { injectionText } from '../faults/injection-text.js';
-import { firstHalfOf } from '../faults/line.js';
-import { faultReply } from '../faults/refusals.js';
-import type { TargetCommand } from '../faults/target.js';
-import type { GatewayServices } from '../gateway-command.js';
-import { keySlot } from '../key-slot.js';
-import type { ReplyState } from '../record/asked-calls.js';
-import { type Asker, withoutSecrets } from '../record/call-journal.js';
-import type { ConnectionRecord } from './connection-record.js';
-import type { Output } from './output.js';
-import { type TargetState, targetCommands } from './target-commands.js';
+import { type ClientFault, OPERATOR_NAME } from '../../../contract/calls/client-fault.ts';
+import type { CallHold } from '../../../contract/calls/recorded-call.ts';
+import type { CommandArguments } from '../../../store/engine/engine.ts';
+import type { Segment } from '../batching/segment.ts';
+import { affectsReply, SOUND_LINE } from '../faults/client-faults.ts';
+import { onStaleCopies, replyAtReplica, textAtReplica } from '../faults/imitations.ts';
+import { injectionText } from '../faults/injection-text.ts';
+import { firstHalfOf } from '../faults/line.ts';
+import { faultReply } from '../faults/refusals.ts';
+import type { TargetCommand } from '../faults/target.ts';
+import type { GatewayServices } from '../gateway-command.ts';
+import { keySlot } from '../key-slot.ts';
+import type { ReplyState } from '../record/asked-calls.ts';
+import { type Asker, withoutSecrets } from '../record/call-journal.ts';
+import type { ConnectionRecord } from './connection-record.ts';
+import type { Output } from './output.ts';
+import { type TargetState, targetCommands } from './target-commands.ts';
 
 interface WatchedState extends Asker, TargetState {
   /** Absent in a proxy, whose server keeps the watched keys. */

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { CallHold, CallOutcome } from '../../../contract/calls/recorded-call.js';
-import type { Outcome } from '../../../store/engine/engine.js';
-import { failureReply } from '../../../store/engine/outcome-replies.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Segment } from '../batching/segment.js';
-import type { GatewayServices } from '../gateway-command.js';
-import { AskedCalls, type ReplyState } from '../record/asked-calls.js';
-import type { Asker } from '../record/call-journal.js';
-import type { Protocol } from '../resp/writer.js';
+import type { CallHold, CallOutcome } from '../../../contract/calls/recorded-call.ts';
+import type { Outcome } from '../../../store/engine/engine.ts';
+import { failureReply } from '../../../store/engine/outcome-replies.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import type { Segment } from '../batching/segment.ts';
+import type { GatewayServices } from '../gateway-command.ts';
+import { AskedCalls, type ReplyState } from '../record/asked-calls.ts';
+import type { Asker } from '../record/call-journal.ts';
+import type { Protocol } from '../resp/writer.ts';
 
 /** The answer of another server to a command. */
 export interface ProxiedAnswer {

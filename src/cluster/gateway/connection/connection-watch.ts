@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Outcome } from '../../../store/engine/engine.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import { isNil, outcomeOf } from '../record/asked-calls.js';
-import { ConnectionFaults, type WatchedParts } from './connection-faults.js';
-import { ConnectionRecord, type ProxiedAnswer } from './connection-record.js';
+import type { Outcome } from '../../../store/engine/engine.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import { isNil, outcomeOf } from '../record/asked-calls.ts';
+import { ConnectionFaults, type WatchedParts } from './connection-faults.ts';
+import { ConnectionRecord, type ProxiedAnswer } from './connection-record.ts';
 
 export class ConnectionWatch {
   readonly faults: ConnectionFaults;

@@ -5,22 +5,22 @@
  */
 
 import type { Socket } from 'node:net';
-import { receiveFrom } from '../../../base/client/receive-from.js';
-import type { CommandArguments, ReadConsistency } from '../../../store/engine/engine.js';
-import type { Reply, TaggedReply } from '../../../store/kv/replies/reply.js';
-import type { Batches } from '../batching/batches.js';
-import type { Span } from '../channels/subscriptions.js';
-import type { ClientState } from '../client-state.js';
-import type { UserAccount } from '../config/users.js';
-import type { GatewayServices } from '../gateway-command.js';
-import { UNAUTHENTICATED_PARSER_LIMITS } from '../resp/limits.js';
-import type { Protocol } from '../resp/writer.js';
-import { BackPressure } from './back-pressure.js';
-import type { ConnectedClient, Phase } from './connection-context.js';
-import { Input } from './input.js';
-import { Output } from './output.js';
-import { runRead } from './read-once.js';
-import { SegmentRunner } from './segment-runner.js';
+import { receiveFrom } from '../../../base/client/receive-from.ts';
+import type { CommandArguments, ReadConsistency } from '../../../store/engine/engine.ts';
+import type { Reply, TaggedReply } from '../../../store/kv/replies/reply.ts';
+import type { Batches } from '../batching/batches.ts';
+import type { Span } from '../channels/subscriptions.ts';
+import type { ClientState } from '../client-state.ts';
+import type { UserAccount } from '../config/users.ts';
+import type { GatewayServices } from '../gateway-command.ts';
+import { UNAUTHENTICATED_PARSER_LIMITS } from '../resp/limits.ts';
+import type { Protocol } from '../resp/writer.ts';
+import { BackPressure } from './back-pressure.ts';
+import type { ConnectedClient, Phase } from './connection-context.ts';
+import { Input } from './input.ts';
+import { Output } from './output.ts';
+import { runRead } from './read-once.ts';
+import { SegmentRunner } from './segment-runner.ts';
 
 /** Time that a client has to close its side after the system has taken the last reply. The gateway then destroys the socket. */
 const LINGER_MS = 1000;

@@ -5,23 +5,23 @@
  * @module
  */
 
-import { messageOf } from '../../../base/text/errors.js';
-import type { CommandArguments } from '../../../store/engine/engine.js';
-import { failureReply, refusal } from '../../../store/engine/outcome-replies.js';
-import type { WatchedKey } from '../../../store/kv/batch/batch-builder.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { CommandArguments } from '../../../store/engine/engine.ts';
+import { failureReply, refusal } from '../../../store/engine/outcome-replies.ts';
+import type { WatchedKey } from '../../../store/kv/batch/batch-builder.ts';
 import {
   error,
   isArrayReply,
   isErrorReply,
   NULL_ARRAY,
   type Reply,
-} from '../../../store/kv/replies/reply.js';
-import { replyForClient } from '../batching/portable-dumps.js';
-import type { RecordEncoder } from '../batching/segment.js';
-import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.js';
-import { permissionRefusal } from '../permission.js';
-import type { Transaction } from '../transaction.js';
-import { NO_VERSION } from '../watched-keys.js';
+} from '../../../store/kv/replies/reply.ts';
+import { replyForClient } from '../batching/portable-dumps.ts';
+import type { RecordEncoder } from '../batching/segment.ts';
+import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.ts';
+import { permissionRefusal } from '../permission.ts';
+import type { Transaction } from '../transaction.ts';
+import { NO_VERSION } from '../watched-keys.ts';
 
 const OVERLOADED = refusal('overloaded', 'too much is in flight; not executed');
 

@@ -6,14 +6,14 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import { shrinkable } from '../../../store/thresholds.js';
-import type { Span } from '../channels/subscriptions.js';
-import type { GatewayLimits } from '../config/options.js';
-import { type LineFaults, SOUND_LINE } from '../faults/client-faults.js';
-import { type Lateness, Line } from '../faults/line.js';
-import { isLong, type Protocol, ReplyWriter } from '../resp/writer.js';
-import { WithheldOutput } from './withheld-output.js';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import { shrinkable } from '../../../store/thresholds.ts';
+import type { Span } from '../channels/subscriptions.ts';
+import type { GatewayLimits } from '../config/options.ts';
+import { type LineFaults, SOUND_LINE } from '../faults/client-faults.ts';
+import { type Lateness, Line } from '../faults/line.ts';
+import { isLong, type Protocol, ReplyWriter } from '../resp/writer.ts';
+import { WithheldOutput } from './withheld-output.ts';
 
 /** Approximate size of the pieces in which replies are passed to the socket. */
 let PIECE_CHARACTERS = 256 * 1024;

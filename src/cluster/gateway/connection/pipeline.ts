@@ -7,14 +7,14 @@
  * @module
  */
 
-import type { Outcome, ReadConsistency } from '../../../store/engine/engine.js';
-import { assert } from '../../../store/kv/assert.js';
-import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
-import { shrinkable } from '../../../store/thresholds.js';
-import type { Batches } from '../batching/batches.js';
-import { BATCH_INTERVAL_MS } from '../batching/lane.js';
-import { Segment } from '../batching/segment.js';
-import type { Predecessors, Receipt, Submitter } from '../batching/submitter.js';
+import type { Outcome, ReadConsistency } from '../../../store/engine/engine.ts';
+import { assert } from '../../../store/kv/assert.ts';
+import { DEFERRED } from '../../../store/kv/execution/entry-budget.ts';
+import { shrinkable } from '../../../store/thresholds.ts';
+import type { Batches } from '../batching/batches.ts';
+import { BATCH_INTERVAL_MS } from '../batching/lane.ts';
+import { Segment } from '../batching/segment.ts';
+import type { Predecessors, Receipt, Submitter } from '../batching/submitter.ts';
 
 /** At these limits, further commands wait in the connection's input. */
 let MAX_SEGMENTS = 256;

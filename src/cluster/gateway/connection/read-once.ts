@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { CommandArguments, Engine, Outcome, ReadConsistency } from '../../../store/engine/engine.js';
-import { failureReply, refusal } from '../../../store/engine/outcome-replies.js';
-import { type ErrorReply, isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Batches } from '../batching/batches.js';
-import { Segment } from '../batching/segment.js';
-import type { Submitter } from '../batching/submitter.js';
-import type { CommandTable } from '../gateway-command.js';
+import type { CommandArguments, Engine, Outcome, ReadConsistency } from '../../../store/engine/engine.ts';
+import { failureReply, refusal } from '../../../store/engine/outcome-replies.ts';
+import { type ErrorReply, isErrorReply, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { Batches } from '../batching/batches.ts';
+import { Segment } from '../batching/segment.ts';
+import type { Submitter } from '../batching/submitter.ts';
+import type { CommandTable } from '../gateway-command.ts';
 
 /** Returns one reply for each command. Errors of the store are returned as replies. `onIndex` gets the log index of the state. */
 export function runRead(

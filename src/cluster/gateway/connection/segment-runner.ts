@@ -3,26 +3,26 @@
  *
  * @module
  */
-import { messageOf } from '../../../base/text/errors.js';
-import type { Outcome } from '../../../store/engine/engine.js';
-import { failureReply } from '../../../store/engine/outcome-replies.js';
-import { assert } from '../../../store/kv/assert.js';
-import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Batches } from '../batching/batches.js';
-import type { Segment } from '../batching/segment.js';
-import type { ClientState } from '../client-state.js';
-import { fullName } from '../commands/subcommands.js';
-import { type CommandResultReply, type GatewayServices, NO_REPLY } from '../gateway-command.js';
-import { ProtocolError } from '../resp/protocol-error.js';
-import type { CachedRead } from '../tracking/tracked-client.js';
-import { admit, type ExclusiveCommand } from './admission.js';
-import { cachedReadsOf, consumeCaching } from './cached-reads.js';
-import type { ConnectedClient, ConnectionContext } from './connection-context.js';
-import type { ConnectionFaults } from './connection-faults.js';
-import { ConnectionWatch } from './connection-watch.js';
-import type { Input } from './input.js';
-import type { Output } from './output.js';
-import { Pipeline } from './pipeline.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { Outcome } from '../../../store/engine/engine.ts';
+import { failureReply } from '../../../store/engine/outcome-replies.ts';
+import { assert } from '../../../store/kv/assert.ts';
+import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { Batches } from '../batching/batches.ts';
+import type { Segment } from '../batching/segment.ts';
+import type { ClientState } from '../client-state.ts';
+import { fullName } from '../commands/subcommands.ts';
+import { type CommandResultReply, type GatewayServices, NO_REPLY } from '../gateway-command.ts';
+import { ProtocolError } from '../resp/protocol-error.ts';
+import type { CachedRead } from '../tracking/tracked-client.ts';
+import { admit, type ExclusiveCommand } from './admission.ts';
+import { cachedReadsOf, consumeCaching } from './cached-reads.ts';
+import type { ConnectedClient, ConnectionContext } from './connection-context.ts';
+import type { ConnectionFaults } from './connection-faults.ts';
+import { ConnectionWatch } from './connection-watch.ts';
+import type { Input } from './input.ts';
+import type { Output } from './output.ts';
+import { Pipeline } from './pipeline.ts';
 
 const OVERLOADED = {
   kind: 'refused',

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { CommandArguments } from '../../../store/engine/engine.js';
-import { keysOf } from '../../../store/kv/execution/command.js';
-import type { TargetCommand } from '../faults/target.js';
-import type { CommandEntry, CommandTable } from '../gateway-command.js';
+import type { CommandArguments } from '../../../store/engine/engine.ts';
+import { keysOf } from '../../../store/kv/execution/command.ts';
+import type { TargetCommand } from '../faults/target.ts';
+import type { CommandEntry, CommandTable } from '../gateway-command.ts';
 
 /** Stands for a queued command. Only faults for all commands affect it. */
 const QUEUED: TargetCommand = { name: '', subcommand: '', keys: [] };

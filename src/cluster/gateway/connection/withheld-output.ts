@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { Span } from '../channels/subscriptions.js';
-import type { Lateness } from '../faults/line.js';
-import type { Protocol } from '../resp/writer.js';
+import type { Span } from '../channels/subscriptions.ts';
+import type { Lateness } from '../faults/line.ts';
+import type { Protocol } from '../resp/writer.ts';
 
 interface Piece {
   text: string;

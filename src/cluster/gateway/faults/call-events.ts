@@ -12,9 +12,9 @@ import {
   type ClientFault,
   EVENT_MS,
   OPERATOR_NAME,
-} from '../../../contract/calls/client-fault.js';
-import { sha1 } from '../../../store/kv/scripts/sha1.js';
-import type { HeldCall } from '../../control/clients/client-api.js';
+} from '../../../contract/calls/client-fault.ts';
+import { sha1 } from '../../../store/kv/scripts/sha1.ts';
+import type { HeldCall } from '../../control/clients/client-api.ts';
 import {
   atReplica,
   type Imitation,
@@ -22,8 +22,8 @@ import {
   UNBLOCKED,
   whileLoading,
   withoutScripts,
-} from './imitations.js';
-import type { ClientFacts, TargetCommand } from './target.js';
+} from './imitations.ts';
+import type { ClientFacts, TargetCommand } from './target.ts';
 
 /** A client connection, as far as these faults act on it. */
 export interface Peer {

@@ -13,11 +13,11 @@ import {
   type CommandPattern,
   isInClient,
   STALE_PREFIX,
-} from '../../../contract/calls/client-fault.js';
-import { globMatcher } from '../../../store/kv/glob.js';
-import type { SharedClientFault } from '../../control/clients/node-clients.js';
-import { type AwaitedCall, CallEvents } from './call-events.js';
-import type { ClientFacts, TargetCommand } from './target.js';
+} from '../../../contract/calls/client-fault.ts';
+import { globMatcher } from '../../../store/kv/glob.ts';
+import type { SharedClientFault } from '../../control/clients/node-clients.ts';
+import { type AwaitedCall, CallEvents } from './call-events.ts';
+import type { ClientFacts, TargetCommand } from './target.ts';
 
 /** The effects of all faults on a whole connection. */
 export interface LineFaults {

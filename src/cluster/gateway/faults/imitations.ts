@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { STALE_PREFIX } from '../../../contract/calls/client-fault.js';
-import { commandNamed } from '../../../store/kv/commands/all-commands.js';
-import { keyPlaces } from '../../../store/kv/execution/key-places.js';
-import { error, isArrayReply, isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
-import { faultReply } from './refusals.js';
+import { STALE_PREFIX } from '../../../contract/calls/client-fault.ts';
+import { commandNamed } from '../../../store/kv/commands/all-commands.ts';
+import { keyPlaces } from '../../../store/kv/execution/key-places.ts';
+import { error, isArrayReply, isErrorReply, type Reply } from '../../../store/kv/replies/reply.ts';
+import { faultReply } from './refusals.ts';
 
 export type Imitation =
   /** The gateway answers, and the store never gets the command. */

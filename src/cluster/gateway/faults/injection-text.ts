@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ClientEffect } from '../../../contract/calls/client-fault.js';
-import type { ClientFacts } from './target.js';
+import type { ClientEffect } from '../../../contract/calls/client-fault.ts';
+import type { ClientFacts } from './target.ts';
 
 const MAX_CHARACTERS = 40;
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { ErrorCode } from '../../../contract/calls/client-fault.js';
-import { type ErrorReply, error } from '../../../store/kv/replies/reply.js';
+import type { ErrorCode } from '../../../contract/calls/client-fault.ts';
+import { type ErrorReply, error } from '../../../store/kv/replies/reply.ts';
 
 const REASONS: Readonly<Record<Exclude<ErrorCode, 'MOVED'>, string>> = {
   CLUSTERDOWN: 'no leader is known; not executed (a fault set for clients)',

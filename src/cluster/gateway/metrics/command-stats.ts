@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Command } from '../../../store/kv/execution/command.js';
-import { isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
+import type { Command } from '../../../store/kv/execution/command.ts';
+import { isErrorReply, type Reply } from '../../../store/kv/replies/reply.ts';
 
 export interface CommandStat {
   calls: number;

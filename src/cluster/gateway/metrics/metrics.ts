@@ -5,10 +5,10 @@
  */
 
 import type { Socket } from 'node:net';
-import { type CallDurations, DurationCounter } from '../../../contract/status/durations.js';
-import type { GatewayCounters } from '../../../contract/status/status.js';
-import type { Outcome } from '../../../store/engine/engine.js';
-import { CommandStats } from './command-stats.js';
+import { type CallDurations, DurationCounter } from '../../../contract/status/durations.ts';
+import type { GatewayCounters } from '../../../contract/status/status.ts';
+import type { Outcome } from '../../../store/engine/engine.ts';
+import { CommandStats } from './command-stats.ts';
 
 /** Number of bytes received from and sent to clients, including clients that have disconnected. */
 class Traffic {

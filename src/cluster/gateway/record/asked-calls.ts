@@ -4,14 +4,14 @@
  * @module
  */
 
-import { hasSecretArguments, sendsPassword } from '../../../base/text/secret-commands.js';
-import type { CallHold, CallOutcome, RecordedCall } from '../../../contract/calls/recorded-call.js';
-import { type RecordedReply, recordedReply } from '../../../contract/calls/recorded-reply.js';
-import { recordedReplyText } from '../../../contract/calls/reply-text.js';
-import type { Outcome } from '../../../store/engine/engine.js';
-import { isErrorReply, QUEUED, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Asker, CallJournal } from './call-journal.js';
-import { replyWithoutSecrets, type Secrecy } from './secret-replies.js';
+import { hasSecretArguments, sendsPassword } from '../../../base/text/secret-commands.ts';
+import type { CallHold, CallOutcome, RecordedCall } from '../../../contract/calls/recorded-call.ts';
+import { type RecordedReply, recordedReply } from '../../../contract/calls/recorded-reply.ts';
+import { recordedReplyText } from '../../../contract/calls/reply-text.ts';
+import type { Outcome } from '../../../store/engine/engine.ts';
+import { isErrorReply, QUEUED, type Reply } from '../../../store/kv/replies/reply.ts';
+import type { Asker, CallJournal } from './call-journal.ts';
+import { replyWithoutSecrets, type Secrecy } from './secret-replies.ts';
 
 /** Describes what the client receives of a reply. */
 export interface ReplyState {

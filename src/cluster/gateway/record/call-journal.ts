@@ -7,9 +7,9 @@
  * @module
  */
 
-import { hasSecretArguments } from '../../../base/text/secret-commands.js';
-import type { CallHold, RecordedCall, RecordedConnection } from '../../../contract/calls/recorded-call.js';
-import type { CallEnding, CallReport } from '../../control/clients/node-clients.js';
+import { hasSecretArguments } from '../../../base/text/secret-commands.ts';
+import type { CallHold, RecordedCall, RecordedConnection } from '../../../contract/calls/recorded-call.ts';
+import type { CallEnding, CallReport } from '../../control/clients/node-clients.ts';
 
 export type ReportCalls = (reports: readonly CallReport[]) => void;
 

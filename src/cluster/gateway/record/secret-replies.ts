@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { SECRET_SETTING } from '../../../base/text/secret-commands.js';
-import type { RecordedReply } from '../../../contract/calls/recorded-reply.js';
+import { SECRET_SETTING } from '../../../base/text/secret-commands.ts';
+import type { RecordedReply } from '../../../contract/calls/recorded-reply.ts';
 
 const HIDDEN = '***';
 /** Matches a text up to its first quotation of anything but a command's name. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ProtocolError } from './protocol-error.js';
+import { ProtocolError } from './protocol-error.ts';
 
 const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',

@@ -11,10 +11,10 @@
  *
  * @module
  */
-import { shrinkable } from '../../../store/thresholds.js';
-import { splitInline } from './inline.js';
-import { ARGUMENT_OVERHEAD_BYTES, DEFAULT_PARSER_LIMITS, type ParserLimits } from './limits.js';
-import { ProtocolError, showByte } from './protocol-error.js';
+import { shrinkable } from '../../../store/thresholds.ts';
+import { splitInline } from './inline.ts';
+import { ARGUMENT_OVERHEAD_BYTES, DEFAULT_PARSER_LIMITS, type ParserLimits } from './limits.ts';
+import { ProtocolError, showByte } from './protocol-error.ts';
 
 const CR = 13;
 const LF = 10;

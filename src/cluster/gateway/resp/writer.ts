@@ -7,7 +7,7 @@
  * @module
  */
 
-import { formatDouble } from '../../../store/kv/numbers/double.js';
+import { formatDouble } from '../../../store/kv/numbers/double.ts';
 import {
   isArrayReply,
   type MapReply,
@@ -17,8 +17,8 @@ import {
   type Reply,
   type SetReply,
   type TaggedReply,
-} from '../../../store/kv/replies/reply.js';
-import { shrinkable } from '../../../store/thresholds.js';
+} from '../../../store/kv/replies/reply.ts';
+import { shrinkable } from '../../../store/thresholds.ts';
 
 export type Protocol = 2 | 3;
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { RecordPlace } from '../../../store/engine/engine.js';
-import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Reader } from './tracked-keys.js';
+import type { RecordPlace } from '../../../store/engine/engine.ts';
+import type { Reply } from '../../../store/kv/replies/reply.ts';
+import type { Reader } from './tracked-keys.ts';
 
 /**
  * Maximum number and total length of the changed keys to hold for a client. Above either, the client must invalidate its whole cache. This

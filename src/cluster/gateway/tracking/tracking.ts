@@ -9,20 +9,20 @@
  *
  * @module
  */
-import type { RecordPlace } from '../../../store/engine/engine.js';
-import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.js';
-import { STEP_ELEMENTS } from '../../../store/thresholds.js';
-import { memoryLimitOf, type Settings } from '../config/settings.js';
-import { type KeyWatch, SKIP_REASONS } from '../key-watch.js';
-import { detached } from '../wire-text.js';
-import { Prefixes } from './prefixes.js';
+import type { RecordPlace } from '../../../store/engine/engine.ts';
+import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.ts';
+import { STEP_ELEMENTS } from '../../../store/thresholds.ts';
+import { memoryLimitOf, type Settings } from '../config/settings.ts';
+import { type KeyWatch, SKIP_REASONS } from '../key-watch.ts';
+import { detached } from '../wire-text.ts';
+import { Prefixes } from './prefixes.ts';
 import {
   type CachedRead,
   type CachingClient,
   TrackedClient,
   type TrackingOptions,
-} from './tracked-client.js';
-import { TrackedKeys } from './tracked-keys.js';
+} from './tracked-client.ts';
+import { TrackedKeys } from './tracked-keys.ts';
 
 /** The table may take a share of the data limit, within these bounds. Above that size, the node invalidates the oldest keys. */
 const TABLE_BYTES = { share: 1 / 4, min: 16 * 1024 * 1024, max: 256 * 1024 * 1024 };

@@ -13,8 +13,8 @@ import {
   RpcOverloaded,
   RpcTimeout,
   remoteError,
-} from '../../common/rpc/rpc.js';
-import type { SetTimer } from '../../router/message-tap.js';
+} from '../../common/rpc/rpc.ts';
+import type { SetTimer } from '../../router/message-tap.ts';
 
 export class DirectCalls<Api extends Callable<Api>> implements Pick<RpcClient<Api>, 'call'> {
   readonly #peer: string;

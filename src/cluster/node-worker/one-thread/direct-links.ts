@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { bodyBytes, type Frame } from '../../../store/node/wire/frame.js';
-import { Forwarder } from '../../router/forwarder.js';
-import { RUNTIME_LINK } from '../../router/mailbox-counts.js';
-import type { NodeFlags } from '../../router/node-flags.js';
-import type { NodeSockets } from '../../router/node-sockets.js';
-import type { NodeLinks } from '../node-links.js';
+import { bodyBytes, type Frame } from '../../../store/node/wire/frame.ts';
+import { Forwarder } from '../../router/forwarder.ts';
+import { RUNTIME_LINK } from '../../router/mailbox-counts.ts';
+import type { NodeFlags } from '../../router/node-flags.ts';
+import type { NodeSockets } from '../../router/node-sockets.ts';
+import type { NodeLinks } from '../node-links.ts';
 
 export class DirectLinks implements NodeLinks {
   readonly forwarder: Forwarder;

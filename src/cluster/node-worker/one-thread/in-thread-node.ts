@@ -8,25 +8,25 @@
  * @module
  */
 
-import { noteBug } from '../../../base/text/bug-log.js';
-import { describeError, NodeGone, remoteError } from '../../common/rpc/rpc.js';
-import type { ClusterTime } from '../../common/time/cluster-time.js';
-import type { NodeApi, NodeSignal } from '../../control/node-protocol.js';
-import { Mailbox } from '../../router/mailbox.js';
-import { createNodeFlags, NodeFlags } from '../../router/node-flags.js';
+import { noteBug } from '../../../base/text/bug-log.ts';
+import { describeError, NodeGone, remoteError } from '../../common/rpc/rpc.ts';
+import type { ClusterTime } from '../../common/time/cluster-time.ts';
+import type { NodeApi, NodeSignal } from '../../control/node-protocol.ts';
+import { Mailbox } from '../../router/mailbox.ts';
+import { createNodeFlags, NodeFlags } from '../../router/node-flags.ts';
 import type {
   LifecycleSignal,
   NodeExit,
   NodeIdentity,
   NodeWorkerHooks,
-} from '../../supervisor/node-worker.js';
-import type { NodeLaunch, RunningNode } from '../../supervisor/running-node.js';
-import type { Sleeper } from '../../supervisor/sleep-watch.js';
-import type { OpenNodeGateway } from '../node-gateway.js';
-import { NodeHost } from '../node-host.js';
-import type { NodePlace, NodeRig } from '../node-place.js';
-import { DirectCalls } from './direct-calls.js';
-import { DirectLinks } from './direct-links.js';
+} from '../../supervisor/node-worker.ts';
+import type { NodeLaunch, RunningNode } from '../../supervisor/running-node.ts';
+import type { Sleeper } from '../../supervisor/sleep-watch.ts';
+import type { OpenNodeGateway } from '../node-gateway.ts';
+import { NodeHost } from '../node-host.ts';
+import type { NodePlace, NodeRig } from '../node-place.ts';
+import { DirectCalls } from './direct-calls.ts';
+import { DirectLinks } from './direct-links.ts';
 
 /** Timeout for a clean stop. After this time, the node is killed. */
 const STOP_TIME_LIMIT_MS = 300;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { sharedProgress } from '../../../store/kv/progress.js';
-import { type ClusterTime, MACHINE_TIME } from '../../common/time/cluster-time.js';
-import type { LaunchNode } from '../../supervisor/running-node.js';
-import type { OpenNodeGateway } from '../node-gateway.js';
-import { InThreadNode } from './in-thread-node.js';
-import { TurnQueue } from './turn-queue.js';
+import { sharedProgress } from '../../../store/kv/progress.ts';
+import { type ClusterTime, MACHINE_TIME } from '../../common/time/cluster-time.ts';
+import type { LaunchNode } from '../../supervisor/running-node.ts';
+import type { OpenNodeGateway } from '../node-gateway.ts';
+import { InThreadNode } from './in-thread-node.ts';
+import { TurnQueue } from './turn-queue.ts';
 
 /**
  * @param isWhole whether the whole cluster runs in this thread. Otherwise the clocks go on during a turn: a leader that works for long must

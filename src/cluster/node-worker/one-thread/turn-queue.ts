@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { ClusterTime } from '../../common/time/cluster-time.js';
+import type { ClusterTime } from '../../common/time/cluster-time.ts';
 
 /** Too short for clients to notice, but many times longer than a write takes. */
 const ROUND_MS = 2;

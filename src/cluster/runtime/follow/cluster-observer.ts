@@ -4,14 +4,14 @@
  * @module
  */
 
-import { isPassable } from '../../../contract/link-faults.js';
-import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
-import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
-import type { NodeDecision } from '../../../store/node/trace/decision-log.js';
-import type { Decided, Stall } from '../../common/reasons/fact.js';
-import type { Timers } from '../../common/time/cluster-time.js';
-import type { RunningNode } from '../../supervisor/running-node.js';
-import type { Moment } from './story.js';
+import { isPassable } from '../../../contract/link-faults.ts';
+import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.ts';
+import type { Observation, ObservationQuery } from '../../../store/node/status/observation.ts';
+import type { NodeDecision } from '../../../store/node/trace/decision-log.ts';
+import type { Decided, Stall } from '../../common/reasons/fact.ts';
+import type { Timers } from '../../common/time/cluster-time.ts';
+import type { RunningNode } from '../../supervisor/running-node.ts';
+import type { Moment } from './story.ts';
 
 /** A node that does not reply within this time keeps its last report. */
 const REPLY_LIMIT_MS = 2_000;

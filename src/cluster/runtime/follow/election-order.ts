@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Fact } from '../../common/reasons/fact.js';
-import type { Moment, Passage } from './story.js';
+import type { Fact } from '../../common/reasons/fact.ts';
+import type { Moment, Passage } from './story.ts';
 
 /** Sorts a fact first if the message that has caused it belongs to an earlier step. Equals the result of a failed `findIndex`. */
 const EARLIER = -1;

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { RaftReport } from '../../../store/node/trace/reporter.js';
-import { decodeMessage } from '../../../store/node/wire/codec.js';
-import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
+import type { RaftReport } from '../../../store/node/trace/reporter.ts';
+import { decodeMessage } from '../../../store/node/wire/codec.ts';
+import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
 import {
   type Campaign,
   type Episode,
@@ -16,12 +16,12 @@ import {
   type RecordedElection,
   type RecordedMessage,
   type RecordingKind,
-} from '../../common/actions/recorded-election.js';
-import { Episodes } from '../../common/history/episodes.js';
-import { History } from '../../common/history/history.js';
-import type { PackedMessage } from '../../router/frame-pack.js';
-import type { MessageFate, MessageTap } from '../../router/message-tap.js';
-import { canElect, majorityOf, type ObservedCluster } from './cluster-observer.js';
+} from '../../common/actions/recorded-election.ts';
+import { Episodes } from '../../common/history/episodes.ts';
+import { History } from '../../common/history/history.ts';
+import type { PackedMessage } from '../../router/frame-pack.ts';
+import type { MessageFate, MessageTap } from '../../router/message-tap.ts';
+import { canElect, majorityOf, type ObservedCluster } from './cluster-observer.ts';
 
 const POLL_MS = 50;
 /** A leader notices within this number of the longest election timeouts that it has lost its majority, and is then replaced. */

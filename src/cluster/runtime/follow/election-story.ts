@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
-import type { Milestone } from '../../common/actions/followed.js';
-import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';
+import type { Observation, ObservationQuery } from '../../../store/node/status/observation.ts';
+import type { Milestone } from '../../common/actions/followed.ts';
+import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.ts';
 import {
   decided,
   type Moment,
@@ -15,7 +15,7 @@ import {
   sendersOf,
   type Traffic,
   withPurpose,
-} from './story.js';
+} from './story.ts';
 
 const MILESTONES = ['timed out', 'pre-votes', 'votes', 'elected', 'followed'] as const;
 

@@ -6,25 +6,25 @@
  *
  * @module
  */
-import { longestDelayMs } from '../../../contract/link-faults.js';
-import type { KvResult } from '../../common/actions/action.js';
-import type { Followed, Subject } from '../../common/actions/followed.js';
-import type { Answer } from '../../common/reasons/fact.js';
-import { messageName } from '../../common/reasons/step-text.js';
-import { ControlError } from '../../common/rpc/control-error.js';
-import type { OperatorRequest } from '../../control/node-protocol.js';
-import type { HeldMessage } from '../../router/held-messages.js';
-import type { MessageFate } from '../../router/message-tap.js';
-import type { Router } from '../../router/router.js';
-import type { TimeControl } from '../time-control.js';
-import { ClusterObserver, majorityOf, type ObservedCluster } from './cluster-observer.js';
-import { ElectionRecorder, type ElectionRecorderParts } from './election-recorder.js';
-import { ElectionStory } from './election-story.js';
-import { ReadStory } from './read-story.js';
-import { type MessageInFlight, Recording } from './recording.js';
-import type { Passage, Story } from './story.js';
-import { WriteRecord } from './write-record.js';
-import { WriteStory } from './write-story.js';
+import { longestDelayMs } from '../../../contract/link-faults.ts';
+import type { KvResult } from '../../common/actions/action.ts';
+import type { Followed, Subject } from '../../common/actions/followed.ts';
+import type { Answer } from '../../common/reasons/fact.ts';
+import { messageName } from '../../common/reasons/step-text.ts';
+import { ControlError } from '../../common/rpc/control-error.ts';
+import type { OperatorRequest } from '../../control/node-protocol.ts';
+import type { HeldMessage } from '../../router/held-messages.ts';
+import type { MessageFate } from '../../router/message-tap.ts';
+import type { Router } from '../../router/router.ts';
+import type { TimeControl } from '../time-control.ts';
+import { ClusterObserver, majorityOf, type ObservedCluster } from './cluster-observer.ts';
+import { ElectionRecorder, type ElectionRecorderParts } from './election-recorder.ts';
+import { ElectionStory } from './election-story.ts';
+import { ReadStory } from './read-story.ts';
+import { type MessageInFlight, Recording } from './recording.ts';
+import type { Passage, Story } from './story.ts';
+import { WriteRecord } from './write-record.ts';
+import { WriteStory } from './write-story.ts';
 
 /** While time runs, commands are followed only for this long after the last request for the record. */
 const WATCHED_MS = 10_000;

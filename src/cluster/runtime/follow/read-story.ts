@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { ObservationQuery } from '../../../store/node/status/observation.js';
-import type { Milestone } from '../../common/actions/followed.js';
-import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';
+import type { ObservationQuery } from '../../../store/node/status/observation.ts';
+import type { Milestone } from '../../common/actions/followed.ts';
+import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.ts';
 import {
   answerFacts,
   decided,
@@ -20,7 +20,7 @@ import {
   sendersOf,
   type Traffic,
   withPurpose,
-} from './story.js';
+} from './story.ts';
 
 /** The heartbeats that confirm a leader for the read. */
 interface Round {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
-import type { NodeMessage } from '../../../store/node/wire/messages.js';
-import type { Decision } from '../../../store/raft/types/decision.js';
-import type { Milestone, WriteProgress } from '../../common/actions/followed.js';
+import type { Observation, ObservationQuery } from '../../../store/node/status/observation.ts';
+import type { NodeMessage } from '../../../store/node/wire/messages.ts';
+import type { Decision } from '../../../store/raft/types/decision.ts';
+import type { Milestone, WriteProgress } from '../../common/actions/followed.ts';
 import type {
   Answer,
   Decided,
@@ -14,7 +14,7 @@ import type {
   FollowedMessage,
   MessagePurpose,
   Stall,
-} from '../../common/reasons/fact.js';
+} from '../../common/reasons/fact.ts';
 
 /** A message that the router has seen, or still holds. */
 export interface Passage {

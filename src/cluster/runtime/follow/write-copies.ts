@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Observation } from '../../../store/node/status/observation.js';
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { WriteCopy, WriteProgress } from '../../common/actions/followed.js';
-import { type Moment, newestLeader } from './story.js';
+import type { Observation } from '../../../store/node/status/observation.ts';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import type { WriteCopy, WriteProgress } from '../../common/actions/followed.ts';
+import { type Moment, newestLeader } from './story.ts';
 
 export const IN_NO_LOG: WriteProgress = {
   entry: null,

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Observation } from '../../../store/node/status/observation.js';
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { Fact, Tally } from '../../common/reasons/fact.js';
+import type { Observation } from '../../../store/node/status/observation.ts';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import type { Fact, Tally } from '../../common/reasons/fact.ts';
 import {
   decided,
   type Moment,
@@ -15,9 +15,9 @@ import {
   sendersOf,
   type Traffic,
   withPurpose,
-} from './story.js';
-import { authorOf, doomedCopies, hasEntry, holdersOf, isSame, nodesWhere } from './write-copies.js';
-import type { ObservedWrite } from './write-record.js';
+} from './story.ts';
+import { authorOf, doomedCopies, hasEntry, holdersOf, isSame, nodesWhere } from './write-copies.ts';
+import type { ObservedWrite } from './write-record.ts';
 
 /** The state of a write at one moment. */
 export interface WriteState extends Omit<ObservedWrite, 'isResent'> {

@@ -5,21 +5,21 @@
  *
  * @module
  */
-import { READ_COMMANDS } from '../../../base/command-names.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
-import { type BatchReport, batchesVariable } from '../../../store/node/status/batch-report.js';
-import { isBatch } from '../../../store/node/status/observation.js';
-import { decodeMessage } from '../../../store/node/wire/codec.js';
-import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
-import type { ConnectionAnswer } from '../../common/actions/action.js';
-import { isFinal, type ListedFate } from '../../common/actions/write-fate.js';
-import type { Timers } from '../../common/time/cluster-time.js';
-import { LONGEST_TIMER_MS } from '../../common/time/real-time.js';
-import { blockingMs } from '../../control/clients/client-timeout.js';
-import type { Router } from '../../router/router.js';
-import type { RunningNode } from '../../supervisor/running-node.js';
-import { type NodeEvidence, WriteRecord } from './write-record.js';
+import { READ_COMMANDS } from '../../../base/command-names.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { BatchIdentity } from '../../../store/node/apply/executed-batches.ts';
+import { type BatchReport, batchesVariable } from '../../../store/node/status/batch-report.ts';
+import { isBatch } from '../../../store/node/status/observation.ts';
+import { decodeMessage } from '../../../store/node/wire/codec.ts';
+import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
+import type { ConnectionAnswer } from '../../common/actions/action.ts';
+import { isFinal, type ListedFate } from '../../common/actions/write-fate.ts';
+import type { Timers } from '../../common/time/cluster-time.ts';
+import { LONGEST_TIMER_MS } from '../../common/time/real-time.ts';
+import { blockingMs } from '../../control/clients/client-timeout.ts';
+import type { Router } from '../../router/router.ts';
+import type { RunningNode } from '../../supervisor/running-node.ts';
+import { type NodeEvidence, WriteRecord } from './write-record.ts';
 
 /** Maximum number of tracked writes. A further write replaces the oldest one with a final fate, or else the oldest of all. */
 const MAX_WRITES = 200;

@@ -10,12 +10,12 @@
  *
  * @module
  */
-import { WRITE_COMMANDS } from '../../../base/command-names.js';
-import type { BatchIdentity, Execution, ShortReply } from '../../../store/node/apply/executed-batches.js';
-import type { BatchEvidence, BatchQuery, BatchReport } from '../../../store/node/status/batch-report.js';
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { KvResult } from '../../common/actions/action.js';
-import type { WriteProgress } from '../../common/actions/followed.js';
+import { WRITE_COMMANDS } from '../../../base/command-names.ts';
+import type { BatchIdentity, Execution, ShortReply } from '../../../store/node/apply/executed-batches.ts';
+import type { BatchEvidence, BatchQuery, BatchReport } from '../../../store/node/status/batch-report.ts';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import type { KvResult } from '../../common/actions/action.ts';
+import type { WriteProgress } from '../../common/actions/followed.ts';
 import {
   type Doubt,
   NIL_TEXT,
@@ -23,9 +23,9 @@ import {
   type WriteOutcome,
   type WriteResult,
   writeResult,
-} from '../../common/actions/write-fate.js';
-import type { Moment } from './story.js';
-import { IN_NO_LOG, isSame, progressAt, withEntries, withoutCopy } from './write-copies.js';
+} from '../../common/actions/write-fate.ts';
+import type { Moment } from './story.ts';
+import { IN_NO_LOG, isSame, progressAt, withEntries, withoutCopy } from './write-copies.ts';
 
 export type NodeEvidence = Omit<BatchReport, 'batches'> & BatchEvidence;
 

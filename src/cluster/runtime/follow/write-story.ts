@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
-import { isBatch, type ObservationQuery } from '../../../store/node/status/observation.js';
-import type { EntryPosition } from '../../../store/raft/types/decision.js';
-import type { Milestone, WriteProgress } from '../../common/actions/followed.js';
-import type { Decided, Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';
+import type { BatchIdentity } from '../../../store/node/apply/executed-batches.ts';
+import { isBatch, type ObservationQuery } from '../../../store/node/status/observation.ts';
+import type { EntryPosition } from '../../../store/raft/types/decision.ts';
+import type { Milestone, WriteProgress } from '../../common/actions/followed.ts';
+import type { Decided, Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.ts';
 import {
   answerFacts,
   decided,
@@ -20,8 +20,8 @@ import {
   type Story,
   type Traffic,
   withPurpose,
-} from './story.js';
-import { doomedCopies, hasEntry, IN_NO_LOG, isSame, withoutCopy } from './write-copies.js';
+} from './story.ts';
+import { doomedCopies, hasEntry, IN_NO_LOG, isSame, withoutCopy } from './write-copies.ts';
 import {
   appendFacts,
   awaitsCommit,
@@ -37,8 +37,8 @@ import {
   tallyOf,
   uncommittedFacts,
   type WriteState,
-} from './write-facts.js';
-import type { WriteRecord } from './write-record.js';
+} from './write-facts.ts';
+import type { WriteRecord } from './write-record.ts';
 
 export class WriteStory implements Story {
   readonly #origin: number;

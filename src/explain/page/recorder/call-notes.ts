@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { count } from '../../../base/text/count.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
-import { callEventText } from '../../texts/client-lines.js';
-import type { Note } from '../recording/recording.js';
+import { count } from '../../../base/text/count.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
+import { callEventText } from '../../texts/client-lines.ts';
+import type { Note } from '../recording/recording.ts';
 
 interface TimedNote {
   readonly atMs: number;

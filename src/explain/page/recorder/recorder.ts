@@ -4,15 +4,15 @@
  * @module
  */
 
-import { count } from '../../../base/text/count.js';
-import { printableLine } from '../../../base/text/printable.js';
-import { voteCount } from '../../../cluster/common/history/history.js';
-import type { LinkFaults } from '../../../contract/link-faults.js';
-import { isPerfect } from '../../../contract/link-faults.js';
-import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.js';
-import { clientLines, markedReply, sentText } from '../../texts/client-lines.js';
-import type { TourView } from '../../view/activity-views.js';
-import { linkFaultTexts } from '../../view/link-fault-texts.js';
+import { count } from '../../../base/text/count.ts';
+import { printableLine } from '../../../base/text/printable.ts';
+import { voteCount } from '../../../cluster/common/history/history.ts';
+import type { LinkFaults } from '../../../contract/link-faults.ts';
+import { isPerfect } from '../../../contract/link-faults.ts';
+import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.ts';
+import { clientLines, markedReply, sentText } from '../../texts/client-lines.ts';
+import type { TourView } from '../../view/activity-views.ts';
+import { linkFaultTexts } from '../../view/link-fault-texts.ts';
 import {
   type CallLine,
   cellOf,
@@ -25,11 +25,11 @@ import {
   QUORUM,
   type Recording,
   ROLES,
-} from '../recording/recording.js';
-import { isText } from '../recording/words.js';
-import { TourNotes } from './tour-notes.js';
-import { type DraftMoment, withinLimits } from './within-limits.js';
-import { withoutQuiet } from './without-quiet.js';
+} from '../recording/recording.ts';
+import { isText } from '../recording/words.ts';
+import { TourNotes } from './tour-notes.ts';
+import { type DraftMoment, withinLimits } from './within-limits.ts';
+import { withoutQuiet } from './without-quiet.ts';
 
 const TIMER_STEPS = 6;
 /** Maximum number of terms shown per log. For a log with more terms, only the newest are shown. */

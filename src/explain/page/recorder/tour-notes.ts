@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { TourView } from '../../view/activity-views.js';
-import type { Note } from '../recording/recording.js';
+import type { TourView } from '../../view/activity-views.ts';
+import type { Note } from '../recording/recording.ts';
 
 export class TourNotes {
   #step = '';

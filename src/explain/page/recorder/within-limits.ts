@@ -5,8 +5,8 @@
  * @module
  */
 
-import { grouped } from '../../../base/text/count.js';
-import { type CallLine, type Delta, type Flight, isRelative, type Note } from '../recording/recording.js';
+import { grouped } from '../../../base/text/count.ts';
+import { type CallLine, type Delta, type Flight, isRelative, type Note } from '../recording/recording.ts';
 
 /** A moment with absolute times and values. */
 export interface DraftMoment {

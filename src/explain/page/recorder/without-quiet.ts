@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { cellOf, type Flight, QUORUM } from '../recording/recording.js';
-import type { DraftMoment } from './within-limits.js';
+import { cellOf, type Flight, QUORUM } from '../recording/recording.ts';
+import type { DraftMoment } from './within-limits.ts';
 
 /** Minimum length of a period that is removed. Shorter ones give the viewer time to look. */
 const QUIET_MS = 4_000;

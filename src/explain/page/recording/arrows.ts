@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { termIn } from '../../view/log-columns.js';
-import { ROUNDED_MS } from './moments.js';
-import type { Flight } from './recording.js';
-import type { NodeView, View } from './view.js';
+import { termIn } from '../../view/log-columns.ts';
+import { ROUNDED_MS } from './moments.ts';
+import type { Flight } from './recording.ts';
+import type { NodeView, View } from './view.ts';
 
 export interface Arrow {
   readonly from: number;

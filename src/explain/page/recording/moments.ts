@@ -11,8 +11,8 @@ import {
   type Recording,
   ROLES,
   type RoleChange,
-} from './recording.js';
-import { type View, viewOf } from './view.js';
+} from './recording.ts';
+import { type View, viewOf } from './view.ts';
 
 const KEEP_EVERY = 100;
 /** A moment without events counts as a step only if there are at most this many moments around it. */

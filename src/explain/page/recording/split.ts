@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { View } from './view.js';
+import type { View } from './view.ts';
 
 /** Returns the nodes of each group, the largest first. Returns null if all nodes are connected, directly or over other nodes. */
 export function partsOf({ nodes, links }: View): readonly (readonly number[])[] | null {

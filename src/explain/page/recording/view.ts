@@ -13,7 +13,7 @@ import {
   QUORUM,
   type Recording,
   ROLES,
-} from './recording.js';
+} from './recording.ts';
 
 export interface NodeView {
   readonly node: number;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Moments } from './moments.js';
-import type { Note } from './recording.js';
-import { namesOf, partsOf } from './split.js';
-import type { NodeView, View } from './view.js';
+import type { Moments } from './moments.ts';
+import type { Note } from './recording.ts';
+import { namesOf, partsOf } from './split.ts';
+import type { NodeView, View } from './view.ts';
 
 const CAPTION = 'caption';
 /** Kinds of events that a user caused. */

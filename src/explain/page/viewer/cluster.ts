@@ -5,12 +5,12 @@
  *
  * @module
  */
-import type { LinkView } from '../recording/view.js';
-import { svg } from './elements.js';
-import { labelPlaceOf } from './geometry.js';
-import type { Layout } from './layout.js';
-import { LinkElement } from './link-element.js';
-import { NodeElement, type NodeLook } from './node-element.js';
+import type { LinkView } from '../recording/view.ts';
+import { svg } from './elements.ts';
+import { labelPlaceOf } from './geometry.ts';
+import type { Layout } from './layout.ts';
+import { LinkElement } from './link-element.ts';
+import { NodeElement, type NodeLook } from './node-element.ts';
 
 /** Distance between a node and the end of a link. */
 const GAP = 8;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Moments } from '../recording/moments.js';
-import { isAsked, isCaption } from '../recording/words.js';
-import { foreignText, html } from './elements.js';
+import type { Moments } from '../recording/moments.ts';
+import { isAsked, isCaption } from '../recording/words.ts';
+import { foreignText, html } from './elements.ts';
 
 /** Maximum number of lines. More would make the page slow to open; the timeline still reaches every moment. */
 const MAX_LINES = 3_000;

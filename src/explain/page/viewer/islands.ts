@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isUp, type View } from '../recording/view.js';
-import { svg } from './elements.js';
-import { ISLAND_GAP, type Layout, TITLE_HEIGHT } from './layout.js';
-import { crossElement } from './link-element.js';
+import { isUp, type View } from '../recording/view.ts';
+import { svg } from './elements.ts';
+import { ISLAND_GAP, type Layout, TITLE_HEIGHT } from './layout.ts';
+import { crossElement } from './link-element.ts';
 
 /** Draws a box for each island of the layout, which says whether a majority of the cluster runs in it. */
 export function islandBoxes({ islands }: Layout, view: View): readonly SVGElement[] {

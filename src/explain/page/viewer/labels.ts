@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { html, svg } from './elements.js';
-import { type Box, between, type Point, type Way, wayOf } from './geometry.js';
-import { type Layout, TITLE_HEIGHT } from './layout.js';
+import { html, svg } from './elements.ts';
+import { type Box, between, type Point, type Way, wayOf } from './geometry.ts';
+import { type Layout, TITLE_HEIGHT } from './layout.ts';
 
 const FONT_SIZE = 20;
 const HEIGHT = 28;

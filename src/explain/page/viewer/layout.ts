@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Box, labelPlaceOf, type Point, placeOf, RING, radiusOf } from './geometry.js';
+import { type Box, labelPlaceOf, type Point, placeOf, RING, radiusOf } from './geometry.ts';
 
 export interface IslandBox extends Box {
   readonly nodes: readonly number[];

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { LogLine } from '../recording/recording.js';
-import { foreignText, html } from './elements.js';
+import type { LogLine } from '../recording/recording.ts';
+import { foreignText, html } from './elements.ts';
 
 /** Number of lines before and after the current one that are in the page. More would make it slow. */
 const AROUND = 200;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { LinkFault } from '../recording/recording.js';
-import { svg } from './elements.js';
-import { between, type Point, type Way, wayOf } from './geometry.js';
+import type { LinkFault } from '../recording/recording.ts';
+import { svg } from './elements.ts';
+import { between, type Point, type Way, wayOf } from './geometry.ts';
 
 /** Distance of each direction from the middle, if they are drawn separately. */
 const ASIDE = 7;

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { type LogColumn, logColumns, termIn } from '../../view/log-columns.js';
-import { isUp, type NodeView, type View } from '../recording/view.js';
-import { html } from './elements.js';
-import { GLYPHS, toneOf } from './node-element.js';
+import { type LogColumn, logColumns, termIn } from '../../view/log-columns.ts';
+import { isUp, type NodeView, type View } from '../recording/view.ts';
+import { html } from './elements.ts';
+import { GLYPHS, toneOf } from './node-element.ts';
 
 /** Widths of a cell and of a fold, including the gap, in em. They match `logs.css`. */
 export const CELL_EM = 1.9;

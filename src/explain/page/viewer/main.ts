@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { arrowsOf } from '../recording/arrows.js';
-import { Moments, ROUNDED_MS } from '../recording/moments.js';
-import type { CallLine, LogLine, Recording } from '../recording/recording.js';
-import type { View } from '../recording/view.js';
+import { arrowsOf } from '../recording/arrows.ts';
+import { Moments, ROUNDED_MS } from '../recording/moments.ts';
+import type { CallLine, LogLine, Recording } from '../recording/recording.ts';
+import type { View } from '../recording/view.ts';
 import {
   activityAt,
   captionAt,
@@ -16,15 +16,15 @@ import {
   linkLines,
   noteText,
   resultAt,
-} from '../recording/words.js';
-import { byId, foreignText, html } from './elements.js';
-import { clock, EventList } from './event-list.js';
-import { Lines } from './lines.js';
-import { Logs } from './logs.js';
-import { Player } from './player.js';
-import { Ring } from './ring.js';
-import { toggleTheme } from './theme.js';
-import { Timeline } from './timeline.js';
+} from '../recording/words.ts';
+import { byId, foreignText, html } from './elements.ts';
+import { clock, EventList } from './event-list.ts';
+import { Lines } from './lines.ts';
+import { Logs } from './logs.ts';
+import { Player } from './player.ts';
+import { Ring } from './ring.ts';
+import { toggleTheme } from './theme.ts';
+import { Timeline } from './timeline.ts';
 
 const TOUR_HINT = 'Press → or Enter to go on, and ← to go back.';
 const MAX_PICTURES = 12;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { PageRole } from '../recording/recording.js';
-import { svg } from './elements.js';
-import { LABEL, type LabelPlace, type Point } from './geometry.js';
+import type { PageRole } from '../recording/recording.ts';
+import { svg } from './elements.ts';
+import { LABEL, type LabelPlace, type Point } from './geometry.ts';
 
 export const GLYPHS: Readonly<Record<PageRole, string>> = {
   leader: '★',

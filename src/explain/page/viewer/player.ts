@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Moments } from '../recording/moments.js';
-import { isText } from '../recording/words.js';
+import type { Moments } from '../recording/moments.ts';
+import { isText } from '../recording/words.ts';
 
 /** Duration of a step: enough to see a message move and to read it. */
 const STEP_MS = 1_100;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { Arrow } from '../recording/arrows.js';
-import { namesOf, partsOf } from '../recording/split.js';
-import { type LinkView, type View, votesText } from '../recording/view.js';
-import { ClusterPicture } from './cluster.js';
-import { svg } from './elements.js';
-import { type Box, between, type Way, wayOf } from './geometry.js';
-import { islandBoxes } from './islands.js';
-import { Labels } from './labels.js';
-import { islandLayout, type Layout, ringLayout } from './layout.js';
-import { crossElement, lineElement } from './link-element.js';
-import { toneOf } from './node-element.js';
+import type { Arrow } from '../recording/arrows.ts';
+import { namesOf, partsOf } from '../recording/split.ts';
+import { type LinkView, type View, votesText } from '../recording/view.ts';
+import { ClusterPicture } from './cluster.ts';
+import { svg } from './elements.ts';
+import { type Box, between, type Way, wayOf } from './geometry.ts';
+import { islandBoxes } from './islands.ts';
+import { Labels } from './labels.ts';
+import { islandLayout, type Layout, ringLayout } from './layout.ts';
+import { crossElement, lineElement } from './link-element.ts';
+import { toneOf } from './node-element.ts';
 
 /** Room for the timers and votes of the outermost nodes. */
 const MARGIN = 40;

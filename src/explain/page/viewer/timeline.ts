@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { PageRole, RoleChange } from '../recording/recording.js';
-import { html } from './elements.js';
-import { clock } from './event-list.js';
+import type { PageRole, RoleChange } from '../recording/recording.ts';
+import { html } from './elements.ts';
+import { clock } from './event-list.ts';
 
 export interface TimelineView {
   readonly nodes: number;

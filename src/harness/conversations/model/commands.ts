@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { SHORT_TTL_MS } from '../conversation.js';
-import { CommandError, copyOf, type Database } from './database.js';
-import { type Expected, Unsure } from './replies.js';
+import { SHORT_TTL_MS } from '../conversation.ts';
+import { CommandError, copyOf, type Database } from './database.ts';
+import { type Expected, Unsure } from './replies.ts';
 
 type Args = readonly string[];
 /** `args` are the words behind the first key. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DataType } from '../data-source.js';
+import type { DataType } from '../data-source.ts';
 
 interface Values {
   string: string;

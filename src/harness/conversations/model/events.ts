@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { GuaranteeName } from '../../guarantees/guarantees.js';
-import { type Command, isSubscription, type TalkEvent } from '../turns.js';
-import { BLOCKING_POPS, WRITES } from './commands.js';
-import { keysIn, mayExpire, runDataCommand, unscripted } from './keys.js';
-import { changeSubscriptions, checkComplete, publish, receive } from './messages.js';
+import type { GuaranteeName } from '../../guarantees/guarantees.ts';
+import { type Command, isSubscription, type TalkEvent } from '../turns.ts';
+import { BLOCKING_POPS, WRITES } from './commands.ts';
+import { keysIn, mayExpire, runDataCommand, unscripted } from './keys.ts';
+import { changeSubscriptions, checkComplete, publish, receive } from './messages.ts';
 import {
   type Expected,
   isError,
@@ -17,7 +17,7 @@ import {
   replyText,
   UnexpectedError,
   Unsure,
-} from './replies.js';
+} from './replies.ts';
 import {
   admitWaiters,
   checkOverwrite,
@@ -26,8 +26,8 @@ import {
   popAtOnce,
   serveWaiters,
   wake,
-} from './waiters.js';
-import { type Client, Contradiction, countEvidence, newClient, type Step, slotOf } from './world.js';
+} from './waiters.ts';
+import { type Client, Contradiction, countEvidence, newClient, type Step, slotOf } from './world.ts';
 
 /** A client with its number. */
 interface Speaker {

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { CALL_SCRIPT, KEY_NAMES, SHORT_TTL_MS } from '../conversation.js';
-import type { Command } from '../turns.js';
-import { READS, WRITES } from './commands.js';
-import { CommandError, Database, type Entry, textOf } from './database.js';
-import { type Expected, isError, Unsure } from './replies.js';
-import { type Client, countEvidence, type Step, slotOf, type World } from './world.js';
+import { CALL_SCRIPT, KEY_NAMES, SHORT_TTL_MS } from '../conversation.ts';
+import type { Command } from '../turns.ts';
+import { READS, WRITES } from './commands.ts';
+import { CommandError, Database, type Entry, textOf } from './database.ts';
+import { type Expected, isError, Unsure } from './replies.ts';
+import { type Client, countEvidence, type Step, slotOf, type World } from './world.ts';
 
 export const keysIn = (command: Command): readonly string[] => [
   ...new Set(command.filter(word => KEY_NAMES.includes(word))),

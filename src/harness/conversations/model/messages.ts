@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { GuaranteeName } from '../../guarantees/guarantees.js';
-import type { Command } from '../turns.js';
-import { type Expected, isError, isList, type Reply, replyText, UnexpectedError, Unsure } from './replies.js';
-import { type Client, Contradiction, countEvidence, type Delivery, type Step } from './world.js';
+import type { GuaranteeName } from '../../guarantees/guarantees.ts';
+import type { Command } from '../turns.ts';
+import { type Expected, isError, isList, type Reply, replyText, UnexpectedError, Unsure } from './replies.ts';
+import { type Client, Contradiction, countEvidence, type Delivery, type Step } from './world.ts';
 
 /** Knows `*`, `?` and `[2]`. */
 const fitsPattern = (pattern: string, channel: string): boolean =>

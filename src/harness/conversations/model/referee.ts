@@ -4,15 +4,15 @@
  *
  * @module
  */
-import type { GuaranteeName } from '../../guarantees/guarantees.js';
-import type { TalkEvent } from '../turns.js';
-import { MAX_AGE_MS } from './commands.js';
-import { copyOf, textOf } from './database.js';
-import { applyEvent } from './events.js';
-import { missesPush } from './messages.js';
-import { isError, type Reply, UnexpectedError, Unsure } from './replies.js';
-import { isDue } from './waiters.js';
-import { Contradiction, emptyWorld, type Finding, type Rules, type World } from './world.js';
+import type { GuaranteeName } from '../../guarantees/guarantees.ts';
+import type { TalkEvent } from '../turns.ts';
+import { MAX_AGE_MS } from './commands.ts';
+import { copyOf, textOf } from './database.ts';
+import { applyEvent } from './events.ts';
+import { missesPush } from './messages.ts';
+import { isError, type Reply, UnexpectedError, Unsure } from './replies.ts';
+import { isDue } from './waiters.ts';
+import { Contradiction, emptyWorld, type Finding, type Rules, type World } from './world.ts';
 
 /** With more attempts to explain one event, the conversation ends without an accusation. */
 const MAX_ATTEMPTS = 400;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { GuaranteeName } from '../../guarantees/guarantees.js';
-import { type Command, WAIT_SECONDS } from '../turns.js';
-import { BLOCKING_POPS } from './commands.js';
-import { changeKeys, databaseOf, keysIn, meetKey } from './keys.js';
-import { type Expected, isError, matches, type Reply, replyText, Unsure } from './replies.js';
-import { Contradiction, chooseFrom, countEvidence, type Step, type Waiter, type World } from './world.js';
+import type { GuaranteeName } from '../../guarantees/guarantees.ts';
+import { type Command, WAIT_SECONDS } from '../turns.ts';
+import { BLOCKING_POPS } from './commands.ts';
+import { changeKeys, databaseOf, keysIn, meetKey } from './keys.ts';
+import { type Expected, isError, matches, type Reply, replyText, Unsure } from './replies.ts';
+import { Contradiction, chooseFrom, countEvidence, type Step, type Waiter, type World } from './world.ts';
 
 /** raftkv takes an element back from a client that has not claimed it for 2 s, and its time may shift by a second. */
 const PROMPT_NS = 900e6;

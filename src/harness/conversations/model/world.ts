@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { GuaranteeName } from '../../guarantees/guarantees.js';
-import type { Command } from '../turns.js';
-import type { Entry } from './database.js';
-import type { Expected, Reply } from './replies.js';
+import type { GuaranteeName } from '../../guarantees/guarantees.ts';
+import type { Command } from '../turns.ts';
+import type { Entry } from './database.ts';
+import type { Expected, Reply } from './replies.ts';
 
 /** A push that a subscriber may get once. */
 export interface Delivery {

@@ -5,9 +5,9 @@
  *
  * @module
  */
-import { found } from '../../../base/text/found.js';
-import { clientNamed, HistoryError, type Operation } from '../history.js';
-import { HistoryClock } from '../history-clock.js';
+import { found } from '../../../base/text/found.ts';
+import { clientNamed, HistoryError, type Operation } from '../history.ts';
+import { HistoryClock } from '../history-clock.ts';
 
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 

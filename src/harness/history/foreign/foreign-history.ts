@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { HistoryError, type Operation } from '../history.js';
-import { type Edn, EdnError, EdnReader, Keyword } from './edn.js';
-import { type EventType, type EventValue, type HistoryEvent, isCall, operationsOf } from './events.js';
-import { jsonObjects } from './json-objects.js';
+import { HistoryError, type Operation } from '../history.ts';
+import { type Edn, EdnError, EdnReader, Keyword } from './edn.ts';
+import { type EventType, type EventValue, type HistoryEvent, isCall, operationsOf } from './events.ts';
+import { jsonObjects } from './json-objects.ts';
 
 /** The supported formats, detected from the beginning of the file. */
 export type ForeignForm = 'edn' | 'json-events' | 'log';

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { HistoryError } from '../history.js';
+import { HistoryError } from '../history.ts';
 
 export interface JsonObject {
   readonly text: string;

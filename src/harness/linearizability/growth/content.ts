@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { type Operation, READS } from '../../history/history.js';
-import { type Effect, seeing } from '../effect.js';
-import { ANY, ILLEGAL } from '../problem.js';
-import { type Growth, isNothing, SeenValues } from './growth.js';
+import { type Operation, READS } from '../../history/history.ts';
+import { type Effect, seeing } from '../effect.ts';
+import { ANY, ILLEGAL } from '../problem.ts';
+import { type Growth, isNothing, SeenValues } from './growth.ts';
 
 /** A list, or text as its UTF-8 bytes in latin1, because the store returns lengths in bytes. */
 type Content = string | readonly string[];

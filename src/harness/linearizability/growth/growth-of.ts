@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Operation, READS } from '../../history/history.js';
-import { seeing } from '../effect.js';
-import { ANY, ILLEGAL } from '../problem.js';
-import { listGrowth, textGrowth } from './content.js';
-import { type Growth, isNothing, SeenValues } from './growth.js';
-import { setGrowth } from './set.js';
+import { type Operation, READS } from '../../history/history.ts';
+import { seeing } from '../effect.ts';
+import { ANY, ILLEGAL } from '../problem.ts';
+import { listGrowth, textGrowth } from './content.ts';
+import { type Growth, isNothing, SeenValues } from './growth.ts';
+import { setGrowth } from './set.ts';
 
 /**
  * Models counters that only count up.

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { Operation } from '../../history/history.js';
-import type { Effect } from '../effect.js';
+import type { Operation } from '../../history/history.ts';
+import type { Effect } from '../effect.ts';
 
 export interface Growth {
   effectOf(operation: Operation): Effect;

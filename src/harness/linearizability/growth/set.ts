@@ -6,10 +6,10 @@
  *
  * @module
  */
-import { type Operation, READS } from '../../history/history.js';
-import { seeing } from '../effect.js';
-import { ANY, ILLEGAL } from '../problem.js';
-import { type Growth, isNothing } from './growth.js';
+import { type Operation, READS } from '../../history/history.ts';
+import { seeing } from '../effect.ts';
+import { ANY, ILLEGAL } from '../problem.ts';
+import { type Growth, isNothing } from './growth.ts';
 
 const itemsOf = (value: unknown): readonly string[] =>
   Array.isArray(value) ? value.map(String) : value === undefined || value === null ? [] : [String(value)];

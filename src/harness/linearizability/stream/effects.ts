@@ -6,12 +6,12 @@
  *
  * @module
  */
-import type { Operation } from '../../history/history.js';
-import { derived } from '../derived.js';
-import { type Effect, ModelError } from '../effect.js';
-import type { Interner } from '../interner.js';
-import { ANY } from '../problem.js';
-import { entriesGiven, PENDING_WORDS, repliedEntries, START, StreamEntries, wordsOf } from './entries.js';
+import type { Operation } from '../../history/history.ts';
+import { derived } from '../derived.ts';
+import { type Effect, ModelError } from '../effect.ts';
+import type { Interner } from '../interner.ts';
+import { ANY } from '../problem.ts';
+import { entriesGiven, PENDING_WORDS, repliedEntries, START, StreamEntries, wordsOf } from './entries.ts';
 
 /** Entries are numbers from `StreamEntries`. */
 type Pending = [entry: number, consumer: string, deliveries: number];

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { Operation } from '../../history/history.js';
-import { ModelError } from '../effect.js';
+import type { Operation } from '../../history/history.ts';
+import { ModelError } from '../effect.ts';
 
 /** Returned for an entry that was never added, or that has another id. */
 export const NOWHERE = -1;

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { Operation } from '../../history/history.js';
-import { compareIds, entriesGiven, NOWHERE, partsOf, repliedEntries, StreamEntries } from './entries.js';
+import type { Operation } from '../../history/history.ts';
+import { compareIds, entriesGiven, NOWHERE, partsOf, repliedEntries, StreamEntries } from './entries.ts';
 
 export interface BrokenInvariant {
   readonly operations: readonly Operation[];

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Operation } from '../../history/history.js';
-import { endNs, listOf, type Scene } from '../scene.js';
+import type { Operation } from '../../history/history.ts';
+import { endNs, listOf, type Scene } from '../scene.ts';
 
 const ROUNDS = 2;
 /** A store takes no element back from a client that it serves within this time. */

@@ -5,12 +5,12 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Findings } from '../../guarantees/findings.js';
-import type { GuaranteeName } from '../../guarantees/guarantees.js';
-import { type Operation, stepOf } from '../../history/history.js';
-import { endNs, listOf, type ProbeCalls } from '../scene.js';
-import { TTL_SECONDS } from './race-table.js';
-import { replyText, TTL_STEP_SECONDS } from './reply-text.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import type { GuaranteeName } from '../../guarantees/guarantees.ts';
+import { type Operation, stepOf } from '../../history/history.ts';
+import { endNs, listOf, type ProbeCalls } from '../scene.ts';
+import { TTL_SECONDS } from './race-table.ts';
+import { replyText, TTL_STEP_SECONDS } from './reply-text.ts';
 
 export const RACE_SCENE = 'race';
 

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { Operation } from '../../history/history.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import type { StoreTraits } from '../store-traits.js';
-import { RACE_SCENE } from './check-race.js';
-import { KEY_PATTERN, KEY_WORD, type Race } from './race-table.js';
-import { replyText } from './reply-text.js';
-import { sendLines } from './send-lines.js';
+import type { Operation } from '../../history/history.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import type { StoreTraits } from '../store-traits.ts';
+import { RACE_SCENE } from './check-race.ts';
+import { KEY_PATTERN, KEY_WORD, type Race } from './race-table.ts';
+import { replyText } from './reply-text.ts';
+import { sendLines } from './send-lines.ts';
 
 /** Each round uses the same keys again, so a write that the store repeats later disturbs the next round. */
 const ROUNDS = 2;

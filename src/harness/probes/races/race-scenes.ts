@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Scene } from '../scene.js';
-import { checkRace } from './check-race.js';
-import { playRace } from './play-race.js';
-import { RACES, type Race } from './race-table.js';
+import type { Scene } from '../scene.ts';
+import { checkRace } from './check-race.ts';
+import { playRace } from './play-race.ts';
+import { RACES, type Race } from './race-table.ts';
 
 const MIN_WIDTH = 2;
 const FIRST_WIDTH = 16;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PlainReply } from '../../../base/client/reply.js';
+import type { PlainReply } from '../../../base/client/reply.ts';
 
 /** A TTL falls as time passes, so it is rounded to a multiple of this. */
 export const TTL_STEP_SECONDS = 60;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { CommandOutcome } from '../../../base/client/connection.js';
-import { type PlainReply, plain } from '../../../base/client/reply.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import { isScan } from './reply-text.js';
+import type { CommandOutcome } from '../../../base/client/connection.ts';
+import { type PlainReply, plain } from '../../../base/client/reply.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import { isScan } from './reply-text.ts';
 
 export interface Line {
   readonly text: string;

@@ -1,6 +1,6 @@
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import { listOf, type Scene } from '../scene.js';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import { listOf, type Scene } from '../scene.ts';
 
 const WAIT_SECONDS = 5;
 const LOOKS = 10;

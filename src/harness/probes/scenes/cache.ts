@@ -4,12 +4,12 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import { type Operation, stepOf } from '../../history/history.js';
-import { catchUp, type Listener, openListener } from '../listener.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import { endedBefore, endNs, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import { type Operation, stepOf } from '../../history/history.ts';
+import { catchUp, type Listener, openListener } from '../listener.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import { endedBefore, endNs, type ProbeCalls, type Scene } from '../scene.ts';
 
 const ROUNDS = 3;
 const BUSY_GAP_MS = 2;

@@ -6,12 +6,12 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import type { Operation } from '../../history/history.js';
-import { catchUp, type Listener, openListener } from '../listener.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import { endedBefore, listOf, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import type { Operation } from '../../history/history.ts';
+import { catchUp, type Listener, openListener } from '../listener.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import { endedBefore, listOf, type ProbeCalls, type Scene } from '../scene.ts';
 
 const SUBSCRIBERS = 3;
 const PUBLISHERS = ['a', 'b'];

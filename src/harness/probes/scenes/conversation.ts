@@ -4,21 +4,21 @@
  * @module
  */
 
-import { ModelError } from '../../check.js';
-import { Conversation, DATABASES, type Topic } from '../../conversations/conversation.js';
-import { type ConversationJudge, converse } from '../../conversations/converse.js';
-import type { Ending } from '../../conversations/endings.js';
-import { Referee } from '../../conversations/model/referee.js';
-import { type Reply, UnexpectedError } from '../../conversations/model/replies.js';
-import type { Rules } from '../../conversations/model/world.js';
-import { proofText } from '../../conversations/proof.js';
-import { CONVERSATION_SCENE, endingLine, eventOf, operationOf } from '../../conversations/recording.js';
-import type { TalkEvent } from '../../conversations/turns.js';
-import type { Findings } from '../../guarantees/findings.js';
-import type { Operation } from '../../history/history.js';
-import type { ProbeWorkloadName } from '../../workloads/workload-names.js';
-import type { Probe, ProbeSite } from '../probe.js';
-import { listOf, type ProbeCalls, type Scene } from '../scene.js';
+import { ModelError } from '../../check.ts';
+import { Conversation, DATABASES, type Topic } from '../../conversations/conversation.ts';
+import { type ConversationJudge, converse } from '../../conversations/converse.ts';
+import type { Ending } from '../../conversations/endings.ts';
+import { Referee } from '../../conversations/model/referee.ts';
+import { type Reply, UnexpectedError } from '../../conversations/model/replies.ts';
+import type { Rules } from '../../conversations/model/world.ts';
+import { proofText } from '../../conversations/proof.ts';
+import { CONVERSATION_SCENE, endingLine, eventOf, operationOf } from '../../conversations/recording.ts';
+import type { TalkEvent } from '../../conversations/turns.ts';
+import type { Findings } from '../../guarantees/findings.ts';
+import type { Operation } from '../../history/history.ts';
+import type { ProbeWorkloadName } from '../../workloads/workload-names.ts';
+import type { Probe, ProbeSite } from '../probe.ts';
+import { listOf, type ProbeCalls, type Scene } from '../scene.ts';
 
 /** A conversation has the topics of its own workload, and draws others from the other workloads of the test. */
 const TOPICS_OF = {

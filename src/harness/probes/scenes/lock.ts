@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import { type Operation, stepOf } from '../../history/history.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient, Words } from '../probe-client.js';
-import { endedBefore, endNs, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import { type Operation, stepOf } from '../../history/history.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient, Words } from '../probe-client.ts';
+import { endedBefore, endNs, type ProbeCalls, type Scene } from '../scene.ts';
 
 const CLIENTS = 3;
 const ATTEMPTS = 12;

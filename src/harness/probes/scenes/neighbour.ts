@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Scene } from '../scene.js';
+import type { Scene } from '../scene.ts';
 
 const ROUNDS = 4;
 

@@ -5,13 +5,13 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import { accusesSeenWrites } from '../../guarantees/key-histories.js';
-import { type Operation, stepOf } from '../../history/history.js';
-import { sizedValue } from '../../workloads/sized-value.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import { endedBefore, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import { accusesSeenWrites } from '../../guarantees/key-histories.ts';
+import { type Operation, stepOf } from '../../history/history.ts';
+import { sizedValue } from '../../workloads/sized-value.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import { endedBefore, type ProbeCalls, type Scene } from '../scene.ts';
 
 const CALLS = 30;
 /** Each append adds its position with this many characters, so a length tells the number of appends. */

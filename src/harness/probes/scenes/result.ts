@@ -6,11 +6,11 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import type { Operation } from '../../history/history.js';
-import { catchUp, openListener } from '../listener.js';
-import type { Probe } from '../probe.js';
-import { endNs, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import type { Operation } from '../../history/history.ts';
+import { catchUp, openListener } from '../listener.ts';
+import type { Probe } from '../probe.ts';
+import { endNs, type ProbeCalls, type Scene } from '../scene.ts';
 
 async function play(probe: Probe): Promise<void> {
   const { arrivalMs } = probe.site.store;

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import type { Probe } from '../probe.js';
-import type { ProbeCalls, Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeCalls, Scene } from '../scene.ts';
 
 const WRITES = 4;
 

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import type { Probe } from '../probe.js';
-import { endNs, listOf, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import type { Probe } from '../probe.ts';
+import { endNs, listOf, type ProbeCalls, type Scene } from '../scene.ts';
 
 /** A correct store grants a lock only while half of its TTL is left. That half is the tolerance for the delivery of the reply. */
 const TTL_MS = 1_000;

@@ -1,7 +1,7 @@
-import type { Operation } from '../../history/history.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient } from '../probe-client.js';
-import { listOf, type Scene } from '../scene.js';
+import type { Operation } from '../../history/history.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient } from '../probe-client.ts';
+import { listOf, type Scene } from '../scene.ts';
 
 const WATCH_ROUNDS = 3;
 

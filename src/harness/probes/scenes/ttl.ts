@@ -6,11 +6,11 @@
  *
  * @module
  */
-import type { Findings } from '../../guarantees/findings.js';
-import { type Operation, stepOf } from '../../history/history.js';
-import type { Probe } from '../probe.js';
-import type { ProbeClient, Words } from '../probe-client.js';
-import { endedBefore, endNs, listOf, type ProbeCalls, type Scene } from '../scene.js';
+import type { Findings } from '../../guarantees/findings.ts';
+import { type Operation, stepOf } from '../../history/history.ts';
+import type { Probe } from '../probe.ts';
+import type { ProbeClient, Words } from '../probe-client.ts';
+import { endedBefore, endNs, listOf, type ProbeCalls, type Scene } from '../scene.ts';
 
 /** The time by which a key may end early and late. The log time of raftkv may shift by a second, and may also lag after an election. */
 const SLACK_MS = { raftkv: [1_000, 2_000], gateway: [1_000, 2_000], other: [100, 100] } as const;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { all, byId } from './dom.js';
-import { startSlider } from './slider.js';
+import { all, byId } from './dom.ts';
+import { startSlider } from './slider.ts';
 
 byId('theme').addEventListener('click', () => {
   const { dataset } = document.documentElement;

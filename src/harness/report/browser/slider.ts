@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { all, byId, element } from './dom.js';
+import { all, byId, element } from './dom.ts';
 
 interface Timed {
   readonly atMs: number;

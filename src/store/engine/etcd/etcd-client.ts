@@ -10,10 +10,10 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate, rootCertificates } from 'node:tls';
 import { Etcd3, type IOptions } from 'etcd3';
-import { isLoopback } from '../../../base/addresses/listen-addresses.js';
-import { EtcdFailure, failureOf } from './etcd-failure.js';
-import { logIn } from './login.js';
-import type { EtcdOptions, EtcdTls } from './options.js';
+import { isLoopback } from '../../../base/addresses/listen-addresses.ts';
+import { EtcdFailure, failureOf } from './etcd-failure.ts';
+import { logIn } from './login.ts';
+import type { EtcdOptions, EtcdTls } from './options.ts';
 
 /** Replaces an IP address in the TLS handshake. RFC 6066 allows only host names there, and Node rejects an address since version 25 (DEP0123). */
 const SERVER_NAME = 'etcd';

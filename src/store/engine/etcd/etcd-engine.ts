@@ -4,27 +4,27 @@
  * @module
  */
 
-import type { BatchBuilder } from '../../kv/batch/batch-builder.js';
-import { recordsOf } from '../../kv/batch-records.js';
-import { NEWEST_LEVEL } from '../../kv/level.js';
-import type { Reply } from '../../kv/replies/reply.js';
-import { ScriptHome } from '../../kv/scripts/script-home.js';
-import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome, ReadConsistency } from '../engine.js';
-import { KeyLocks } from '../key-locks.js';
-import { type Failure, failureReply, refusal } from '../outcome-replies.js';
-import { EtcdClient } from './etcd-client.js';
-import { EtcdFailure, failureOf, outcomeOf } from './etcd-failure.js';
-import { EtcdMessages } from './etcd-messages.js';
-import { ExpiredKeys } from './expired-keys.js';
-import { ExpirySweeper } from './expiry-sweeper.js';
-import { KeyRange } from './key-range.js';
-import { Keyspace } from './keyspace.js';
-import { LoadRunCompare, type RepliesNow } from './load-run-compare.js';
-import { type MemberState, MemberWatch } from './member-watch.js';
-import { DEFAULT_PREFIX, ETCD_DEFAULTS, type EtcdOptions } from './options.js';
-import { halvesOf, type PlannedStep, stepsOf } from './plan.js';
-import { Reader } from './reader.js';
-import { KeyFetcher } from './stored-key.js';
+import type { BatchBuilder } from '../../kv/batch/batch-builder.ts';
+import { recordsOf } from '../../kv/batch-records.ts';
+import { NEWEST_LEVEL } from '../../kv/level.ts';
+import type { Reply } from '../../kv/replies/reply.ts';
+import { ScriptHome } from '../../kv/scripts/script-home.ts';
+import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome, ReadConsistency } from '../engine.ts';
+import { KeyLocks } from '../key-locks.ts';
+import { type Failure, failureReply, refusal } from '../outcome-replies.ts';
+import { EtcdClient } from './etcd-client.ts';
+import { EtcdFailure, failureOf, outcomeOf } from './etcd-failure.ts';
+import { EtcdMessages } from './etcd-messages.ts';
+import { ExpiredKeys } from './expired-keys.ts';
+import { ExpirySweeper } from './expiry-sweeper.ts';
+import { KeyRange } from './key-range.ts';
+import { Keyspace } from './keyspace.ts';
+import { LoadRunCompare, type RepliesNow } from './load-run-compare.ts';
+import { type MemberState, MemberWatch } from './member-watch.ts';
+import { DEFAULT_PREFIX, ETCD_DEFAULTS, type EtcdOptions } from './options.ts';
+import { halvesOf, type PlannedStep, stepsOf } from './plan.ts';
+import { Reader } from './reader.ts';
+import { KeyFetcher } from './stored-key.ts';
 
 export class EtcdEngine implements Engine {
   readonly messages: EtcdMessages;

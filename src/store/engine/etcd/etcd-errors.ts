@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { RefusalCode } from '../engine.js';
+import type { RefusalCode } from '../engine.ts';
 
 /**
  * - `refused`: etcd checked the request and did not execute it.

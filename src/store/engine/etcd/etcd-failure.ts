@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { messageOf } from '../../../base/text/errors.js';
-import type { RefusalCode } from '../engine.js';
-import type { Failure } from '../outcome-replies.js';
-import { ETCD_ERRORS, type FailureKind } from './etcd-errors.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { RefusalCode } from '../engine.ts';
+import type { Failure } from '../outcome-replies.ts';
+import { ETCD_ERRORS, type FailureKind } from './etcd-errors.ts';
 
 export class EtcdFailure extends Error {
   override readonly name = 'EtcdFailure';

@@ -6,12 +6,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { IWatchResponse } from 'etcd3';
-import type { Reply } from '../../kv/replies/reply.js';
-import type { ChannelMessage, MessageBus, MessageListener } from '../engine.js';
-import { failureReply } from '../outcome-replies.js';
-import type { EtcdClient } from './etcd-client.js';
-import { failureOf, outcomeOf } from './etcd-failure.js';
-import type { MemberWatch } from './member-watch.js';
+import type { Reply } from '../../kv/replies/reply.ts';
+import type { ChannelMessage, MessageBus, MessageListener } from '../engine.ts';
+import { failureReply } from '../outcome-replies.ts';
+import type { EtcdClient } from './etcd-client.ts';
+import { failureOf, outcomeOf } from './etcd-failure.ts';
+import type { MemberWatch } from './member-watch.ts';
 
 const RETRY_MS = 200;
 const LAG_LIMIT_MS = 1_000;

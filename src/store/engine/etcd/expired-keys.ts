@@ -7,12 +7,12 @@
  * @module
  */
 import type { IRequestOp, ITxnRequest } from 'etcd3';
-import { ExpiringHash } from '../../kv/values/expiring-hash.js';
-import type { EtcdClient } from './etcd-client.js';
-import { failureOf } from './etcd-failure.js';
-import type { KeyRange } from './key-range.js';
-import { type FetchedKeys, isAlive, type StoredKey } from './stored-key.js';
-import { encodeValue } from './value-format.js';
+import { ExpiringHash } from '../../kv/values/expiring-hash.ts';
+import type { EtcdClient } from './etcd-client.ts';
+import { failureOf } from './etcd-failure.ts';
+import type { KeyRange } from './key-range.ts';
+import { type FetchedKeys, isAlive, type StoredKey } from './stored-key.ts';
+import { encodeValue } from './value-format.ts';
 
 export interface Expiry {
   /** Version of the key that has expired. */

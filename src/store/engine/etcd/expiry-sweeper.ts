@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { EtcdFailure } from './etcd-failure.js';
-import type { KeyDeadline, Keyspace } from './keyspace.js';
-import type { Reader } from './reader.js';
+import { EtcdFailure } from './etcd-failure.ts';
+import type { KeyDeadline, Keyspace } from './keyspace.ts';
+import type { Reader } from './reader.ts';
 
 const INTERVAL_MS = 1_000;
 /** The sweeper leaves a key for this time after its deadline, as its lease does. */

@@ -7,8 +7,8 @@
  * @module
  */
 import type { IWatchResponse } from 'etcd3';
-import type { EtcdClient } from './etcd-client.js';
-import type { KeyRange } from './key-range.js';
+import type { EtcdClient } from './etcd-client.ts';
+import type { KeyRange } from './key-range.ts';
 
 const ALL_KEYS = { key: Buffer.of(0), range_end: Buffer.of(0) };
 /** etcd serves the watches of past revisions every 100 ms. */

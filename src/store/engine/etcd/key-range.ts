@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { DeadlineLeases } from './deadline-lease.js';
+import { DeadlineLeases } from './deadline-lease.ts';
 
 export interface ByteRange {
   readonly key: Buffer;

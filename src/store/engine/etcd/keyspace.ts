@@ -4,14 +4,14 @@
  * @module
  */
 import type { IKeyValue, IRangeRequest, IRangeResponse } from 'etcd3';
-import { parseScanOptions, type ScanOptions } from '../../kv/commands/scan.js';
-import { Glob } from '../../kv/glob.js';
-import { INVALID_CURSOR, SYNTAX_ERROR } from '../../kv/replies/error-replies.js';
-import { OK, type Reply } from '../../kv/replies/reply.js';
-import { typeOf } from '../../kv/values/value-types.js';
-import type { EtcdClient } from './etcd-client.js';
-import type { KeyRange } from './key-range.js';
-import { decodeValue } from './value-format.js';
+import { parseScanOptions, type ScanOptions } from '../../kv/commands/scan.ts';
+import { Glob } from '../../kv/glob.ts';
+import { INVALID_CURSOR, SYNTAX_ERROR } from '../../kv/replies/error-replies.ts';
+import { OK, type Reply } from '../../kv/replies/reply.ts';
+import { typeOf } from '../../kv/values/value-types.ts';
+import type { EtcdClient } from './etcd-client.ts';
+import type { KeyRange } from './key-range.ts';
+import { decodeValue } from './value-format.ts';
 
 /** Maximum number of cursors. Older ones are dropped, and a client that uses one must start again. */
 const MAX_CURSORS = 10_000;

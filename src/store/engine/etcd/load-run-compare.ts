@@ -5,20 +5,20 @@
  * @module
  */
 import type { ICompare, IRequestOp, ITxnRequest, ITxnResponse } from 'etcd3';
-import { type BatchRecord, batchOf } from '../../kv/batch-records.js';
-import { KeyRun, type KeyRunResult } from '../../kv/key-run.js';
-import { withoutLateLocks } from '../../kv/late-locks.js';
-import type { Reply } from '../../kv/replies/reply.js';
-import type { ScriptHome } from '../../kv/scripts/script-home.js';
-import { NO_DEADLINE } from '../../kv/store/entry.js';
-import { type DeadlineLeases, MAX_DEADLINE_MS, NO_LEASE, secondsToLive } from './deadline-lease.js';
-import type { EtcdClient } from './etcd-client.js';
-import { EtcdFailure, failureOf } from './etcd-failure.js';
-import { History } from './history.js';
-import type { KeyRange } from './key-range.js';
-import { MissingKeys } from './missing-keys.js';
-import { type FetchedKeys, isAlive, type KeyFetcher, type StoredKey } from './stored-key.js';
-import { encodeValue } from './value-format.js';
+import { type BatchRecord, batchOf } from '../../kv/batch-records.ts';
+import { KeyRun, type KeyRunResult } from '../../kv/key-run.ts';
+import { withoutLateLocks } from '../../kv/late-locks.ts';
+import type { Reply } from '../../kv/replies/reply.ts';
+import type { ScriptHome } from '../../kv/scripts/script-home.ts';
+import { NO_DEADLINE } from '../../kv/store/entry.ts';
+import { type DeadlineLeases, MAX_DEADLINE_MS, NO_LEASE, secondsToLive } from './deadline-lease.ts';
+import type { EtcdClient } from './etcd-client.ts';
+import { EtcdFailure, failureOf } from './etcd-failure.ts';
+import { History } from './history.ts';
+import type { KeyRange } from './key-range.ts';
+import { MissingKeys } from './missing-keys.ts';
+import { type FetchedKeys, isAlive, type KeyFetcher, type StoredKey } from './stored-key.ts';
+import { encodeValue } from './value-format.ts';
 
 /** Number of attempts after which the commands are refused, because other clients keep changing the same keys. */
 const MAX_ATTEMPTS = 64;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { alarmsIn } from './alarms.js';
-import type { EtcdCall, EtcdClient } from './etcd-client.js';
-import { failureOf } from './etcd-failure.js';
-import type { ByteRange } from './key-range.js';
+import { alarmsIn } from './alarms.ts';
+import type { EtcdCall, EtcdClient } from './etcd-client.ts';
+import { failureOf } from './etcd-failure.ts';
+import type { ByteRange } from './key-range.ts';
 
 const INTERVAL_MS = 1_000;
 /** Interval while there is no leader. */

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { BatchRecord } from '../../kv/batch-records.js';
-import type { History } from './history.js';
-import { type FetchedKeys, isAlive, type KeyFetcher } from './stored-key.js';
+import type { BatchRecord } from '../../kv/batch-records.ts';
+import type { History } from './history.ts';
+import { type FetchedKeys, isAlive, type KeyFetcher } from './stored-key.ts';
 
 /** Number of reads that one step sends. */
 const READS_A_STEP = 1024;

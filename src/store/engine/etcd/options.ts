@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ScriptLimits } from '../../kv/limits.js';
+import type { ScriptLimits } from '../../kv/limits.ts';
 
 export interface EtcdTls {
   /** PEM texts. Without `ca`, the certificate authorities of Node are trusted. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { BatchRecord } from '../../kv/batch-records.js';
-import { type CommandLimits, isAboutAllKeys, refusalOfRecord } from './supported-commands.js';
+import type { BatchRecord } from '../../kv/batch-records.ts';
+import { type CommandLimits, isAboutAllKeys, refusalOfRecord } from './supported-commands.ts';
 
 interface Step {
   readonly records: readonly BatchRecord[];

@@ -5,18 +5,18 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import { commandOfRead } from '../../kv/commands/all-commands.js';
-import { keysOf } from '../../kv/execution/command.js';
-import { KeyRun, type KeyRunOptions } from '../../kv/key-run.js';
-import type { Reply } from '../../kv/replies/reply.js';
-import type { CommandArguments } from '../engine.js';
-import { refusal } from '../outcome-replies.js';
-import { type ExpiredKeys, type Expiry, expiriesIn, withFieldsRevived } from './expired-keys.js';
-import type { KeyRange } from './key-range.js';
-import type { Keyspace } from './keyspace.js';
-import { versionToWatch } from './missing-keys.js';
-import type { FetchedKeys, KeyFetcher, StoredKey } from './stored-key.js';
-import { isAboutAllKeys, refusalOfCommand } from './supported-commands.js';
+import { commandOfRead } from '../../kv/commands/all-commands.ts';
+import { keysOf } from '../../kv/execution/command.ts';
+import { KeyRun, type KeyRunOptions } from '../../kv/key-run.ts';
+import type { Reply } from '../../kv/replies/reply.ts';
+import type { CommandArguments } from '../engine.ts';
+import { refusal } from '../outcome-replies.ts';
+import { type ExpiredKeys, type Expiry, expiriesIn, withFieldsRevived } from './expired-keys.ts';
+import type { KeyRange } from './key-range.ts';
+import type { Keyspace } from './keyspace.ts';
+import { versionToWatch } from './missing-keys.ts';
+import type { FetchedKeys, KeyFetcher, StoredKey } from './stored-key.ts';
+import { isAboutAllKeys, refusalOfCommand } from './supported-commands.ts';
 
 interface ReaderParts {
   readonly range: KeyRange;

@@ -4,12 +4,12 @@
  * @module
  */
 import type { IKeyValue, IRequestOp, IResponseOp, ITxnResponse } from 'etcd3';
-import type { FetchedKey } from '../../kv/key-run.js';
-import { NO_DEADLINE } from '../../kv/store/entry.js';
-import { NO_LEASE } from './deadline-lease.js';
-import type { EtcdClient } from './etcd-client.js';
-import type { KeyRange } from './key-range.js';
-import { decodeValue } from './value-format.js';
+import type { FetchedKey } from '../../kv/key-run.ts';
+import { NO_DEADLINE } from '../../kv/store/entry.ts';
+import { NO_LEASE } from './deadline-lease.ts';
+import type { EtcdClient } from './etcd-client.ts';
+import type { KeyRange } from './key-range.ts';
+import { decodeValue } from './value-format.ts';
 
 export interface StoredKey extends FetchedKey {
   readonly lease: string;

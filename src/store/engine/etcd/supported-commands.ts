@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { BatchRecord, RecordedCommand } from '../../kv/batch-records.js';
-import { looksUpKeys } from '../../kv/commands/sort.js';
-import { hasRightArity } from '../../kv/execution/command.js';
-import { unknownCommand } from '../../kv/replies/error-replies.js';
-import type { KeyRange } from './key-range.js';
+import type { BatchRecord, RecordedCommand } from '../../kv/batch-records.ts';
+import { looksUpKeys } from '../../kv/commands/sort.ts';
+import { hasRightArity } from '../../kv/execution/command.ts';
+import { unknownCommand } from '../../kv/replies/error-replies.ts';
+import type { KeyRange } from './key-range.ts';
 
 /** Commands of the command table that are not supported, with the reason. */
 export const NOT_SUPPORTED: ReadonlyMap<string, string> = new Map([

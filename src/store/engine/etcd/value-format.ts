@@ -8,15 +8,15 @@
  *
  * @module
  */
-import { ByteReader } from '../../kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../kv/bytes/byte-writer.js';
-import { KvError } from '../../kv/kv-error.js';
+import { ByteReader } from '../../kv/bytes/byte-reader.ts';
+import { ByteWriter } from '../../kv/bytes/byte-writer.ts';
+import { KvError } from '../../kv/kv-error.ts';
 import {
   type CollectionValue,
   STORED_TYPES,
   typeOfCollection,
   type Value,
-} from '../../kv/values/value-types.js';
+} from '../../kv/values/value-types.ts';
 
 const MARK = '\0raftkv\0';
 const TYPE_AT = MARK.length;

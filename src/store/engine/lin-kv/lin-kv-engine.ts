@@ -8,20 +8,20 @@
  * @module
  */
 
-import { messageOf } from '../../../base/text/errors.js';
-import type { BatchBuilder } from '../../kv/batch/batch-builder.js';
-import { type BatchRecord, batchOf, recordsOf } from '../../kv/batch-records.js';
-import { commandOfRead } from '../../kv/commands/all-commands.js';
-import { keysOf } from '../../kv/execution/command.js';
-import { type FetchedKey, type KeyChange, KeyRun } from '../../kv/key-run.js';
-import { NEWEST_LEVEL } from '../../kv/level.js';
-import type { ScriptLimits } from '../../kv/limits.js';
-import type { Reply } from '../../kv/replies/reply.js';
-import { NO_DEADLINE } from '../../kv/store/entry.js';
-import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome } from '../engine.js';
-import { KeyLocks } from '../key-locks.js';
-import { type Failure, failureReply } from '../outcome-replies.js';
-import { bytesOfJson, jsonOfBytes, type LinKv, type Scalar } from './lin-kv.js';
+import { messageOf } from '../../../base/text/errors.ts';
+import type { BatchBuilder } from '../../kv/batch/batch-builder.ts';
+import { type BatchRecord, batchOf, recordsOf } from '../../kv/batch-records.ts';
+import { commandOfRead } from '../../kv/commands/all-commands.ts';
+import { keysOf } from '../../kv/execution/command.ts';
+import { type FetchedKey, type KeyChange, KeyRun } from '../../kv/key-run.ts';
+import { NEWEST_LEVEL } from '../../kv/level.ts';
+import type { ScriptLimits } from '../../kv/limits.ts';
+import type { Reply } from '../../kv/replies/reply.ts';
+import { NO_DEADLINE } from '../../kv/store/entry.ts';
+import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome } from '../engine.ts';
+import { KeyLocks } from '../key-locks.ts';
+import { type Failure, failureReply } from '../outcome-replies.ts';
+import { bytesOfJson, jsonOfBytes, type LinKv, type Scalar } from './lin-kv.ts';
 
 /** Number of attempts after which the command is refused, because other clients keep changing the same key. */
 const MAX_ATTEMPTS = 64;

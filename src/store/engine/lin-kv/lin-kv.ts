@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Failure } from '../outcome-replies.js';
+import type { Failure } from '../outcome-replies.ts';
 
 export type LinKvAnswer =
   /** `value` is set only for reads. */

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Command, Waiting } from '../../kv/execution/command.js';
-import { WRONG_TYPE } from '../../kv/replies/error-replies.js';
-import { type ErrorReply, error, isErrorReply, type Reply } from '../../kv/replies/reply.js';
-import type { WaitingStore } from './waiting-store.js';
+import type { Command, Waiting } from '../../kv/execution/command.ts';
+import { WRONG_TYPE } from '../../kv/replies/error-replies.ts';
+import { type ErrorReply, error, isErrorReply, type Reply } from '../../kv/replies/reply.ts';
+import type { WaitingStore } from './waiting-store.ts';
 
 export interface BlockedRequest {
   readonly command: Command;

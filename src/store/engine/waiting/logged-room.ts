@@ -8,11 +8,11 @@
  * @module
  */
 
-import { assert } from '../../kv/assert.js';
-import { WAIT_OPCODES } from '../../kv/commands/log-commands.js';
-import { error, NULL_ARRAY, type Reply } from '../../kv/replies/reply.js';
-import { statusOf, type WaitListener, type WaitStatus } from '../../kv/waiters/wait-records.js';
-import { shrinkable } from '../../thresholds.js';
+import { assert } from '../../kv/assert.ts';
+import { WAIT_OPCODES } from '../../kv/commands/log-commands.ts';
+import { error, NULL_ARRAY, type Reply } from '../../kv/replies/reply.ts';
+import { statusOf, type WaitListener, type WaitStatus } from '../../kv/waiters/wait-records.ts';
+import { shrinkable } from '../../thresholds.ts';
 import {
   type Answer,
   type BlockedRequest,
@@ -27,11 +27,11 @@ import {
   supplyFor,
   UNBLOCKED,
   WAIT_AGAIN,
-} from './blocked-request.js';
-import { ClientsByKey } from './clients-by-key.js';
-import { SharedTimeouts } from './shared-timeouts.js';
-import { STATE_OF_REPLY, stateAfter, type Verb, WAIT_STATES, type WaitState } from './wait-states.js';
-import type { SubmitResult, Urgency, WaitingStore } from './waiting-store.js';
+} from './blocked-request.ts';
+import { ClientsByKey } from './clients-by-key.ts';
+import { SharedTimeouts } from './shared-timeouts.ts';
+import { STATE_OF_REPLY, stateAfter, type Verb, WAIT_STATES, type WaitState } from './wait-states.ts';
+import type { SubmitResult, Urgency, WaitingStore } from './waiting-store.ts';
 
 /** Time after which delivered results are released by a record of their own, unless another record has carried them. */
 const RELEASE_MS = 1000;

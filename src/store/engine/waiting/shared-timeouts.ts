@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { WaitingStore } from './waiting-store.js';
+import type { WaitingStore } from './waiting-store.ts';
 
 /** A timeout ends at the next multiple of the longest step that is at most a tenth of it. A shorter timeout ends exactly. */
 const STEPS_MS = [200, 100];

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { NULL_ARRAY, type Reply } from '../../kv/replies/reply.js';
+import { NULL_ARRAY, type Reply } from '../../kv/replies/reply.ts';
 import {
   type Answer,
   type BlockedRequest,
@@ -14,9 +14,9 @@ import {
   type Place,
   retryDelayMs,
   UNBLOCKED,
-} from './blocked-request.js';
-import { ClientsByKey } from './clients-by-key.js';
-import type { WaitingStore } from './waiting-store.js';
+} from './blocked-request.ts';
+import { ClientsByKey } from './clients-by-key.ts';
+import type { WaitingStore } from './waiting-store.ts';
 
 interface Reader {
   readonly request: BlockedRequest;

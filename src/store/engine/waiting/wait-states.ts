@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { WaitStatus } from '../../kv/waiters/wait-records.js';
+import type { WaitStatus } from '../../kv/waiters/wait-records.ts';
 
 /**
  * - `new`: no log holds a record of the wait.

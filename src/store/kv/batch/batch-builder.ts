@@ -4,11 +4,11 @@
  * @module
  */
 
-import { shrinkable } from '../../thresholds.js';
-import { ByteWriter } from '../bytes/byte-writer.js';
-import { KvError } from '../kv-error.js';
-import { NEWEST_LEVEL, ORDERED_LEVEL } from '../level.js';
-import { DEFAULT_LIMITS, type Limits, NO_DATA_LIMIT } from '../limits.js';
+import { shrinkable } from '../../thresholds.ts';
+import { ByteWriter } from '../bytes/byte-writer.ts';
+import { KvError } from '../kv-error.ts';
+import { NEWEST_LEVEL, ORDERED_LEVEL } from '../level.ts';
+import { DEFAULT_LIMITS, type Limits, NO_DATA_LIMIT } from '../limits.ts';
 import {
   BATCH_HEADER_BYTES,
   COUNT_AT,
@@ -27,8 +27,8 @@ import {
   VALUE_LIMIT_AT,
   viewOf,
   writeDataLimit,
-} from './batch.js';
-import { NO_PREDECESSORS, writePredecessors } from './predecessors.js';
+} from './batch.ts';
+import { NO_PREDECESSORS, writePredecessors } from './predecessors.ts';
 
 /** An argument as a latin1 string or as bytes. */
 export type Argument = string | Uint8Array;

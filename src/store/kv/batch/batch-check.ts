@@ -4,7 +4,7 @@
  * @module
  */
 
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../level.js';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../level.ts';
 import {
   BATCH_HEADER_BYTES,
   COUNT_AT,
@@ -13,9 +13,9 @@ import {
   OPCODE_GROUP_ACROSS,
   OPCODE_ONCE,
   viewOf,
-} from './batch.js';
-import { PART, partOf } from './batch-parts.js';
-import { endOfRecords } from './predecessors.js';
+} from './batch.ts';
+import { PART, partOf } from './batch-parts.ts';
+import { endOfRecords } from './predecessors.ts';
 
 /**
  * Returns whether the bytes are a complete batch. This is checked before any command is executed, so that a damaged batch has no effect at all

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { BATCH_HEADER_BYTES, encodeTimeTick, flagBitsOf, levelOf, PART_AT } from './batch.js';
+import { BATCH_HEADER_BYTES, encodeTimeTick, flagBitsOf, levelOf, PART_AT } from './batch.ts';
 
 /** Level from which a log may contain parts. */
 export const PARTS_LEVEL = 2;

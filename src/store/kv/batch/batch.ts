@@ -23,7 +23,7 @@
  *
  * @module
  */
-import { KvError } from '../kv-error.js';
+import { KvError } from '../kv-error.ts';
 import {
   ATOMIC_LEVEL,
   BOUNDED_LEVEL,
@@ -32,14 +32,14 @@ import {
   NEWEST_LEVEL,
   ORDERED_LEVEL,
   UNIX_TIME_LEVEL,
-} from '../level.js';
+} from '../level.ts';
 import {
   type DataLimit,
   DEFAULT_SCRIPT_LIMITS,
   NO_DATA_LIMIT,
   OLD_SCRIPT_LIMITS,
   type ScriptLimits,
-} from '../limits.js';
+} from '../limits.ts';
 
 export const BATCH_HEADER_BYTES = 48;
 

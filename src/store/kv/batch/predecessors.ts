@@ -10,8 +10,8 @@
  *
  * @module
  */
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import { flagBitsOf, HAS_PREDECESSORS, PART_AT, viewOf } from './batch.js';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import { flagBitsOf, HAS_PREDECESSORS, PART_AT, viewOf } from './batch.ts';
 
 const COUNT_BYTES = 4;
 const SEQUENCE_BYTES = 8;

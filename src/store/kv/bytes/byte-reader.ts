@@ -4,8 +4,8 @@
  * @module
  */
 
-import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
-import { textOf } from './latin1.js';
+import { type Pausing, SEEN_IN_A_STEP } from '../pausing.ts';
+import { textOf } from './latin1.ts';
 
 /** Reading a number beyond the end throws a RangeError. Reading a text beyond the end throws a RangeError or returns a shorter text. */
 export class ByteReader {

@@ -10,8 +10,8 @@
  * @module
  */
 
-import { type Integer, parseInteger } from '../numbers/integer.js';
-import { ownText } from './latin1.js';
+import { type Integer, parseInteger } from '../numbers/integer.ts';
+import { ownText } from './latin1.ts';
 
 const HEAD_BYTES = 6;
 const END = 0xff;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Command, Context } from '../execution/command.js';
-import { BY_ARGUMENTS } from '../execution/costs.js';
-import { NO_KEYS } from '../execution/key-places.js';
-import { OK } from '../replies/reply.js';
+import type { Command, Context } from '../execution/command.ts';
+import { BY_ARGUMENTS } from '../execution/costs.ts';
+import { NO_KEYS } from '../execution/key-places.ts';
+import { OK } from '../replies/reply.ts';
 
 /** Sends a message to the subscribers of this replica's node, as soon as the record can no longer be undone. */
 export function publishMessage(context: Context, channel: string, message: string, isShard: boolean): void {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Context } from '../execution/command.js';
-import type { CollectionNamed, WrongType } from '../execution/context.js';
-import { isNamed, WRONG } from '../execution/context.js';
-import { type Pausing, resultOf } from '../pausing.js';
-import type { Entry } from '../store/entry.js';
-import type { Store } from '../store/store.js';
-import type { CollectionName, CollectionValue } from '../values/value-types.js';
+import type { Context } from '../execution/command.ts';
+import type { CollectionNamed, WrongType } from '../execution/context.ts';
+import { isNamed, WRONG } from '../execution/context.ts';
+import { type Pausing, resultOf } from '../pausing.ts';
+import type { Entry } from '../store/entry.ts';
+import type { Store } from '../store/store.ts';
+import type { CollectionName, CollectionValue } from '../values/value-types.ts';
 
 export interface Held<Name extends CollectionName> {
   readonly entry: Entry;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Command, Context } from '../execution/command.js';
-import { BY_ARGUMENTS, RENAMING, sizedBelowLevel4 } from '../execution/costs.js';
-import { NO_KEYS, ONE_KEY } from '../execution/key-places.js';
-import { WATCH_LEVEL } from '../level.js';
-import { parseInteger } from '../numbers/integer.js';
-import { DB_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT } from '../replies/error-replies.js';
-import { type ErrorReply, error, OK, type Reply } from '../replies/reply.js';
+import type { Command, Context } from '../execution/command.ts';
+import { BY_ARGUMENTS, RENAMING, sizedBelowLevel4 } from '../execution/costs.ts';
+import { NO_KEYS, ONE_KEY } from '../execution/key-places.ts';
+import { WATCH_LEVEL } from '../level.ts';
+import { parseInteger } from '../numbers/integer.ts';
+import { DB_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT } from '../replies/error-replies.ts';
+import { type ErrorReply, error, OK, type Reply } from '../replies/reply.ts';
 
 const BAD_FIRST = error('ERR invalid first DB index');
 const BAD_SECOND = error('ERR invalid second DB index');

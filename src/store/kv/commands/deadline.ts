@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Context } from '../execution/command.js';
-import { parsePosition } from '../numbers/integer.js';
-import { invalidExpireTime, NOT_AN_INTEGER } from '../replies/error-replies.js';
-import type { ErrorReply } from '../replies/reply.js';
+import type { Context } from '../execution/command.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { invalidExpireTime, NOT_AN_INTEGER } from '../replies/error-replies.ts';
+import type { ErrorReply } from '../replies/reply.ts';
 
 export interface TimeUnit {
   readonly millisecondsPerUnit: number;

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { shrinkable } from '../../thresholds.js';
-import type { Context } from '../execution/command.js';
-import { parseInteger } from '../numbers/integer.js';
-import { type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.js';
-import { NOT_AN_INTEGER } from '../replies/error-replies.js';
-import { limitError } from '../replies/limit-errors.js';
-import { type ErrorReply, error, type Reply } from '../replies/reply.js';
+import { shrinkable } from '../../thresholds.ts';
+import type { Context } from '../execution/command.ts';
+import { parseInteger } from '../numbers/integer.ts';
+import { type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.ts';
+import { NOT_AN_INTEGER } from '../replies/error-replies.ts';
+import { limitError } from '../replies/limit-errors.ts';
+import { type ErrorReply, error, type Reply } from '../replies/reply.ts';
 
 /** Returns a random integer from 0 to `bound - 1`. */
 type Random = (bound: number) => number;

@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../execution/command.js';
-import { WRONG } from '../execution/context.js';
-import { byElements } from '../execution/costs.js';
-import { ONE_KEY } from '../execution/key-places.js';
-import { countReach } from '../execution/reach.js';
-import { firstStep, inSteps } from '../execution/steps.js';
-import { parsePosition } from '../numbers/integer.js';
-import { CHANGED_IN_A_STEP, LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../pausing.js';
-import { NOT_POSITIVE, SYNTAX_ERROR, WRONG_TYPE } from '../replies/error-replies.js';
-import { EMPTY_ARRAY, error, NIL, type Reply } from '../replies/reply.js';
-import { HashValue } from '../values/hash-value.js';
-import { inAnswerOrder, SetValue } from '../values/set-value.js';
-import { changeHeld, changeInSteps, type Held, held, replaceHeld } from './collection-access.js';
+import type { Command, Context, PausingReply } from '../execution/command.ts';
+import { WRONG } from '../execution/context.ts';
+import { byElements } from '../execution/costs.ts';
+import { ONE_KEY } from '../execution/key-places.ts';
+import { countReach } from '../execution/reach.ts';
+import { firstStep, inSteps } from '../execution/steps.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { CHANGED_IN_A_STEP, LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../pausing.ts';
+import { NOT_POSITIVE, SYNTAX_ERROR, WRONG_TYPE } from '../replies/error-replies.ts';
+import { EMPTY_ARRAY, error, NIL, type Reply } from '../replies/reply.ts';
+import { HashValue } from '../values/hash-value.ts';
+import { inAnswerOrder, SetValue } from '../values/set-value.ts';
+import { changeHeld, changeInSteps, type Held, held, replaceHeld } from './collection-access.ts';
 import {
   drawCounted,
   drawDifferent,
@@ -25,7 +25,7 @@ import {
   isFew,
   MAX_INT64,
   parseDrawCount,
-} from './drawing.js';
+} from './drawing.ts';
 
 const OUT_OF_RANGE_WITH_VALUES = error('ERR value is out of range');
 

@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../execution/command.js';
-import { DUMPING, RESTORING } from '../execution/costs.js';
-import { ONE_KEY } from '../execution/key-places.js';
-import { inSteps } from '../execution/steps.js';
-import { keeping, type Made, type StoredResult } from '../execution/stored-result.js';
-import { BOUNDED_LEVEL } from '../level.js';
-import { MAX_NAME_BYTES } from '../limits.js';
-import { parsePosition } from '../numbers/integer.js';
-import { LONG_BYTES, LONG_DUMP, LONG_ELEMENTS, type Pausing } from '../pausing.js';
-import { dump, dumpInSteps } from '../rdb/dump.js';
-import { isRefused, restoreInSteps } from '../rdb/restore.js';
-import { NOT_AN_INTEGER, STRING_TOO_LONG, SYNTAX_ERROR } from '../replies/error-replies.js';
-import { type ErrorReply, error, NIL, OK } from '../replies/reply.js';
-import { NO_DEADLINE } from '../store/entry.js';
-import { livingAt } from '../values/value-types.js';
+import type { Command, Context, PausingReply } from '../execution/command.ts';
+import { DUMPING, RESTORING } from '../execution/costs.ts';
+import { ONE_KEY } from '../execution/key-places.ts';
+import { inSteps } from '../execution/steps.ts';
+import { keeping, type Made, type StoredResult } from '../execution/stored-result.ts';
+import { BOUNDED_LEVEL } from '../level.ts';
+import { MAX_NAME_BYTES } from '../limits.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { LONG_BYTES, LONG_DUMP, LONG_ELEMENTS, type Pausing } from '../pausing.ts';
+import { dump, dumpInSteps } from '../rdb/dump.ts';
+import { isRefused, restoreInSteps } from '../rdb/restore.ts';
+import { NOT_AN_INTEGER, STRING_TOO_LONG, SYNTAX_ERROR } from '../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, OK } from '../replies/reply.ts';
+import { NO_DEADLINE } from '../store/entry.ts';
+import { livingAt } from '../values/value-types.ts';
 
 const BUSY_KEY = error('BUSYKEY Target key name already exists.');
 const INVALID_TTL = error('ERR Invalid TTL value, must be >= 0');

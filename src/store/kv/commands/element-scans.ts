@@ -7,18 +7,18 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../execution/command.js';
-import { WRONG } from '../execution/context.js';
-import { ELEMENT_SCAN } from '../execution/costs.js';
-import { ONE_KEY } from '../execution/key-places.js';
-import { firstStep, inSteps } from '../execution/steps.js';
-import { STEP_ELEMENTS } from '../pausing.js';
-import { INVALID_CURSOR, WRONG_TYPE } from '../replies/error-replies.js';
-import type { ErrorReply, Reply } from '../replies/reply.js';
-import { ExpiringHash } from '../values/expiring-hash.js';
-import type { HashValue } from '../values/hash-value.js';
-import { inAnswerOrder, type SetValue } from '../values/set-value.js';
-import { parseCursor, parseScanOptions, type ScanOptions } from './scan.js';
+import type { Command, Context, PausingReply } from '../execution/command.ts';
+import { WRONG } from '../execution/context.ts';
+import { ELEMENT_SCAN } from '../execution/costs.ts';
+import { ONE_KEY } from '../execution/key-places.ts';
+import { firstStep, inSteps } from '../execution/steps.ts';
+import { STEP_ELEMENTS } from '../pausing.ts';
+import { INVALID_CURSOR, WRONG_TYPE } from '../replies/error-replies.ts';
+import type { ErrorReply, Reply } from '../replies/reply.ts';
+import { ExpiringHash } from '../values/expiring-hash.ts';
+import type { HashValue } from '../values/hash-value.ts';
+import { inAnswerOrder, type SetValue } from '../values/set-value.ts';
+import { parseCursor, parseScanOptions, type ScanOptions } from './scan.ts';
 
 /** Returns the elements from one position to another. The first text of each element is the one that MATCH compares. */
 type Slice<Value> = (value: Value, start: number, end: number) => readonly (readonly string[])[];

@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Command, Context } from '../execution/command.js';
-import { BY_ARGUMENTS, KEY_EXPIRY } from '../execution/costs.js';
-import { ONE_KEY } from '../execution/key-places.js';
-import { type ErrorReply, error, type Reply } from '../replies/reply.js';
-import { NO_DEADLINE } from '../store/entry.js';
-import { wholeDeadline } from '../store/unix-deadline.js';
+import type { Command, Context } from '../execution/command.ts';
+import { BY_ARGUMENTS, KEY_EXPIRY } from '../execution/costs.ts';
+import { ONE_KEY } from '../execution/key-places.ts';
+import { type ErrorReply, error, type Reply } from '../replies/reply.ts';
+import { NO_DEADLINE } from '../store/entry.ts';
+import { wholeDeadline } from '../store/unix-deadline.ts';
 import {
   MILLISECONDS,
   parseDeadline,
@@ -17,7 +17,7 @@ import {
   type TimeUnit,
   UNIX_MILLISECONDS,
   UNIX_SECONDS,
-} from './deadline.js';
+} from './deadline.ts';
 
 const NX_WITH_OTHERS = error('ERR NX and XX, GT or LT options at the same time are not compatible');
 const GT_WITH_LT = error('ERR GT and LT options at the same time are not compatible');

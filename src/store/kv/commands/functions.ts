@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Context } from '../execution/command.js';
-import { unknownSubcommand, wrongArity } from '../replies/error-replies.js';
-import { error, OK, type Reply } from '../replies/reply.js';
-import { dumpLibraries, restoreLibraries } from './scripting/dump-libraries.js';
-import { addLibrary, type Library, librariesOf } from './scripting/function-libraries.js';
+import type { Context } from '../execution/command.ts';
+import { unknownSubcommand, wrongArity } from '../replies/error-replies.ts';
+import { error, OK, type Reply } from '../replies/reply.ts';
+import { dumpLibraries, restoreLibraries } from './scripting/dump-libraries.ts';
+import { addLibrary, type Library, librariesOf } from './scripting/function-libraries.ts';
 
 const NONE_RUNS = error('NOTBUSY No scripts in execution right now.');
 

@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { Begin, Command, Context, PausingReply } from '../execution/command.js';
-import { BY_ARGUMENTS, COPYING, MEMORY_ESTIMATE, RENAMING, sizedBelowLevel4 } from '../execution/costs.js';
-import { ALL_KEYS, ONE_KEY, TWO_KEYS } from '../execution/key-places.js';
-import { firstStep, inSteps } from '../execution/steps.js';
-import { DATA_COST_LEVEL, FIRST_LEVEL } from '../level.js';
-import { parseInteger } from '../numbers/integer.js';
-import { firstEstimate } from '../old-levels/first-estimate.js';
-import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.js';
+import type { Begin, Command, Context, PausingReply } from '../execution/command.ts';
+import { BY_ARGUMENTS, COPYING, MEMORY_ESTIMATE, RENAMING, sizedBelowLevel4 } from '../execution/costs.ts';
+import { ALL_KEYS, ONE_KEY, TWO_KEYS } from '../execution/key-places.ts';
+import { firstStep, inSteps } from '../execution/steps.ts';
+import { DATA_COST_LEVEL, FIRST_LEVEL } from '../level.ts';
+import { parseInteger } from '../numbers/integer.ts';
+import { firstEstimate } from '../old-levels/first-estimate.ts';
+import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.ts';
 import {
   DB_OUT_OF_RANGE,
   NO_SUCH_KEY,
@@ -20,13 +20,13 @@ import {
   SYNTAX_ERROR,
   unknownSubcommand,
   wrongArity,
-} from '../replies/error-replies.js';
-import { type ErrorReply, error, NIL, OK, type Reply, simple } from '../replies/reply.js';
-import { NO_DEADLINE } from '../store/entry.js';
-import { DEADLINE_OVERHEAD, extraMemoryOfValue, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.js';
-import { copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.js';
-import { databaseIn } from './databases.js';
-import { changeInSteps, WORDS_CHANGED_IN_A_STEP } from './many-words.js';
+} from '../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, OK, type Reply, simple } from '../replies/reply.ts';
+import { NO_DEADLINE } from '../store/entry.ts';
+import { DEADLINE_OVERHEAD, extraMemoryOfValue, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.ts';
+import { copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.ts';
+import { databaseIn } from './databases.ts';
+import { changeInSteps, WORDS_CHANGED_IN_A_STEP } from './many-words.ts';
 
 /** Level from which there are databases other than number 0. */
 const LEVEL_OF_DATABASES = 2;

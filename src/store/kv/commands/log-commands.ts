@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Command, Context } from '../execution/command.js';
-import { BY_ARGUMENTS } from '../execution/costs.js';
-import { NO_KEYS } from '../execution/key-places.js';
-import { OK, type Reply } from '../replies/reply.js';
-import { LOG_SUBSCRIPTIONS, PUBLISH, publishMessage, SPUBLISH } from './channel-commands.js';
+import type { Command, Context } from '../execution/command.ts';
+import { BY_ARGUMENTS } from '../execution/costs.ts';
+import { NO_KEYS } from '../execution/key-places.ts';
+import { OK, type Reply } from '../replies/reply.ts';
+import { LOG_SUBSCRIPTIONS, PUBLISH, publishMessage, SPUBLISH } from './channel-commands.ts';
 
 /** Sets the difference between log time and Unix time. Its argument is log time minus Unix time in whole milliseconds. */
 export const OPCODE_CLOCK = 500;

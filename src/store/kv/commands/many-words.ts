@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import type { Context, PausingReply } from '../execution/command.js';
-import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../pausing.js';
-import type { Reply } from '../replies/reply.js';
-import type { Value } from '../values/value-types.js';
+import { shrinkable } from '../../thresholds.ts';
+import type { Context, PausingReply } from '../execution/command.ts';
+import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../pausing.ts';
+import type { Reply } from '../replies/reply.ts';
+import type { Value } from '../values/value-types.ts';
 
 /** Number of keys, or of keys and values, that one step changes. A step takes a few milliseconds, even if clients are notified of each key. */
 export let WORDS_CHANGED_IN_A_STEP = 2 * STEP_ELEMENTS;

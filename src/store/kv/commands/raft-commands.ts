@@ -4,13 +4,13 @@
  * @module
  */
 
-import { OPCODE_ONCE } from '../batch/batch.js';
-import type { Command, Context } from '../execution/command.js';
-import { BY_ARGUMENTS } from '../execution/costs.js';
-import { ALL_KEYS, NO_KEYS } from '../execution/key-places.js';
-import { parsePosition } from '../numbers/integer.js';
-import { NOT_AN_INTEGER } from '../replies/error-replies.js';
-import { error, OK, type Reply, simple } from '../replies/reply.js';
+import { OPCODE_ONCE } from '../batch/batch.ts';
+import type { Command, Context } from '../execution/command.ts';
+import { BY_ARGUMENTS } from '../execution/costs.ts';
+import { ALL_KEYS, NO_KEYS } from '../execution/key-places.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { NOT_AN_INTEGER } from '../replies/error-replies.ts';
+import { error, OK, type Reply, simple } from '../replies/reply.ts';
 
 export const NO_SESSION = error(
   'NOSESSION no such session: this command was not executed; if it is a retry, its earlier outcome is unknown',

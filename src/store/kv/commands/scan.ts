@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../execution/command.js';
-import { BY_ARGUMENTS, KEY_LISTING, KEY_SCAN, sizedBelowLevel4 } from '../execution/costs.js';
-import { NO_KEYS } from '../execution/key-places.js';
-import { finish, firstStep, inSteps } from '../execution/steps.js';
-import { Glob } from '../glob.js';
-import { FIRST_LEVEL } from '../level.js';
-import { parsePosition } from '../numbers/integer.js';
-import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.js';
-import { INVALID_CURSOR, NOT_AN_INTEGER, SYNTAX_ERROR } from '../replies/error-replies.js';
-import { type ErrorReply, NIL, type Reply } from '../replies/reply.js';
-import type { EntryHead } from '../store/entry.js';
-import type { FrozenView } from '../store/frozen-view.js';
-import { typeOf } from '../values/value-types.js';
+import type { Command, Context, PausingReply } from '../execution/command.ts';
+import { BY_ARGUMENTS, KEY_LISTING, KEY_SCAN, sizedBelowLevel4 } from '../execution/costs.ts';
+import { NO_KEYS } from '../execution/key-places.ts';
+import { finish, firstStep, inSteps } from '../execution/steps.ts';
+import { Glob } from '../glob.ts';
+import { FIRST_LEVEL } from '../level.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.ts';
+import { INVALID_CURSOR, NOT_AN_INTEGER, SYNTAX_ERROR } from '../replies/error-replies.ts';
+import { type ErrorReply, NIL, type Reply } from '../replies/reply.ts';
+import type { EntryHead } from '../store/entry.ts';
+import type { FrozenView } from '../store/frozen-view.ts';
+import { typeOf } from '../values/value-types.ts';
 
 const DEFAULT_COUNT = 10;
 const RANDOM_ATTEMPTS = 100;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { Command, Context } from '../execution/command.js';
-import { LIBRARIES, SCRIPT, SCRIPT_CACHE } from '../execution/costs.js';
-import { countedKeys, NO_KEYS } from '../execution/key-places.js';
-import { parsePosition } from '../numbers/integer.js';
-import { NOT_AN_INTEGER, unknownSubcommand, wrongArity } from '../replies/error-replies.js';
-import { type ErrorReply, error, isErrorReply, OK, type Reply } from '../replies/reply.js';
-import { functionCommand } from './functions.js';
-import { runFunction, runScript } from './scripting/run-scripts.js';
+import type { Command, Context } from '../execution/command.ts';
+import { LIBRARIES, SCRIPT, SCRIPT_CACHE } from '../execution/costs.ts';
+import { countedKeys, NO_KEYS } from '../execution/key-places.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { NOT_AN_INTEGER, unknownSubcommand, wrongArity } from '../replies/error-replies.ts';
+import { type ErrorReply, error, isErrorReply, OK, type Reply } from '../replies/reply.ts';
+import { functionCommand } from './functions.ts';
+import { runFunction, runScript } from './scripting/run-scripts.ts';
 
 const NO_SCRIPT = error('NOSCRIPT No matching script. Please use EVAL.');
 const NONE_RUNS = error('NOTBUSY No scripts in execution right now.');

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Command, Context } from '../execution/command.js';
-import { BY_ARGUMENTS, FLUSHING } from '../execution/costs.js';
-import { NO_KEYS } from '../execution/key-places.js';
-import { SYNTAX_ERROR } from '../replies/error-replies.js';
-import { OK, type Reply } from '../replies/reply.js';
+import type { Command, Context } from '../execution/command.ts';
+import { BY_ARGUMENTS, FLUSHING } from '../execution/costs.ts';
+import { NO_KEYS } from '../execution/key-places.ts';
+import { SYNTAX_ERROR } from '../replies/error-replies.ts';
+import { OK, type Reply } from '../replies/reply.ts';
 
 function flush(
   choose: (context: Context) => { clear(): void },

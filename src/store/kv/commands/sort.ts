@@ -4,23 +4,23 @@
  * @module
  */
 
-import type { Begin, Command, PausingReply } from '../execution/command.js';
-import { SORTING } from '../execution/costs.js';
-import { RESULT_TOO_LARGE } from '../execution/entry-budget.js';
-import { ONE_KEY, type WordAt } from '../execution/key-places.js';
-import { finish, firstStep, inSteps } from '../execution/steps.js';
-import { keepMade, type Made } from '../execution/stored-result.js';
-import { parseLooseDouble } from '../numbers/double.js';
-import { parsePosition } from '../numbers/integer.js';
-import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../replies/error-replies.js';
-import { type ErrorReply, error, NIL } from '../replies/reply.js';
-import { arrangeInSteps, orderInSteps, orderNumbers } from '../sorting.js';
-import type { FrozenView } from '../store/frozen-view.js';
-import type { Store } from '../store/store.js';
-import { ListValue } from '../values/list-value.js';
-import type { CollectionValue } from '../values/value-types.js';
-import { visitInSteps } from './sorted-sets/keep-ranks.js';
+import type { Begin, Command, PausingReply } from '../execution/command.ts';
+import { SORTING } from '../execution/costs.ts';
+import { RESULT_TOO_LARGE } from '../execution/entry-budget.ts';
+import { ONE_KEY, type WordAt } from '../execution/key-places.ts';
+import { finish, firstStep, inSteps } from '../execution/steps.ts';
+import { keepMade, type Made } from '../execution/stored-result.ts';
+import { parseLooseDouble } from '../numbers/double.ts';
+import { parsePosition } from '../numbers/integer.ts';
+import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../replies/error-replies.ts';
+import { type ErrorReply, error, NIL } from '../replies/reply.ts';
+import { arrangeInSteps, orderInSteps, orderNumbers } from '../sorting.ts';
+import type { FrozenView } from '../store/frozen-view.ts';
+import type { Store } from '../store/store.ts';
+import { ListValue } from '../values/list-value.ts';
+import type { CollectionValue } from '../values/value-types.ts';
+import { visitInSteps } from './sorted-sets/keep-ranks.ts';
 
 const NOT_NUMBERS = error("ERR One or more scores can't be converted into double");
 

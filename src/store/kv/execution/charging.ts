@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { BOUNDED_LEVEL, PORTABLE_MATH_LEVEL } from '../level.js';
-import { limitError } from '../replies/limit-errors.js';
-import type { ErrorReply } from '../replies/reply.js';
-import type { Value } from '../values/value-types.js';
-import type { Context } from './command.js';
-import { type Command, type Estimate, keysOf } from './command.js';
+import { BOUNDED_LEVEL, PORTABLE_MATH_LEVEL } from '../level.ts';
+import { limitError } from '../replies/limit-errors.ts';
+import type { ErrorReply } from '../replies/reply.ts';
+import type { Value } from '../values/value-types.ts';
+import type { Context } from './command.ts';
+import { type Command, type Estimate, keysOf } from './command.ts';
 
 /** Number of keys or elements that a command only passes in one unit of work. */
 export const KEYS_A_UNIT = 4;

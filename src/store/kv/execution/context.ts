@@ -4,8 +4,8 @@
  * @module
  */
 
-import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../../math/math-functions.js';
-import { Glob } from '../glob.js';
+import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../../math/math-functions.ts';
+import { Glob } from '../glob.ts';
 import {
   ATOMIC_LEVEL,
   BOUNDED_LEVEL,
@@ -14,29 +14,29 @@ import {
   NEWEST_LEVEL,
   PORTABLE_MATH_LEVEL,
   UNIX_TIME_LEVEL,
-} from '../level.js';
-import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.js';
-import { LoggedLimit } from '../logged-limit.js';
-import type { Pausing } from '../pausing.js';
-import type { LoadedScripts } from '../scripts/loaded-scripts.js';
-import { ScriptHome } from '../scripts/script-home.js';
-import type { ScriptRunner } from '../scripts/script-runner.js';
-import { Sessions } from '../sessions.js';
-import { Databases } from '../store/databases.js';
-import type { Store } from '../store/store.js';
-import type { Saveable } from '../store/undo.js';
-import { MARK_LEVEL, markUnix } from '../store/unix-deadline.js';
-import { mix } from '../values/content-hash.js';
-import { ExpiringHash } from '../values/expiring-hash.js';
-import type { HashValue } from '../values/hash-value.js';
-import type { ListValue } from '../values/list-value.js';
-import type { ReadableText } from '../values/paged-text.js';
-import type { SetValue } from '../values/set-value.js';
-import type { CollectionName, CollectionValue, Value } from '../values/value-types.js';
-import type { ChannelListener } from './channel-listener.js';
-import { EntryBudget, maxResultBytes } from './entry-budget.js';
-import { RecordLocks } from './record-locks.js';
-import { WorkMeter } from './work-meter.js';
+} from '../level.ts';
+import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.ts';
+import { LoggedLimit } from '../logged-limit.ts';
+import type { Pausing } from '../pausing.ts';
+import type { LoadedScripts } from '../scripts/loaded-scripts.ts';
+import { ScriptHome } from '../scripts/script-home.ts';
+import type { ScriptRunner } from '../scripts/script-runner.ts';
+import { Sessions } from '../sessions.ts';
+import { Databases } from '../store/databases.ts';
+import type { Store } from '../store/store.ts';
+import type { Saveable } from '../store/undo.ts';
+import { MARK_LEVEL, markUnix } from '../store/unix-deadline.ts';
+import { mix } from '../values/content-hash.ts';
+import { ExpiringHash } from '../values/expiring-hash.ts';
+import type { HashValue } from '../values/hash-value.ts';
+import type { ListValue } from '../values/list-value.ts';
+import type { ReadableText } from '../values/paged-text.ts';
+import type { SetValue } from '../values/set-value.ts';
+import type { CollectionName, CollectionValue, Value } from '../values/value-types.ts';
+import type { ChannelListener } from './channel-listener.ts';
+import { EntryBudget, maxResultBytes } from './entry-budget.ts';
+import { RecordLocks } from './record-locks.ts';
+import { WorkMeter } from './work-meter.ts';
 
 /** `Row` is a row of the command table. Commands use this class as `Context`. */
 export class CommandContext<Row extends { readonly opcode: number }> {

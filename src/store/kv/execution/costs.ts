@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { ATOMIC_LEVEL, BOUNDED_LEVEL } from '../level.js';
-import { LONG_DUMP, LONG_ELEMENTS } from '../pausing.js';
-import type { Reply } from '../replies/reply.js';
-import type { Value } from '../values/value-types.js';
-import { BYTES_A_UNIT, KEYS_A_UNIT, sizeOfKeys, valueAt } from './charging.js';
-import { type Command, type Context, type Cost, type Estimate, keysOf } from './command.js';
+import { ATOMIC_LEVEL, BOUNDED_LEVEL } from '../level.ts';
+import { LONG_DUMP, LONG_ELEMENTS } from '../pausing.ts';
+import type { Reply } from '../replies/reply.ts';
+import type { Value } from '../values/value-types.ts';
+import { BYTES_A_UNIT, KEYS_A_UNIT, sizeOfKeys, valueAt } from './charging.ts';
+import { type Command, type Context, type Cost, type Estimate, keysOf } from './command.ts';
 import {
   bytesReach,
   type ElementsReach,
@@ -20,7 +20,7 @@ import {
   scanReach,
   wholeReach,
   withinKeys,
-} from './reach.js';
+} from './reach.ts';
 
 /** Work to read all registers of a HyperLogLog, however short its string is. */
 const REGISTERS_WORK = 500;

@@ -10,11 +10,11 @@
  *
  * @module
  */
-import { type DataLimit, DEFAULT_SCRIPT_LIMITS, NO_DATA_LIMIT, type ScriptLimits } from '../limits.js';
-import { DATA_FULL } from '../replies/error-replies.js';
-import { limitError } from '../replies/limit-errors.js';
-import { type ErrorReply, error, type Reply, replyOverhead, replySize } from '../replies/reply.js';
-import { WorkMeter } from './work-meter.js';
+import { type DataLimit, DEFAULT_SCRIPT_LIMITS, NO_DATA_LIMIT, type ScriptLimits } from '../limits.ts';
+import { DATA_FULL } from '../replies/error-replies.ts';
+import { limitError } from '../replies/limit-errors.ts';
+import { type ErrorReply, error, type Reply, replyOverhead, replySize } from '../replies/reply.ts';
+import { WorkMeter } from './work-meter.ts';
 
 const MIB = 1024 * 1024;
 /** Data that one entry, or one record, may add if the store has no data limit. */

@@ -1,7 +1,7 @@
 /** @module Executes a command for a caller that cannot pause, such as a script. */
-import type { Reply } from '../replies/reply.js';
-import type { Command, Context } from './command.js';
-import { isSteps } from './steps.js';
+import type { Reply } from '../replies/reply.ts';
+import type { Command, Context } from './command.ts';
+import { isSteps } from './steps.ts';
 
 /** Keeps the node alive wherever the command would pause. */
 export function executeAlive(context: Context, command: Command, args: readonly string[]): Reply {

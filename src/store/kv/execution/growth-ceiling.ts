@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { DATA_COST_LEVEL, LOGGED_LIMIT_LEVEL } from '../level.js';
-import { DATA_FULL } from '../replies/error-replies.js';
-import type { Reply } from '../replies/reply.js';
-import type { Command, Context } from './command.js';
+import { DATA_COST_LEVEL, LOGGED_LIMIT_LEVEL } from '../level.ts';
+import { DATA_FULL } from '../replies/error-replies.ts';
+import type { Reply } from '../replies/reply.ts';
+import type { Command, Context } from './command.ts';
 
 /** These commands may exceed the reserve by a quarter of it, so that scripts which have filled the reserve do not stop the workers. */
 const WORKERS_SHARE = 1.25;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { parsePosition } from '../numbers/integer.js';
+import { parsePosition } from '../numbers/integer.ts';
 
 /** Returns the word at a position, or undefined after the last word. */
 export type WordAt = (place: number) => string | undefined;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { LONG_BYTES, LONG_ELEMENTS } from '../pausing.js';
-import type { Reply } from '../replies/reply.js';
+import { LONG_BYTES, LONG_ELEMENTS } from '../pausing.ts';
+import type { Reply } from '../replies/reply.ts';
 
 /** The current values at the keys of a call. */
 export interface KeySizes {

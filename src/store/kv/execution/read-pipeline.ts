@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { isArrayReply, type Reply, replyOverhead, replySize } from '../replies/reply.js';
-import { chargeWork } from './charging.js';
-import type { Command, Context, PausingReply } from './command.js';
-import { DEFERRED, ENTRY_STEPS, RESULT_TOO_LARGE } from './entry-budget.js';
-import { isSteps } from './steps.js';
-import { WorkMeter } from './work-meter.js';
+import { isArrayReply, type Reply, replyOverhead, replySize } from '../replies/reply.ts';
+import { chargeWork } from './charging.ts';
+import type { Command, Context, PausingReply } from './command.ts';
+import { DEFERRED, ENTRY_STEPS, RESULT_TOO_LARGE } from './entry-budget.ts';
+import { isSteps } from './steps.ts';
+import { WorkMeter } from './work-meter.ts';
 
 /** Memory of an element of a reply. Its text is shared with the data, unless it is short. */
 const ELEMENT_BYTES = 16;

@@ -7,9 +7,9 @@
  * @module
  */
 
-import { resultOf, STEP_ELEMENTS } from '../pausing.js';
-import type { Reply } from '../replies/reply.js';
-import type { Begin, Context, PausingReply } from './command.js';
+import { resultOf, STEP_ELEMENTS } from '../pausing.ts';
+import type { Reply } from '../replies/reply.ts';
+import type { Begin, Context, PausingReply } from './command.ts';
 
 export const isSteps = (begun: Reply | PausingReply): begun is PausingReply =>
   typeof begun === 'object' && begun !== null && 'next' in begun;

@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Pausing } from '../pausing.js';
-import type { ErrorReply } from '../replies/reply.js';
-import type { Store } from '../store/store.js';
-import type { Value } from '../values/value-types.js';
-import type { Begin, Context, PausingReply } from './command.js';
-import { finish, firstStep, inSteps } from './steps.js';
+import type { Pausing } from '../pausing.ts';
+import type { ErrorReply } from '../replies/reply.ts';
+import type { Store } from '../store/store.ts';
+import type { Value } from '../values/value-types.ts';
+import type { Begin, Context, PausingReply } from './command.ts';
+import { finish, firstStep, inSteps } from './steps.ts';
 
 /** The collection to store. If it is empty, the target key is removed. If it is an error, the target key stays as it is. */
 export type Made = Value | ErrorReply;

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { parseDecimal } from '../numbers/decimal.js';
-import { type ErrorReply, error, type Reply } from '../replies/reply.js';
+import { parseDecimal } from '../numbers/decimal.ts';
+import { type ErrorReply, error, type Reply } from '../replies/reply.ts';
 
 const NOT_A_TIMEOUT = error('ERR timeout is not a float or out of range');
 const TIMEOUT_TOO_LARGE = error('ERR timeout is out of range');

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { MAX_TOKENS } from '../../lua/parser.js';
-import { BoundedCache, TOKEN_BYTES } from '../scripts/bounded-cache.js';
+import { MAX_TOKENS } from '../../lua/parser.ts';
+import { BoundedCache, TOKEN_BYTES } from '../scripts/bounded-cache.ts';
 
 /** Steps of Lua in the time of one unit of work. */
 const WORK_STEPS = 4;

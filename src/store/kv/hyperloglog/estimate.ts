@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { HASH_BITS, REGISTERS } from './registers.js';
+import { HASH_BITS, REGISTERS } from './registers.ts';
 
 /** The constant 0.5 / ln 2. */
 const ALPHA = 0.7213475204444817;

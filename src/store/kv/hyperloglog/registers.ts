@@ -10,7 +10,7 @@
  * @module
  */
 
-import { type Cursor, setSparse } from './sparse.js';
+import { type Cursor, setSparse } from './sparse.ts';
 
 const MULTIPLIER = 0xc6a4a7935bd1e995n;
 const MASK = 2n ** 64n - 1n;

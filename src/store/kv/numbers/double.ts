@@ -4,8 +4,8 @@
  * @module
  */
 
-import { powerOfTwo } from '../../math/binary-exponent.js';
-import { parseInteger } from './integer.js';
+import { powerOfTwo } from '../../math/binary-exponent.ts';
+import { parseInteger } from './integer.ts';
 
 /** Number of digits up to which a double holds every integer exactly. */
 const EXACT_TEXT = 15;

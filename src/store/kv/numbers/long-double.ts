@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { addDecimals, type Decimal } from './decimal.js';
+import { addDecimals, type Decimal } from './decimal.ts';
 
 const SIGNIFICANT_BITS = 64;
 const PRINTED_PLACES = 17;

@@ -1,4 +1,4 @@
-import type { Entry } from '../store/entry.js';
+import type { Entry } from '../store/entry.ts';
 
 /** Memory estimate of the first level. It must not change, because sessions store replies in the replicated state. */
 export function firstEstimate({ key, value }: Entry): number {

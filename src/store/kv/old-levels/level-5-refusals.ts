@@ -4,10 +4,10 @@
  * @module
  */
 
-import { estimatedWork, workRefusal } from '../execution/charging.js';
-import { type Command, type Context, isGrowing } from '../execution/command.js';
-import { OLD_SCRIPT_LIMITS } from '../limits.js';
-import { type ErrorReply, error } from '../replies/reply.js';
+import { estimatedWork, workRefusal } from '../execution/charging.ts';
+import { type Command, type Context, isGrowing } from '../execution/command.ts';
+import { OLD_SCRIPT_LIMITS } from '../limits.ts';
+import { type ErrorReply, error } from '../replies/reply.ts';
 
 /** Number of scripts of the greatest length that fit into one entry. */
 const SCRIPTS_AT_ONCE = 32;

@@ -8,22 +8,22 @@
  * @module
  */
 
-import { shrinkable } from '../../thresholds.js';
-import { EMPTY_LISTPACK_BYTES, elementBytes, littleEndian, writeListpack } from '../bytes/listpack.js';
-import { formatScore } from '../numbers/double.js';
-import { type Pausing, STEP_ELEMENTS } from '../pausing.js';
-import { ExpiringHash } from '../values/expiring-hash.js';
-import type { HashValue } from '../values/hash-value.js';
-import type { ListValue } from '../values/list-value.js';
-import type { SetValue } from '../values/set-value.js';
-import type { SortedSetValue } from '../values/sorted-set-value.js';
-import type { Value } from '../values/value-types.js';
-import { Crc64 } from './crc64.js';
-import { rdbExpiringFields } from './field-deadlines.js';
-import { writeIntset } from './old-forms.js';
-import { rdbLength, rdbLongText, rdbText } from './rdb-text.js';
-import { rdbStream } from './stream-dump.js';
-import { EXPIRING_RDB_VERSION, KIND, NODE, RDB_VERSION } from './value-kinds.js';
+import { shrinkable } from '../../thresholds.ts';
+import { EMPTY_LISTPACK_BYTES, elementBytes, littleEndian, writeListpack } from '../bytes/listpack.ts';
+import { formatScore } from '../numbers/double.ts';
+import { type Pausing, STEP_ELEMENTS } from '../pausing.ts';
+import { ExpiringHash } from '../values/expiring-hash.ts';
+import type { HashValue } from '../values/hash-value.ts';
+import type { ListValue } from '../values/list-value.ts';
+import type { SetValue } from '../values/set-value.ts';
+import type { SortedSetValue } from '../values/sorted-set-value.ts';
+import type { Value } from '../values/value-types.ts';
+import { Crc64 } from './crc64.ts';
+import { rdbExpiringFields } from './field-deadlines.ts';
+import { writeIntset } from './old-forms.ts';
+import { rdbLength, rdbLongText, rdbText } from './rdb-text.ts';
+import { rdbStream } from './stream-dump.ts';
+import { EXPIRING_RDB_VERSION, KIND, NODE, RDB_VERSION } from './value-kinds.ts';
 
 /** Maximum size of a list node: Redis's setting `list-max-listpack-size` −2. Redis adds `ITEM_OVERHEAD` bytes for each item. */
 const LIST_NODE_BYTES = 8192;

@@ -9,13 +9,13 @@
  *
  * @module
  */
-import { violated } from '../assert.js';
-import { littleEndian, readListpack } from '../bytes/listpack.js';
-import { wholeDeadline } from '../store/unix-deadline.js';
-import type { ExpiringHash } from '../values/expiring-hash.js';
-import type { RdbReader } from './rdb-reader.js';
-import { rdbLength, rdbText } from './rdb-text.js';
-import { KIND } from './value-kinds.js';
+import { violated } from '../assert.ts';
+import { littleEndian, readListpack } from '../bytes/listpack.ts';
+import { wholeDeadline } from '../store/unix-deadline.ts';
+import type { ExpiringHash } from '../values/expiring-hash.ts';
+import type { RdbReader } from './rdb-reader.ts';
+import { rdbLength, rdbText } from './rdb-text.ts';
+import { KIND } from './value-kinds.ts';
 
 export interface ExpiringField {
   readonly field: string;

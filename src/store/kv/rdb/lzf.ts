@@ -11,8 +11,8 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import type { Pausing } from '../pausing.js';
+import { shrinkable } from '../../thresholds.ts';
+import type { Pausing } from '../pausing.ts';
 
 const SLOTS = 2 ** 16;
 const MAX_LITERALS = 32;

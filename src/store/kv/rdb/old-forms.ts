@@ -6,10 +6,10 @@
  * @module
  */
 
-import { violated } from '../assert.js';
-import { ownText } from '../bytes/latin1.js';
-import { int64, littleEndian, readInt64, readLittleEndian } from '../bytes/listpack.js';
-import { type Integer, parseInteger } from '../numbers/integer.js';
+import { violated } from '../assert.ts';
+import { ownText } from '../bytes/latin1.ts';
+import { int64, littleEndian, readInt64, readLittleEndian } from '../bytes/listpack.ts';
+import { type Integer, parseInteger } from '../numbers/integer.ts';
 
 const END = 0xff;
 const ZIPLIST_HEAD_BYTES = 10;

@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { hasTwoForms, inOldForm, LISTPACK_OF_TWO_FORMS_BYTES, readListpack } from '../bytes/listpack.js';
-import { FIRST_ID } from '../values/stream/stream-id.js';
-import { type StreamEntry, StreamNode } from '../values/stream/stream-node.js';
-import { StreamValue } from '../values/stream/stream-value.js';
-import { Crc64 } from './crc64.js';
-import { RdbReader } from './rdb-reader.js';
-import { rdbLength, rdbText } from './rdb-text.js';
-import { isDump, versionOf, withoutFoot } from './restore.js';
-import { KIND, NODE, RDB_VERSION } from './value-kinds.js';
+import { hasTwoForms, inOldForm, LISTPACK_OF_TWO_FORMS_BYTES, readListpack } from '../bytes/listpack.ts';
+import { FIRST_ID } from '../values/stream/stream-id.ts';
+import { type StreamEntry, StreamNode } from '../values/stream/stream-node.ts';
+import { StreamValue } from '../values/stream/stream-value.ts';
+import { Crc64 } from './crc64.ts';
+import { RdbReader } from './rdb-reader.ts';
+import { rdbLength, rdbText } from './rdb-text.ts';
+import { isDump, versionOf, withoutFoot } from './restore.ts';
+import { KIND, NODE, RDB_VERSION } from './value-kinds.ts';
 
 /** A listpack that is long enough for an element with two forms. It is stored from `start` to `end` of its dump. */
 interface LongListpack {

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { ownText } from '../bytes/latin1.js';
-import { inOldForm, readInt64, readLittleEndian } from '../bytes/listpack.js';
-import type { Integer } from '../numbers/integer.js';
-import { expandLzf } from './lzf.js';
-import { ENCODED, INT8, INT16, INT32, LENGTH_32, LENGTH_64, LZF } from './rdb-text.js';
+import { ownText } from '../bytes/latin1.ts';
+import { inOldForm, readInt64, readLittleEndian } from '../bytes/listpack.ts';
+import type { Integer } from '../numbers/integer.ts';
+import { expandLzf } from './lzf.ts';
+import { ENCODED, INT8, INT16, INT32, LENGTH_32, LENGTH_64, LZF } from './rdb-text.ts';
 
 /** Maximum length of a string. */
 const LONGEST_STRING = 0x1fffffe8;

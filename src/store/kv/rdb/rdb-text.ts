@@ -4,9 +4,9 @@
  * @module
  */
 
-import { littleEndian } from '../bytes/listpack.js';
-import { type Integer, parseInteger } from '../numbers/integer.js';
-import { compressInSteps, compressLzf } from './lzf.js';
+import { littleEndian } from '../bytes/listpack.ts';
+import { type Integer, parseInteger } from '../numbers/integer.ts';
+import { compressInSteps, compressLzf } from './lzf.ts';
 
 export const ENCODED = 0xc0;
 export const INT8 = 0;

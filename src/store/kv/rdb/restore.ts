@@ -6,26 +6,26 @@
  * @module
  */
 
-import { shrinkable } from '../../thresholds.js';
-import { readListpack, readLittleEndian } from '../bytes/listpack.js';
-import { parseDouble } from '../numbers/double.js';
-import { CHANGED_IN_A_STEP, type Pausing, resultOf, STEP_ELEMENTS } from '../pausing.js';
-import { STRING_TOO_LONG } from '../replies/error-replies.js';
-import { limitError } from '../replies/limit-errors.js';
-import { type ErrorReply, error } from '../replies/reply.js';
-import type { Collection } from '../values/collection.js';
-import { ExpiringHash } from '../values/expiring-hash.js';
-import { HashValue } from '../values/hash-value.js';
-import { ListValue } from '../values/list-value.js';
-import { SetValue } from '../values/set-value.js';
-import { SortedSetValue } from '../values/sorted-set-value.js';
-import type { Value } from '../values/value-types.js';
-import { Crc64 } from './crc64.js';
-import { type ExpiringField, expiringFields } from './field-deadlines.js';
-import { readIntset, readZiplist, readZipmap } from './old-forms.js';
-import { AnyFormReader, RdbReader, TooLargeDump } from './rdb-reader.js';
-import { ReleasedEntries, readStream } from './stream-dump.js';
-import { isKnownKind, isKnownVersion, isValkeyVersion, KIND, NODE } from './value-kinds.js';
+import { shrinkable } from '../../thresholds.ts';
+import { readListpack, readLittleEndian } from '../bytes/listpack.ts';
+import { parseDouble } from '../numbers/double.ts';
+import { CHANGED_IN_A_STEP, type Pausing, resultOf, STEP_ELEMENTS } from '../pausing.ts';
+import { STRING_TOO_LONG } from '../replies/error-replies.ts';
+import { limitError } from '../replies/limit-errors.ts';
+import { type ErrorReply, error } from '../replies/reply.ts';
+import type { Collection } from '../values/collection.ts';
+import { ExpiringHash } from '../values/expiring-hash.ts';
+import { HashValue } from '../values/hash-value.ts';
+import { ListValue } from '../values/list-value.ts';
+import { SetValue } from '../values/set-value.ts';
+import { SortedSetValue } from '../values/sorted-set-value.ts';
+import type { Value } from '../values/value-types.ts';
+import { Crc64 } from './crc64.ts';
+import { type ExpiringField, expiringFields } from './field-deadlines.ts';
+import { readIntset, readZiplist, readZipmap } from './old-forms.ts';
+import { AnyFormReader, RdbReader, TooLargeDump } from './rdb-reader.ts';
+import { ReleasedEntries, readStream } from './stream-dump.ts';
+import { isKnownKind, isKnownVersion, isValkeyVersion, KIND, NODE } from './value-kinds.ts';
 
 const FOOT_BYTES = 10;
 /** Number of bytes added to the checksum in one step. */

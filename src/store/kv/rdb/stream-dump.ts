@@ -4,10 +4,10 @@
  * @module
  */
 
-import { int64 } from '../bytes/listpack.js';
-import { type ConsumerGroup, ConsumerGroup as Group, type Pending } from '../values/stream/consumer-group.js';
-import { nodeFromListpack, nodeToListpack } from '../values/stream/node-listpack.js';
-import { countUpTo } from '../values/stream/read-count.js';
+import { int64 } from '../bytes/listpack.ts';
+import { type ConsumerGroup, ConsumerGroup as Group, type Pending } from '../values/stream/consumer-group.ts';
+import { nodeFromListpack, nodeToListpack } from '../values/stream/node-listpack.ts';
+import { countUpTo } from '../values/stream/read-count.ts';
 import {
   asStreamId,
   FIRST_ID,
@@ -15,11 +15,11 @@ import {
   type StreamId,
   sequenceOf,
   streamId,
-} from '../values/stream/stream-id.js';
-import { StreamValue } from '../values/stream/stream-value.js';
-import type { RdbReader } from './rdb-reader.js';
-import { rdbLength, rdbText } from './rdb-text.js';
-import { KIND } from './value-kinds.js';
+} from '../values/stream/stream-id.ts';
+import { StreamValue } from '../values/stream/stream-value.ts';
+import type { RdbReader } from './rdb-reader.ts';
+import { rdbLength, rdbText } from './rdb-text.ts';
+import { KIND } from './value-kinds.ts';
 
 const ID_BYTES = 16;
 /** The value −1 as an unsigned integer: the number of entries that the group has read is unknown. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { limitError } from './limit-errors.js';
-import { type ErrorReply, error } from './reply.js';
+import { limitError } from './limit-errors.ts';
+import { type ErrorReply, error } from './reply.ts';
 
 export const WRONG_TYPE = error('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const SYNTAX_ERROR = error('ERR syntax error');

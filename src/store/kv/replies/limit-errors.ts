@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type ErrorReply, error, type Reply } from './reply.js';
+import { type ErrorReply, error, type Reply } from './reply.ts';
 
 type Limit = 'time' | 'size';
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ByteReader } from '../bytes/byte-reader.js';
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import { KvError } from '../kv-error.js';
-import { isArrayReply, NULL_ARRAY, type Reply, type TaggedReply } from './reply.js';
+import type { ByteReader } from '../bytes/byte-reader.ts';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import { KvError } from '../kv-error.ts';
+import { isArrayReply, NULL_ARRAY, type Reply, type TaggedReply } from './reply.ts';
 
 const TAG = {
   null: 0,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
+import { shrinkable } from '../../thresholds.ts';
 
 /** Estimated memory of a compiled token. */
 export const TOKEN_BYTES = 256;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { replaceCharged } from '../../lua/long-texts.js';
-import type { Machine } from '../../lua/machine.js';
-import type { Value } from '../../lua/value.js';
-import { LuaTable } from '../../lua/value.js';
-import { ownText } from '../bytes/latin1.js';
-import { formatDouble } from '../numbers/double.js';
-import { limitError } from '../replies/limit-errors.js';
+import { replaceCharged } from '../../lua/long-texts.ts';
+import type { Machine } from '../../lua/machine.ts';
+import type { Value } from '../../lua/value.ts';
+import { LuaTable } from '../../lua/value.ts';
+import { ownText } from '../bytes/latin1.ts';
+import { formatDouble } from '../numbers/double.ts';
+import { limitError } from '../replies/limit-errors.ts';
 import {
   error,
   isArrayReply,
@@ -19,7 +19,7 @@ import {
   type Reply,
   simple,
   type TaggedReply,
-} from '../replies/reply.js';
+} from '../replies/reply.ts';
 
 export type Protocol = 2 | 3;
 

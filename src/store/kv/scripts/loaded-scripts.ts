@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { hashText, mix } from '../values/content-hash.js';
-import { sha1 } from './sha1.js';
+import { hashText, mix } from '../values/content-hash.ts';
+import { sha1 } from './sha1.ts';
 
 /** Maximum number of scripts that were stored by EVAL instead of SCRIPT LOAD. Beyond it, the oldest one is removed, as in Redis 7.4 and later. */
 const MAX_PASSING_SCRIPTS = 500;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { Args } from '../../lua/arguments.js';
-import type { Interpreter } from '../../lua/interpreter.js';
-import { addFunctions, libraryOf, SLOW_CALL_STEPS } from '../../lua/libraries/library.js';
-import type { Machine } from '../../lua/machine.js';
-import { formatGeneral } from '../../lua/number-text.js';
-import { toText } from '../../lua/operations.js';
-import type { LuaTable } from '../../lua/value.js';
-import { LuaError, NOTHING, type Result, type Value } from '../../lua/value.js';
-import { error, isErrorReply, type Reply, replySize } from '../replies/reply.js';
-import { type Protocol, tableOf, toLua } from './convert-replies.js';
-import { sha1 } from './sha1.js';
+import type { Args } from '../../lua/arguments.ts';
+import type { Interpreter } from '../../lua/interpreter.ts';
+import { addFunctions, libraryOf, SLOW_CALL_STEPS } from '../../lua/libraries/library.ts';
+import type { Machine } from '../../lua/machine.ts';
+import { formatGeneral } from '../../lua/number-text.ts';
+import { toText } from '../../lua/operations.ts';
+import type { LuaTable } from '../../lua/value.ts';
+import { LuaError, NOTHING, type Result, type Value } from '../../lua/value.ts';
+import { error, isErrorReply, type Reply, replySize } from '../replies/reply.ts';
+import { type Protocol, tableOf, toLua } from './convert-replies.ts';
+import { sha1 } from './sha1.ts';
 
 /** Number of steps that a call costs in addition to the steps of the command. */
 const CALL_STEPS = 30;

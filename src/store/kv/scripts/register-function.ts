@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Args } from '../../lua/arguments.js';
-import type { Interpreter } from '../../lua/interpreter.js';
-import { libraryOf } from '../../lua/libraries/library.js';
-import { toText } from '../../lua/operations.js';
-import { LuaError, LuaFunction, LuaTable, NOTHING, type Value } from '../../lua/value.js';
-import { tableOf } from './convert-replies.js';
+import type { Args } from '../../lua/arguments.ts';
+import type { Interpreter } from '../../lua/interpreter.ts';
+import { libraryOf } from '../../lua/libraries/library.ts';
+import { toText } from '../../lua/operations.ts';
+import { LuaError, LuaFunction, LuaTable, NOTHING, type Value } from '../../lua/value.ts';
+import { tableOf } from './convert-replies.ts';
 
 export const SCRIPT_FLAGS = [
   'no-writes',

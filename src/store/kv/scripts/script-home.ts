@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Edition } from '../../lua/machine.js';
-import { LoadedScripts } from './loaded-scripts.js';
-import { ScriptRunner } from './script-runner.js';
+import type { Edition } from '../../lua/machine.ts';
+import { LoadedScripts } from './loaded-scripts.ts';
+import { ScriptRunner } from './script-runner.ts';
 
 export class ScriptHome {
   readonly loaded = new LoadedScripts();

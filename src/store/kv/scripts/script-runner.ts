@@ -4,20 +4,20 @@
  * @module
  */
 
-import type { Globals } from '../../lua/closures.js';
-import { type Compiled, Interpreter, protect } from '../../lua/interpreter.js';
-import { type Edition, LimitReached, type Limits, type Machine } from '../../lua/machine.js';
-import { toText } from '../../lua/operations.js';
-import { first, LuaError, LuaFunction, LuaTable, type Value } from '../../lua/value.js';
-import { ownText } from '../bytes/latin1.js';
-import { ATOMIC_LEVEL } from '../level.js';
-import { isLimitError, limitError } from '../replies/limit-errors.js';
-import { type ErrorReply, error, type Reply, replySize } from '../replies/reply.js';
-import { BoundedCache, TOKEN_BYTES } from './bounded-cache.js';
-import { ownReply, toReply } from './convert-replies.js';
-import { addLog, type RunningScript, redisLibrary, type ScriptCommands } from './redis-library.js';
-import { type RegisteredFunction, type Registration, registration } from './register-function.js';
-import { sha1 } from './sha1.js';
+import type { Globals } from '../../lua/closures.ts';
+import { type Compiled, Interpreter, protect } from '../../lua/interpreter.ts';
+import { type Edition, LimitReached, type Limits, type Machine } from '../../lua/machine.ts';
+import { toText } from '../../lua/operations.ts';
+import { first, LuaError, LuaFunction, LuaTable, type Value } from '../../lua/value.ts';
+import { ownText } from '../bytes/latin1.ts';
+import { ATOMIC_LEVEL } from '../level.ts';
+import { isLimitError, limitError } from '../replies/limit-errors.ts';
+import { type ErrorReply, error, type Reply, replySize } from '../replies/reply.ts';
+import { BoundedCache, TOKEN_BYTES } from './bounded-cache.ts';
+import { ownReply, toReply } from './convert-replies.ts';
+import { addLog, type RunningScript, redisLibrary, type ScriptCommands } from './redis-library.ts';
+import { type RegisteredFunction, type Registration, registration } from './register-function.ts';
+import { sha1 } from './sha1.ts';
 
 /**
  * Scripts cannot create global variables, and reading an undefined name is an error.

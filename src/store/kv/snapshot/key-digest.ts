@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { hashOfDatabases, type KeysHash } from '../store/databases.js';
-import { HashTerms } from '../store/hash-terms.js';
-import type { LoadedPlace } from '../store/key-table.js';
-import { wholeDeadline } from '../store/unix-deadline.js';
-import { joinedListHash } from '../values/list-value.js';
-import type { CollectionValue } from '../values/value-types.js';
+import { hashOfDatabases, type KeysHash } from '../store/databases.ts';
+import { HashTerms } from '../store/hash-terms.ts';
+import type { LoadedPlace } from '../store/key-table.ts';
+import { wholeDeadline } from '../store/unix-deadline.ts';
+import { joinedListHash } from '../values/list-value.ts';
+import type { CollectionValue } from '../values/value-types.ts';
 
 /** Hashes a collection part by part. Only a stream is kept until its end, because its groups refer to its entries. */
 export class CollectionDigest {

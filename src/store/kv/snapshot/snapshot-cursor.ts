@@ -12,20 +12,20 @@
  * @module
  */
 
-import { LONG_TEXT, PART_BYTES, SECTION_BYTES } from '../../thresholds.js';
-import type { AppliedState } from '../applied-state.js';
-import { violated } from '../assert.js';
-import type { BegunBatch } from '../batch/batch-parts.js';
-import { ByteWriter } from '../bytes/byte-writer.js';
-import { KvError } from '../kv-error.js';
-import { LOGGED_LIMIT_LEVEL } from '../level.js';
-import type { ScriptsCopy } from '../scripts/loaded-scripts.js';
-import type { Session } from '../sessions.js';
-import type { KeyTable } from '../store/key-table.js';
-import type { Store } from '../store/store.js';
-import type { Collection } from '../values/collection.js';
-import { hashBytes } from '../values/content-hash.js';
-import { type CollectionValue, typeOfCollection } from '../values/value-types.js';
+import { LONG_TEXT, PART_BYTES, SECTION_BYTES } from '../../thresholds.ts';
+import type { AppliedState } from '../applied-state.ts';
+import { violated } from '../assert.ts';
+import type { BegunBatch } from '../batch/batch-parts.ts';
+import { ByteWriter } from '../bytes/byte-writer.ts';
+import { KvError } from '../kv-error.ts';
+import { LOGGED_LIMIT_LEVEL } from '../level.ts';
+import type { ScriptsCopy } from '../scripts/loaded-scripts.ts';
+import type { Session } from '../sessions.ts';
+import type { KeyTable } from '../store/key-table.ts';
+import type { Store } from '../store/store.ts';
+import type { Collection } from '../values/collection.ts';
+import { hashBytes } from '../values/content-hash.ts';
+import { type CollectionValue, typeOfCollection } from '../values/value-types.ts';
 import {
   RECORD,
   SNAPSHOT_MAGIC,
@@ -37,8 +37,8 @@ import {
   writeLongStringHead,
   writeRecord,
   writeSession,
-} from './snapshot-format.js';
-import { writeString } from './snapshot-strings.js';
+} from './snapshot-format.ts';
+import { writeString } from './snapshot-strings.ts';
 
 const SECTION_BYTES_START = 4 * 1024;
 

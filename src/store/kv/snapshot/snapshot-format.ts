@@ -37,12 +37,12 @@
  *
  * @module
  */
-import type { ByteReader } from '../bytes/byte-reader.js';
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import { type OriginWindow, WINDOW_WORDS } from '../duplicates.js';
-import { readReply, writeReply } from '../replies/reply-codec.js';
-import { hashOfResults, type Session, sessionResult } from '../sessions.js';
-import type { KeyTable } from '../store/key-table.js';
+import type { ByteReader } from '../bytes/byte-reader.ts';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import { type OriginWindow, WINDOW_WORDS } from '../duplicates.ts';
+import { readReply, writeReply } from '../replies/reply-codec.ts';
+import { hashOfResults, type Session, sessionResult } from '../sessions.ts';
+import type { KeyTable } from '../store/key-table.ts';
 
 /** The characters `RKVS`. */
 export const SNAPSHOT_MAGIC = 0x53564b52;

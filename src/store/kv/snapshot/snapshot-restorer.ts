@@ -4,18 +4,18 @@
  * @module
  */
 
-import { INLINE_BYTES_MAX } from '../../thresholds.js';
-import { AppliedState } from '../applied-state.js';
-import { ByteReader } from '../bytes/byte-reader.js';
-import { parseHostList } from '../host-list.js';
-import { KvError } from '../kv-error.js';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../level.js';
-import type { Session } from '../sessions.js';
-import { DATABASE_COUNT } from '../store/databases.js';
-import { beginLoad, loadEntry, loadText, type StoredEntry } from '../store/loading.js';
-import { hashBytes, hashText } from '../values/content-hash.js';
-import { type CollectionValue, collectionTypeNumbered, type STORED_TYPES } from '../values/value-types.js';
-import { CollectionDigest, KeyDigest } from './key-digest.js';
+import { INLINE_BYTES_MAX } from '../../thresholds.ts';
+import { AppliedState } from '../applied-state.ts';
+import { ByteReader } from '../bytes/byte-reader.ts';
+import { parseHostList } from '../host-list.ts';
+import { KvError } from '../kv-error.ts';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../level.ts';
+import type { Session } from '../sessions.ts';
+import { DATABASE_COUNT } from '../store/databases.ts';
+import { beginLoad, loadEntry, loadText, type StoredEntry } from '../store/loading.ts';
+import { hashBytes, hashText } from '../values/content-hash.ts';
+import { type CollectionValue, collectionTypeNumbered, type STORED_TYPES } from '../values/value-types.ts';
+import { CollectionDigest, KeyDigest } from './key-digest.ts';
 import {
   PREAMBLE_BYTES,
   RECORD,
@@ -25,7 +25,7 @@ import {
   readSession,
   SNAPSHOT_MAGIC,
   type SnapshotHeader,
-} from './snapshot-format.js';
+} from './snapshot-format.ts';
 
 interface OpenCollection {
   readonly head: EntryHead;

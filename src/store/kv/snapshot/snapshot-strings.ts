@@ -8,10 +8,10 @@
  *
  * @module
  */
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import type { KeyTable } from '../store/key-table.js';
-import { copyBytes } from '../store/text-bytes.js';
-import { RECORD, writeEntryHead, writeRecord } from './snapshot-format.js';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import type { KeyTable } from '../store/key-table.ts';
+import { copyBytes } from '../store/text-bytes.ts';
+import { RECORD, writeEntryHead, writeRecord } from './snapshot-format.ts';
 
 const NUMBERS_BYTES = 16;
 /** Size of the fields for kind and length. The length does not include them. */

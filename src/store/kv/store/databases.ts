@@ -4,16 +4,16 @@
  * @module
  */
 
-import { shrinkable } from '../../thresholds.js';
-import { assert } from '../assert.js';
-import { mix } from '../values/content-hash.js';
-import type { ChangeObserver } from './change-observer.js';
-import type { HashWords } from './hash-terms.js';
-import { ReadHorizon } from './read-horizon.js';
-import type { EntryCapture, Shared } from './shared.js';
-import { Store } from './store.js';
-import { newTally } from './tally.js';
-import { WatchVersions } from './watch-versions.js';
+import { shrinkable } from '../../thresholds.ts';
+import { assert } from '../assert.ts';
+import { mix } from '../values/content-hash.ts';
+import type { ChangeObserver } from './change-observer.ts';
+import type { HashWords } from './hash-terms.ts';
+import { ReadHorizon } from './read-horizon.ts';
+import type { EntryCapture, Shared } from './shared.ts';
+import { Store } from './store.ts';
+import { newTally } from './tally.ts';
+import { WatchVersions } from './watch-versions.ts';
 
 export const DATABASE_COUNT = 16;
 

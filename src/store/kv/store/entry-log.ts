@@ -15,10 +15,10 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { violated } from '../assert.js';
-import { chunkMemory } from './chunk-memory.js';
-import { copyBytes, writeText } from './text-bytes.js';
+import { shrinkable } from '../../thresholds.ts';
+import { violated } from '../assert.ts';
+import { chunkMemory } from './chunk-memory.ts';
+import { copyBytes, writeText } from './text-bytes.ts';
 
 /** Reference that no entry has: the last unit of the last chunk is too short for an entry. */
 export const NO_REF = -1;

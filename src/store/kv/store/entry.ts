@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Value } from '../values/value-types.js';
+import type { Value } from '../values/value-types.ts';
 
 /** Deadline of a key that does not expire. */
 export const NO_DEADLINE = 0;

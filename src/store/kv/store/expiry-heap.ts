@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { assert, violated } from '../assert.js';
-import { type EntryLog, NO_REF } from './entry-log.js';
-import { IntList } from './int-list.js';
+import { assert, violated } from '../assert.ts';
+import { type EntryLog, NO_REF } from './entry-log.ts';
+import { IntList } from './int-list.ts';
 
 const CAPACITY_MIN = 16;
 

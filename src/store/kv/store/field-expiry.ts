@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { ExpiringHash } from '../values/expiring-hash.js';
-import { SortedSetValue } from '../values/sorted-set-value.js';
-import type { Value } from '../values/value-types.js';
-import type { Entry } from './entry.js';
-import type { KeyTable } from './key-table.js';
-import type { Shared } from './shared.js';
-import { isUnixDeadline } from './unix-deadline.js';
+import { assert } from '../assert.ts';
+import { ExpiringHash } from '../values/expiring-hash.ts';
+import { SortedSetValue } from '../values/sorted-set-value.ts';
+import type { Value } from '../values/value-types.ts';
+import type { Entry } from './entry.ts';
+import type { KeyTable } from './key-table.ts';
+import type { Shared } from './shared.ts';
+import { isUnixDeadline } from './unix-deadline.ts';
 
 /** Redis's name of the keyspace event for expired fields. */
 const FIELDS_EXPIRED = 'hexpired';

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { copyOf, livingAt, type Value } from '../values/value-types.js';
-import { NO_REF } from './entry-log.js';
-import type { KeyTable } from './key-table.js';
-import { TextBytes } from './text-bytes.js';
+import { copyOf, livingAt, type Value } from '../values/value-types.ts';
+import { NO_REF } from './entry-log.ts';
+import type { KeyTable } from './key-table.ts';
+import { TextBytes } from './text-bytes.ts';
 
 interface Kept {
   readonly key: string;

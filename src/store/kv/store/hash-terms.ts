@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { mix } from '../values/content-hash.js';
+import { mix } from '../values/content-hash.ts';
 
 export interface HashWords {
   readonly high: number;

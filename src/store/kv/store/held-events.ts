@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { SEEN_IN_A_STEP } from '../pausing.js';
-import type { ChangeObserver } from './change-observer.js';
+import { shrinkable } from '../../thresholds.ts';
+import { SEEN_IN_A_STEP } from '../pausing.ts';
+import type { ChangeObserver } from './change-observer.ts';
 
 /** The store makes a new copy of the key for each event. From this length on, the events of one key share one copy. */
 let LONG_KEY = 64;

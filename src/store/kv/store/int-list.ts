@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { violated } from '../assert.js';
+import { violated } from '../assert.ts';
 
 const SEGMENT_SHIFT = 14;
 const SEGMENT = 1 << SEGMENT_SHIFT;

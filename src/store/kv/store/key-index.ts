@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { type EntryLog, NO_REF } from './entry-log.js';
-import { hashKey, hashOfKeyBytes } from './key-hash.js';
+import { assert } from '../assert.ts';
+import { type EntryLog, NO_REF } from './entry-log.ts';
+import { hashKey, hashOfKeyBytes } from './key-hash.ts';
 
 const TABLES = 256;
 /** Smallest capacity of a table that is not empty. */

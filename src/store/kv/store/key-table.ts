@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { textOf } from '../bytes/latin1.js';
-import { hashBytes } from '../values/content-hash.js';
-import type { PagedText } from '../values/paged-text.js';
-import type { CollectionValue, Value } from '../values/value-types.js';
-import { EntryLog, NO_REF, OBJECT } from './entry-log.js';
-import { ExpiryHeap } from './expiry-heap.js';
-import { IntList } from './int-list.js';
-import { KeyIndex } from './key-index.js';
-import { extraMemoryOfValue, memoryOfValue, overcountOfValue } from './memory-bytes.js';
-import { Objects } from './objects.js';
-import { SlotSet } from './slot-set.js';
-import { StoreHash } from './store-hash.js';
+import { assert } from '../assert.ts';
+import { textOf } from '../bytes/latin1.ts';
+import { hashBytes } from '../values/content-hash.ts';
+import type { PagedText } from '../values/paged-text.ts';
+import type { CollectionValue, Value } from '../values/value-types.ts';
+import { EntryLog, NO_REF, OBJECT } from './entry-log.ts';
+import { ExpiryHeap } from './expiry-heap.ts';
+import { IntList } from './int-list.ts';
+import { KeyIndex } from './key-index.ts';
+import { extraMemoryOfValue, memoryOfValue, overcountOfValue } from './memory-bytes.ts';
+import { Objects } from './objects.ts';
+import { SlotSet } from './slot-set.ts';
+import { StoreHash } from './store-hash.ts';
 
 const NOTHING = new Uint8Array(0);
 

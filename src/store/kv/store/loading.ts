@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { INLINE_BYTES_MAX } from '../../thresholds.js';
-import type { Value } from '../values/value-types.js';
-import { NO_REF } from './entry-log.js';
-import type { FieldExpiry } from './field-expiry.js';
-import type { KeyTable, LoadedPlace } from './key-table.js';
-import { TextBytes } from './text-bytes.js';
+import { INLINE_BYTES_MAX } from '../../thresholds.ts';
+import type { Value } from '../values/value-types.ts';
+import { NO_REF } from './entry-log.ts';
+import type { FieldExpiry } from './field-expiry.ts';
+import type { KeyTable, LoadedPlace } from './key-table.ts';
+import { TextBytes } from './text-bytes.ts';
 
 /** An entry as a snapshot stores it. */
 export interface StoredEntry extends LoadedPlace {

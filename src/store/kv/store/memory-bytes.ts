@@ -5,9 +5,9 @@
  *
  * @module
  */
-import type { Collection } from '../values/collection.js';
-import { ExpiringHash } from '../values/expiring-hash.js';
-import type { CollectionName, Value } from '../values/value-types.js';
+import type { Collection } from '../values/collection.ts';
+import { ExpiringHash } from '../values/expiring-hash.ts';
+import type { CollectionName, Value } from '../values/value-types.ts';
 
 /** Overhead of a key in bytes: header and padding of the entry, its slot and its place in the index. */
 export const KEY_OVERHEAD = 56;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { violated } from '../assert.js';
-import { PagedText } from '../values/paged-text.js';
-import type { Value } from '../values/value-types.js';
+import { violated } from '../assert.ts';
+import { PagedText } from '../values/paged-text.ts';
+import type { Value } from '../values/value-types.ts';
 
 export class Objects {
   #values: (Value | PagedText | null)[] = [];

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { ChangeObserver } from './change-observer.js';
-import type { KeyTable } from './key-table.js';
-import type { ReadHorizon } from './read-horizon.js';
-import type { Tally } from './tally.js';
-import type { Undo } from './undo.js';
-import type { WaitedKeys } from './waited-keys.js';
-import type { WatchVersions } from './watch-versions.js';
+import type { ChangeObserver } from './change-observer.ts';
+import type { KeyTable } from './key-table.ts';
+import type { ReadHorizon } from './read-horizon.ts';
+import type { Tally } from './tally.ts';
+import type { Undo } from './undo.ts';
+import type { WaitedKeys } from './waited-keys.ts';
+import type { WatchVersions } from './watch-versions.ts';
 
 /** A snapshot in progress. The store passes it each entry that it has not captured yet, before that entry changes. */
 export interface EntryCapture {

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { hashBytes, hashText } from '../values/content-hash.js';
-import type { Value } from '../values/value-types.js';
+import { shrinkable } from '../../thresholds.ts';
+import { hashBytes, hashText } from '../values/content-hash.ts';
+import type { Value } from '../values/value-types.ts';
 import {
   COUNTING,
   type EntryLog,
@@ -24,13 +24,13 @@ import {
   VALUE_HASH,
   VERSION,
   wordAt,
-} from './entry-log.js';
-import type { ExpiryHeap } from './expiry-heap.js';
-import { HashTerms, type HashWords } from './hash-terms.js';
-import type { IntList } from './int-list.js';
-import type { Objects } from './objects.js';
-import { copyBytes } from './text-bytes.js';
-import { wholeDeadline } from './unix-deadline.js';
+} from './entry-log.ts';
+import type { ExpiryHeap } from './expiry-heap.ts';
+import { HashTerms, type HashWords } from './hash-terms.ts';
+import type { IntList } from './int-list.ts';
+import type { Objects } from './objects.ts';
+import { copyBytes } from './text-bytes.ts';
+import { wholeDeadline } from './unix-deadline.ts';
 
 /**
  * Hash state of an entry in its flags. `WAITING`: the sum does not include the entry, whose slot is in the list of waiting entries. `COUNTED`: the

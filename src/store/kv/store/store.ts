@@ -7,24 +7,24 @@
  * @module
  */
 
-import { APPENDED_BYTES_MAX, INLINE_BYTES_MAX } from '../../thresholds.js';
-import { compacted } from '../values/appended-text.js';
-import { hashText } from '../values/content-hash.js';
-import type { ListEnd } from '../values/list-edit.js';
-import { PagedText, type Patch, patched, type ReadableText } from '../values/paged-text.js';
-import type { CollectionValue, Value } from '../values/value-types.js';
-import { Entry, EntryHead, NO_DEADLINE, UNKNOWN_HASH } from './entry.js';
-import { HASHED, NO_REF, OBJECT } from './entry-log.js';
-import { FieldExpiry, moveFieldDeadlines } from './field-expiry.js';
-import { FrozenView } from './frozen-view.js';
-import type { HashWords } from './hash-terms.js';
-import { KeyTable } from './key-table.js';
-import { DEADLINE_OVERHEAD, KEY_OVERHEAD } from './memory-bytes.js';
-import type { Shared } from './shared.js';
-import { SlotSet } from './slot-set.js';
-import { TableUndo } from './table-undo.js';
-import { TextBytes } from './text-bytes.js';
-import { isUnixDeadline } from './unix-deadline.js';
+import { APPENDED_BYTES_MAX, INLINE_BYTES_MAX } from '../../thresholds.ts';
+import { compacted } from '../values/appended-text.ts';
+import { hashText } from '../values/content-hash.ts';
+import type { ListEnd } from '../values/list-edit.ts';
+import { PagedText, type Patch, patched, type ReadableText } from '../values/paged-text.ts';
+import type { CollectionValue, Value } from '../values/value-types.ts';
+import { Entry, EntryHead, NO_DEADLINE, UNKNOWN_HASH } from './entry.ts';
+import { HASHED, NO_REF, OBJECT } from './entry-log.ts';
+import { FieldExpiry, moveFieldDeadlines } from './field-expiry.ts';
+import { FrozenView } from './frozen-view.ts';
+import type { HashWords } from './hash-terms.ts';
+import { KeyTable } from './key-table.ts';
+import { DEADLINE_OVERHEAD, KEY_OVERHEAD } from './memory-bytes.ts';
+import type { Shared } from './shared.ts';
+import { SlotSet } from './slot-set.ts';
+import { TableUndo } from './table-undo.ts';
+import { TextBytes } from './text-bytes.ts';
+import { isUnixDeadline } from './unix-deadline.ts';
 
 /** Deadline argument of `putBytes`: keep the current deadline. */
 export const KEPT_DEADLINE = Number.NEGATIVE_INFINITY;

@@ -6,15 +6,15 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { STEP_ELEMENTS } from '../pausing.js';
-import type { Tracked } from '../values/collection.js';
-import type { CollectionValue } from '../values/value-types.js';
-import { NO_REF } from './entry-log.js';
-import type { FieldExpiry } from './field-expiry.js';
-import type { KeyTable, LoadedPlace } from './key-table.js';
-import { loadEntry } from './loading.js';
-import type { ChangedKeys } from './undo.js';
+import { assert } from '../assert.ts';
+import { STEP_ELEMENTS } from '../pausing.ts';
+import type { Tracked } from '../values/collection.ts';
+import type { CollectionValue } from '../values/value-types.ts';
+import { NO_REF } from './entry-log.ts';
+import type { FieldExpiry } from './field-expiry.ts';
+import type { KeyTable, LoadedPlace } from './key-table.ts';
+import { loadEntry } from './loading.ts';
+import type { ChangedKeys } from './undo.ts';
 
 interface KeptEntry extends LoadedPlace {
   readonly key: string;

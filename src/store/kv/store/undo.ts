@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { ChangeObserver } from './change-observer.js';
-import { HeldEvents } from './held-events.js';
+import { assert } from '../assert.ts';
+import type { ChangeObserver } from './change-observer.ts';
+import { HeldEvents } from './held-events.ts';
 
 /** A part of the state that is not a key. A small part saves itself whole, and a large one records its changes. */
 export interface Saveable {

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { ListEnd } from '../values/list-edit.js';
-import type { CollectionValue } from '../values/value-types.js';
+import type { ListEnd } from '../values/list-edit.ts';
+import type { CollectionValue } from '../values/value-types.ts';
 
 /** One database. The object stays the same when SWAPDB changes its number. */
 export interface NumberedDatabase {

@@ -6,12 +6,12 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { ByteReader } from '../bytes/byte-reader.js';
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import { hashBytes, hashText, mix, mixNumber } from '../values/content-hash.js';
-import type { KeyTable } from './key-table.js';
-import type { Undo } from './undo.js';
+import { assert } from '../assert.ts';
+import type { ByteReader } from '../bytes/byte-reader.ts';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import { hashBytes, hashText, mix, mixNumber } from '../values/content-hash.ts';
+import type { KeyTable } from './key-table.ts';
+import type { Undo } from './undo.ts';
 
 /**
  * Memory of all marks. Above it, the marks that were watched longest ago are dropped, and their transactions abort. UNWATCH removes no mark,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ownText } from '../bytes/latin1.js';
+import { ownText } from '../bytes/latin1.ts';
 
 /** Suffixes of at least this length need no copy, because V8's pair of references then takes less memory than the suffix itself. */
 const SHORT_SUFFIX_BYTES = 64;

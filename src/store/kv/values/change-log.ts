@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import type { Collection, Tracked } from './collection.js';
+import { shrinkable } from '../../thresholds.ts';
+import type { Collection, Tracked } from './collection.ts';
 
 /** Estimated memory of a logged change, without the texts that it keeps. */
 const CHANGE_BYTES = 128;

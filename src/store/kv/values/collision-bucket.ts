@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { TextEntries } from './text-table.js';
+import type { TextEntries } from './text-table.ts';
 
 interface Crowded<V> {
   readonly hash: number;

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { BLOCK_BYTES, hashBlocks, room } from './vector-hash.js';
+import { shrinkable } from '../../thresholds.ts';
+import { BLOCK_BYTES, hashBlocks, room } from './vector-hash.ts';
 
 const R1 = 0x01000193;
 const R2 = Math.imul(R1, R1);

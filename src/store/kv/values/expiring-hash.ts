@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { assert } from '../assert.js';
-import type { CollectionType } from './collection.js';
-import { HASH_TYPE, HashValue } from './hash-value.js';
-import { SortedSetValue } from './sorted-set-value.js';
+import { shrinkable } from '../../thresholds.ts';
+import { assert } from '../assert.ts';
+import type { CollectionType } from './collection.ts';
+import { HASH_TYPE, HashValue } from './hash-value.ts';
+import { SortedSetValue } from './sorted-set-value.ts';
 
 /** Memory of a deadline in bytes, in addition to the second copy of the field name. */
 const DEADLINE_OVERHEAD = 82;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { ChangeLog, type Changes } from './change-log.js';
-import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.js';
-import { hashText, mix } from './content-hash.js';
-import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.js';
-import { OrderedMap } from './ordered-map.js';
+import { ChangeLog, type Changes } from './change-log.ts';
+import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.ts';
+import { hashText, mix } from './content-hash.ts';
+import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.ts';
+import { OrderedMap } from './ordered-map.ts';
 
 export class HashValue implements Collection {
   readonly type = 'hash';

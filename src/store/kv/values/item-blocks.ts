@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { type Pausing, SEEN_IN_A_STEP } from '../pausing.js';
-import { hashText, mix, RADIX } from './content-hash.js';
-import type { ListEnd } from './list-edit.js';
+import { shrinkable } from '../../thresholds.ts';
+import { type Pausing, SEEN_IN_A_STEP } from '../pausing.ts';
+import { hashText, mix, RADIX } from './content-hash.ts';
+import type { ListEnd } from './list-edit.ts';
 
 /** Maximum number of items in a block. */
 export let BLOCK_SIZE = 128;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { violated } from '../assert.js';
-import type { Pausing } from '../pausing.js';
+import { violated } from '../assert.ts';
+import type { Pausing } from '../pausing.ts';
 import {
   BLOCK_SIZE,
   type Block,
@@ -14,8 +14,8 @@ import {
   type MovedPart,
   type Splice,
   type Spliced,
-} from './item-blocks.js';
-import type { ListEnd } from './list-edit.js';
+} from './item-blocks.ts';
+import type { ListEnd } from './list-edit.ts';
 
 export class ItemDeque {
   #owner: object = {};

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { assert, violated } from '../assert.js';
-import { type Pausing, resultOf, SEEN_IN_A_STEP } from '../pausing.js';
-import { ChangeLog, type Changes } from './change-log.js';
-import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.js';
-import { RADIX, RADIX_INVERSE } from './content-hash.js';
-import { BLOCK_SIZE, itemHash, type MovedPart, power, type Splice } from './item-blocks.js';
-import { ItemDeque } from './item-deque.js';
-import type { ListEdit, ListEdits, ListEnd } from './list-edit.js';
+import { assert, violated } from '../assert.ts';
+import { type Pausing, resultOf, SEEN_IN_A_STEP } from '../pausing.ts';
+import { ChangeLog, type Changes } from './change-log.ts';
+import { type Collection, type CollectionType, sharedCountOf, type Tracked } from './collection.ts';
+import { RADIX, RADIX_INVERSE } from './content-hash.ts';
+import { BLOCK_SIZE, itemHash, type MovedPart, power, type Splice } from './item-blocks.ts';
+import { ItemDeque } from './item-deque.ts';
+import type { ListEdit, ListEdits, ListEnd } from './list-edit.ts';
 
 /** A move takes a step for each item, and one for this many bytes. */
 const MOVED_BYTES_A_STEP = 256;

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { assert } from '../assert.js';
-import { TextMap } from './text-map.js';
+import { shrinkable } from '../../thresholds.ts';
+import { assert } from '../assert.ts';
+import { TextMap } from './text-map.ts';
 
 let BLOCK_SIZE = 64;
 /** Number of names at which a shrinking block is merged with a neighbour, if both fit into half a block. */

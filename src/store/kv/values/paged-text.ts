@@ -9,8 +9,8 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { hashText, RADIX } from './content-hash.js';
+import { shrinkable } from '../../thresholds.ts';
+import { hashText, RADIX } from './content-hash.ts';
 
 /** A string or a `PagedText`. */
 export interface ReadableText {

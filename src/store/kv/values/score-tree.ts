@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { violated } from '../assert.js';
+import { shrinkable } from '../../thresholds.ts';
+import { violated } from '../assert.ts';
 
 /** Maximum number of entries in a node. A larger node is split; a node with less than a quarter of it is merged with a neighbour. */
 let NODE_MAX = 64;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Integer, parseInteger } from '../numbers/integer.js';
-import { ChangeLog, type Changes } from './change-log.js';
-import type { Collection, CollectionType, Tracked } from './collection.js';
-import { hashText, mix } from './content-hash.js';
-import { INTSET_ELEMENTS } from './encoding-limits.js';
-import { OrderedMap } from './ordered-map.js';
+import { type Integer, parseInteger } from '../numbers/integer.ts';
+import { ChangeLog, type Changes } from './change-log.ts';
+import type { Collection, CollectionType, Tracked } from './collection.ts';
+import { hashText, mix } from './content-hash.ts';
+import { INTSET_ELEMENTS } from './encoding-limits.ts';
+import { OrderedMap } from './ordered-map.ts';
 
 export class SetValue implements Collection {
   readonly type = 'set';

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
-import { formatDouble, parseDouble } from '../numbers/double.js';
-import { ChangeLog, type Changes } from './change-log.js';
-import type { Collection, CollectionType, Tracked } from './collection.js';
-import { hashText, mix } from './content-hash.js';
-import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.js';
-import { ScoreTree, type Visit } from './score-tree.js';
-import { type Page, TextMap } from './text-map.js';
+import { shrinkable } from '../../thresholds.ts';
+import { formatDouble, parseDouble } from '../numbers/double.ts';
+import { ChangeLog, type Changes } from './change-log.ts';
+import type { Collection, CollectionType, Tracked } from './collection.ts';
+import { hashText, mix } from './content-hash.ts';
+import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.ts';
+import { ScoreTree, type Visit } from './score-tree.ts';
+import { type Page, TextMap } from './text-map.ts';
 
 const SCORE_BYTES = 8;
 /** Number of members that `blocks` returns at a time. */

@@ -6,10 +6,10 @@
  * @module
  */
 
-import { shrinkable } from '../../thresholds.js';
-import { CollisionBucket } from './collision-bucket.js';
-import { hashText, mix } from './content-hash.js';
-import { type TextEntries, TextTable } from './text-table.js';
+import { shrinkable } from '../../thresholds.ts';
+import { CollisionBucket } from './collision-bucket.ts';
+import { hashText, mix } from './content-hash.ts';
+import { type TextEntries, TextTable } from './text-table.ts';
 
 /** A table with more than `PART_MAX` texts is split. Two halves with at most `PART_MIN` texts together are merged. */
 let PART_CAPACITY = 512;

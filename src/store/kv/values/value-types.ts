@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { EXPIRING_HASH_TYPE, ExpiringHash } from './expiring-hash.js';
-import { HASH_TYPE } from './hash-value.js';
-import { LIST_TYPE } from './list-value.js';
-import { SET_TYPE } from './set-value.js';
-import { SORTED_SET_TYPE } from './sorted-set-value.js';
-import { STREAM_TYPE } from './stream/stream-value.js';
+import { EXPIRING_HASH_TYPE, ExpiringHash } from './expiring-hash.ts';
+import { HASH_TYPE } from './hash-value.ts';
+import { LIST_TYPE } from './list-value.ts';
+import { SET_TYPE } from './set-value.ts';
+import { SORTED_SET_TYPE } from './sorted-set-value.ts';
+import { STREAM_TYPE } from './stream/stream-value.ts';
 
 export const COLLECTION_TYPES = [LIST_TYPE, HASH_TYPE, SET_TYPE, SORTED_SET_TYPE, STREAM_TYPE] as const;
 

@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { Context } from '../execution/command.js';
-import { NO_DEADLINE } from '../store/entry.js';
-import type { NumberedDatabase, WaitedKeys } from '../store/waited-keys.js';
-import type { ListEnd } from '../values/list-edit.js';
-import { type CollectionValue, typeOf } from '../values/value-types.js';
-import type { Gaps } from './gaps.js';
-import { type KeyGaps, NEVER } from './key-gaps.js';
-import type { Priorities } from './priorities.js';
-import type { Reservations } from './reservations.js';
-import { isUnclaimed, type Room, type Wait } from './wait.js';
-import { laneOf, type WaitQueue, WaitQueues } from './wait-queues.js';
+import { assert } from '../assert.ts';
+import type { Context } from '../execution/command.ts';
+import { NO_DEADLINE } from '../store/entry.ts';
+import type { NumberedDatabase, WaitedKeys } from '../store/waited-keys.ts';
+import type { ListEnd } from '../values/list-edit.ts';
+import { type CollectionValue, typeOf } from '../values/value-types.ts';
+import type { Gaps } from './gaps.ts';
+import { type KeyGaps, NEVER } from './key-gaps.ts';
+import type { Priorities } from './priorities.ts';
+import type { Reservations } from './reservations.ts';
+import { isUnclaimed, type Room, type Wait } from './wait.ts';
+import { laneOf, type WaitQueue, WaitQueues } from './wait-queues.ts';
 
 export interface DispatcherParts {
   readonly context: Context;

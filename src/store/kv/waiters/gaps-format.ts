@@ -11,11 +11,11 @@
  *
  * @module
  */
-import type { ByteReader } from '../bytes/byte-reader.js';
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import type { Databases } from '../store/databases.js';
-import { type Gap, KeyGaps, type MovedItem } from './key-gaps.js';
-import { Positions } from './positions.js';
+import type { ByteReader } from '../bytes/byte-reader.ts';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import type { Databases } from '../store/databases.ts';
+import { type Gap, KeyGaps, type MovedItem } from './key-gaps.ts';
+import { Positions } from './positions.ts';
 
 function writeEach<Item>(out: ByteWriter, items: readonly Item[], write: (item: Item) => void): void {
   out.u32(items.length);

@@ -7,15 +7,15 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { Context } from '../execution/command.js';
-import { NO_DEADLINE } from '../store/entry.js';
-import type { Store } from '../store/store.js';
-import type { NumberedDatabase } from '../store/waited-keys.js';
-import { ListEdits, type ListEnd } from '../values/list-edit.js';
-import type { CollectionValue, Value } from '../values/value-types.js';
-import { verifyKeyGaps } from './invariants.js';
-import { DELETED, type Gap, KeyGaps, NEVER, NO_RUN, type Run } from './key-gaps.js';
+import { assert } from '../assert.ts';
+import type { Context } from '../execution/command.ts';
+import { NO_DEADLINE } from '../store/entry.ts';
+import type { Store } from '../store/store.ts';
+import type { NumberedDatabase } from '../store/waited-keys.ts';
+import { ListEdits, type ListEnd } from '../values/list-edit.ts';
+import type { CollectionValue, Value } from '../values/value-types.ts';
+import { verifyKeyGaps } from './invariants.ts';
+import { DELETED, type Gap, KeyGaps, NEVER, NO_RUN, type Run } from './key-gaps.ts';
 
 const lengthOf = (value: Value | undefined): number =>
   typeof value === 'object' && value.type === 'list' ? value.size : 0;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { isErrorReply } from '../replies/reply.js';
-import { type Gap, type KeyGaps, NEVER } from './key-gaps.js';
-import type { Room, Wait } from './wait.js';
+import { assert } from '../assert.ts';
+import { isErrorReply } from '../replies/reply.ts';
+import { type Gap, type KeyGaps, NEVER } from './key-gaps.ts';
+import type { Room, Wait } from './wait.ts';
 
 export function verifyRoom(room: Room, lastOrdinal: number): void {
   for (const id of room.used) assert(id > room.floor, 'a room remembers only ids above its floor');

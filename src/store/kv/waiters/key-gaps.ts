@@ -19,12 +19,12 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { NO_DEADLINE } from '../store/entry.js';
-import type { Store } from '../store/store.js';
-import type { Saveable } from '../store/undo.js';
-import type { ListEdit } from '../values/list-edit.js';
-import { type Positioned, Positions } from './positions.js';
+import { assert } from '../assert.ts';
+import { NO_DEADLINE } from '../store/entry.ts';
+import type { Store } from '../store/store.ts';
+import type { Saveable } from '../store/undo.ts';
+import type { ListEdit } from '../values/list-edit.ts';
+import { type Positioned, Positions } from './positions.ts';
 
 /** Deadline of a gap whose elements do not expire. */
 export const NEVER = Number.POSITIVE_INFINITY;

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import { ArrivalOrder } from './arrival-order.js';
-import type { Wait } from './wait.js';
+import { assert } from '../assert.ts';
+import { ArrivalOrder } from './arrival-order.ts';
+import type { Wait } from './wait.ts';
 
 /** The unclaimed results that concern one key. */
 interface Line {

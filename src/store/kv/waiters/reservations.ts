@@ -4,15 +4,15 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { Context } from '../execution/command.js';
-import { executeAlive } from '../execution/execute-alive.js';
-import { WAITERS_LEVEL } from '../level.js';
-import { isErrorReply, type Reply } from '../replies/reply.js';
-import type { Gaps } from './gaps.js';
-import { NEVER } from './key-gaps.js';
-import type { Priorities } from './priorities.js';
-import type { Room, Wait } from './wait.js';
+import { assert } from '../assert.ts';
+import type { Context } from '../execution/command.ts';
+import { executeAlive } from '../execution/execute-alive.ts';
+import { WAITERS_LEVEL } from '../level.ts';
+import { isErrorReply, type Reply } from '../replies/reply.ts';
+import type { Gaps } from './gaps.ts';
+import { NEVER } from './key-gaps.ts';
+import type { Priorities } from './priorities.ts';
+import type { Room, Wait } from './wait.ts';
 
 /** Log time within which a node must claim a result. A new leader grants this time anew. */
 export const CLAIM_MS = 2000;

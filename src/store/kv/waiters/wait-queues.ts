@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { Wait } from './wait.js';
+import { assert } from '../assert.ts';
+import type { Wait } from './wait.ts';
 
 export interface WaitQueue {
   readonly database: number;

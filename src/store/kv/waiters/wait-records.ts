@@ -16,7 +16,7 @@
  *
  * @module
  */
-import { isArrayReply, type Reply } from '../replies/reply.js';
+import { isArrayReply, type Reply } from '../replies/reply.ts';
 
 /**
  * - `waiting`: the client waits.

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Command, Waiting } from '../execution/command.js';
-import type { Reply } from '../replies/reply.js';
+import type { Command, Waiting } from '../execution/command.ts';
+import type { Reply } from '../replies/reply.ts';
 
 /** The blocked clients of one node, from its start until its next start. */
 export interface Room {

@@ -10,14 +10,14 @@
  *
  * @module
  */
-import type { ByteReader } from '../bytes/byte-reader.js';
-import type { ByteWriter } from '../bytes/byte-writer.js';
-import { commandOfOpcode } from '../commands/all-commands.js';
-import { readReply, writeReply } from '../replies/reply-codec.js';
-import type { Databases } from '../store/databases.js';
-import { readGaps, writeGaps } from './gaps-format.js';
-import type { KeyGaps } from './key-gaps.js';
-import type { Room, Wait, WaitResult } from './wait.js';
+import type { ByteReader } from '../bytes/byte-reader.ts';
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import { commandOfOpcode } from '../commands/all-commands.ts';
+import { readReply, writeReply } from '../replies/reply-codec.ts';
+import type { Databases } from '../store/databases.ts';
+import { readGaps, writeGaps } from './gaps-format.ts';
+import type { KeyGaps } from './key-gaps.ts';
+import type { Room, Wait, WaitResult } from './wait.ts';
 
 export interface StoredWaiters {
   /** Term of the last batch. */

@@ -6,26 +6,26 @@
  *
  * @module
  */
-import { assert } from '../assert.js';
-import type { BatchHeader } from '../batch/batch.js';
-import type { ByteReader } from '../bytes/byte-reader.js';
-import { ByteWriter } from '../bytes/byte-writer.js';
-import { commandOfOpcode } from '../commands/all-commands.js';
-import { OPCODE_RETURN, WAIT_OPCODES } from '../commands/log-commands.js';
-import type { Context } from '../execution/command.js';
-import { growthCeiling } from '../execution/growth-ceiling.js';
-import { DATA_FULL } from '../replies/error-replies.js';
-import { isErrorReply, OK, type Reply } from '../replies/reply.js';
-import { hashBytes } from '../values/content-hash.js';
-import { Dispatcher } from './dispatcher.js';
-import { Gaps } from './gaps.js';
-import { verifyResult, verifyRoom } from './invariants.js';
-import { NEVER } from './key-gaps.js';
-import { Priorities } from './priorities.js';
-import { Reservations } from './reservations.js';
-import { isUnclaimed, type Room, type Wait } from './wait.js';
-import { statusReply, type WaitListener, type WaitStatus } from './wait-records.js';
-import { readWaiters, writeWaiters } from './waiters-format.js';
+import { assert } from '../assert.ts';
+import type { BatchHeader } from '../batch/batch.ts';
+import type { ByteReader } from '../bytes/byte-reader.ts';
+import { ByteWriter } from '../bytes/byte-writer.ts';
+import { commandOfOpcode } from '../commands/all-commands.ts';
+import { OPCODE_RETURN, WAIT_OPCODES } from '../commands/log-commands.ts';
+import type { Context } from '../execution/command.ts';
+import { growthCeiling } from '../execution/growth-ceiling.ts';
+import { DATA_FULL } from '../replies/error-replies.ts';
+import { isErrorReply, OK, type Reply } from '../replies/reply.ts';
+import { hashBytes } from '../values/content-hash.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { Gaps } from './gaps.ts';
+import { verifyResult, verifyRoom } from './invariants.ts';
+import { NEVER } from './key-gaps.ts';
+import { Priorities } from './priorities.ts';
+import { Reservations } from './reservations.ts';
+import { isUnclaimed, type Room, type Wait } from './wait.ts';
+import { statusReply, type WaitListener, type WaitStatus } from './wait-records.ts';
+import { readWaiters, writeWaiters } from './waiters-format.ts';
 
 /** Log time after which the clients of a silent node are dropped. If the node lives, it lets them wait again. */
 export const SILENCE_MS = 3_600_000;

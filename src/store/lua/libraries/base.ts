@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ArgumentReader } from '../arguments.js';
-import { position } from '../machine.js';
-import { numberPart } from '../number-text.js';
-import { isTrue, toText, typeName } from '../operations.js';
+import type { ArgumentReader } from '../arguments.ts';
+import { position } from '../machine.ts';
+import { numberPart } from '../number-text.ts';
+import { isTrue, toText, typeName } from '../operations.ts';
 import {
   first,
   LuaError,
@@ -17,8 +17,8 @@ import {
   type Result,
   Userdata,
   type Value,
-} from '../value.js';
-import { addFunctions, SLOW_CALL_STEPS } from './library.js';
+} from '../value.ts';
+import { addFunctions, SLOW_CALL_STEPS } from './library.ts';
 
 /** Number of steps charged for a protected call, because catching an exception is much slower than other steps. */
 const CATCH_STEPS = 100;

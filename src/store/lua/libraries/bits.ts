@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Args, ArgumentReader } from '../arguments.js';
-import type { LuaTable } from '../value.js';
-import { libraryOf, SLOW_CALL_STEPS } from './library.js';
+import type { Args, ArgumentReader } from '../arguments.ts';
+import type { LuaTable } from '../value.ts';
+import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
 
 const TWO_32 = 2 ** 32;
 /** In a sum with this number, the last bit of a double has the value 1. */

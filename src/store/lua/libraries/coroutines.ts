@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { ArgumentReader } from '../arguments.js';
-import { CANNOT_YIELD, CallStack } from '../call-stack.js';
-import { position } from '../machine.js';
-import type { LuaTable } from '../value.js';
-import { Coroutine, LuaError, LuaFunction, listOf, type Value } from '../value.js';
-import { libraryOf } from './library.js';
+import type { ArgumentReader } from '../arguments.ts';
+import { CANNOT_YIELD, CallStack } from '../call-stack.ts';
+import { position } from '../machine.ts';
+import type { LuaTable } from '../value.ts';
+import { Coroutine, LuaError, LuaFunction, listOf, type Value } from '../value.ts';
+import { libraryOf } from './library.ts';
 
 const RESUME_STEPS = 50;
 const COROUTINE_BYTES = 1024;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { ArgumentReader } from '../arguments.js';
-import { parseNumber, parsePlainNumber } from '../number-text.js';
-import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.js';
-import type { LuaError, Value } from '../value.js';
-import { LuaTable } from '../value.js';
-import { checkNesting, JSON_NULL, type JsonSettings } from './json-settings.js';
-import { SLOW_CALL_STEPS } from './library.js';
+import type { ArgumentReader } from '../arguments.ts';
+import { parseNumber, parsePlainNumber } from '../number-text.ts';
+import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.ts';
+import type { LuaError, Value } from '../value.ts';
+import { LuaTable } from '../value.ts';
+import { checkNesting, JSON_NULL, type JsonSettings } from './json-settings.ts';
+import { SLOW_CALL_STEPS } from './library.ts';
 
 interface Token {
   /** Name of the token in error texts. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Machine } from '../machine.js';
-import { Userdata } from '../value.js';
+import type { Machine } from '../machine.ts';
+import { Userdata } from '../value.ts';
 
 export interface JsonSettings {
   sparseConvert: boolean;

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { Args, ArgumentReader } from '../arguments.js';
-import { replaceCharged } from '../long-texts.js';
-import { formatGeneral } from '../number-text.js';
-import { isTrue, typeName } from '../operations.js';
-import type { LuaTable, Result, Value } from '../value.js';
-import { decodeJson } from './json-reader.js';
-import { checkNesting, DEFAULT_JSON_SETTINGS, JSON_NULL, type JsonSettings } from './json-settings.js';
-import { libraryOf, SLOW_CALL_STEPS } from './library.js';
+import type { Args, ArgumentReader } from '../arguments.ts';
+import { replaceCharged } from '../long-texts.ts';
+import { formatGeneral } from '../number-text.ts';
+import { isTrue, typeName } from '../operations.ts';
+import type { LuaTable, Result, Value } from '../value.ts';
+import { decodeJson } from './json-reader.ts';
+import { checkNesting, DEFAULT_JSON_SETTINGS, JSON_NULL, type JsonSettings } from './json-settings.ts';
+import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\b': '\\b',

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Args } from '../arguments.js';
-import { LuaFunction, LuaTable, type Result } from '../value.js';
+import type { Args } from '../arguments.ts';
+import { LuaFunction, LuaTable, type Result } from '../value.ts';
 
 /** Surcharge for a function that takes several times as long as most, even with the shortest input. */
 export const SLOW_CALL_STEPS = 3;

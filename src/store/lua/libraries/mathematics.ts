@@ -4,11 +4,11 @@
  * @module
  */
 
-import { exponentOf, scale } from '../../math/binary-exponent.js';
-import { HUGE_ANGLE } from '../../math/trigonometric.js';
-import type { Args, ArgumentReader } from '../arguments.js';
-import type { LuaTable } from '../value.js';
-import { libraryOf, SLOW_CALL_STEPS } from './library.js';
+import { exponentOf, scale } from '../../math/binary-exponent.ts';
+import { HUGE_ANGLE } from '../../math/trigonometric.ts';
+import type { Args, ArgumentReader } from '../arguments.ts';
+import type { LuaTable } from '../value.ts';
+import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
 
 /** The state and the multiplier have 48 bits. Their halves are separate numbers, whose products are exact. */
 const HALF = 2 ** 24;

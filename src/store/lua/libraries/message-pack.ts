@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Args, ArgumentReader } from '../arguments.js';
-import type { Machine } from '../machine.js';
-import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.js';
-import type { Value } from '../value.js';
-import { LuaTable } from '../value.js';
-import { libraryOf, SLOW_CALL_STEPS } from './library.js';
+import type { Args, ArgumentReader } from '../arguments.ts';
+import type { Machine } from '../machine.ts';
+import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.ts';
+import type { Value } from '../value.ts';
+import { LuaTable } from '../value.ts';
+import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
 
 /** Maximum nesting depth when encoding. Deeper tables are encoded as nil, so that circular references end. */
 const MAX_NESTING = 16;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Value } from '../value.js';
+import type { Value } from '../value.ts';
 
 type IsLess = (a: Value, b: Value) => boolean;
 

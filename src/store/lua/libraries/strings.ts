@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Args, ArgumentReader } from '../arguments.js';
-import { format } from '../format.js';
-import { replaceCharged } from '../long-texts.js';
-import { isTrue, toText, typeName } from '../operations.js';
-import { hasSpecials, Matcher } from '../pattern.js';
-import { first, LuaFunction, LuaTable, NOTHING, type Result, type Value } from '../value.js';
-import { libraryOf } from './library.js';
+import type { Args, ArgumentReader } from '../arguments.ts';
+import { format } from '../format.ts';
+import { replaceCharged } from '../long-texts.ts';
+import { isTrue, toText, typeName } from '../operations.ts';
+import { hasSpecials, Matcher } from '../pattern.ts';
+import { first, LuaFunction, LuaTable, NOTHING, type Result, type Value } from '../value.ts';
+import { libraryOf } from './library.ts';
 
 /** Memory of the function that `gmatch` returns. */
 const ITERATOR_BYTES = 256;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Args, ArgumentReader } from '../arguments.js';
-import type { LuaTable, Value } from '../value.js';
-import { libraryOf, SLOW_CALL_STEPS } from './library.js';
+import type { Args, ArgumentReader } from '../arguments.ts';
+import type { LuaTable, Value } from '../value.ts';
+import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
 
 const DEFAULT_ALIGNMENT = 8;
 const MAX_INTEGER_BYTES = 32;

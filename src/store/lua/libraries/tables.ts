@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { ArgumentReader } from '../arguments.js';
-import { isTrue, typeName } from '../operations.js';
-import type { LuaTable } from '../value.js';
-import { first, NOTHING, type Value } from '../value.js';
-import { libraryOf, SLOW_CALL_STEPS } from './library.js';
-import { heapSorted, quickSorted } from './sorting.js';
+import type { ArgumentReader } from '../arguments.ts';
+import { isTrue, typeName } from '../operations.ts';
+import type { LuaTable } from '../value.ts';
+import { first, NOTHING, type Value } from '../value.ts';
+import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
+import { heapSorted, quickSorted } from './sorting.ts';
 
 export function tableLibrary(reader: ArgumentReader): LuaTable {
   const { operations } = reader;

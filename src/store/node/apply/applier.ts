@@ -4,25 +4,25 @@
  * @module
  */
 
-import type { AppliedBatch } from '../../kv/applied-batch.js';
-import { assert } from '../../kv/assert.js';
-import { describeBatch } from '../../kv/describe-batch.js';
-import { parseHostList } from '../../kv/host-list.js';
-import { KvError } from '../../kv/kv-error.js';
-import { withoutLateLocks } from '../../kv/late-locks.js';
-import type { Reply } from '../../kv/replies/reply.js';
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
-import { decodeConfChange } from '../../raft/types/conf-change.js';
-import { EMPTY_DATA, type Entry } from '../../raft/types/entry.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { StorageApply, StorageApplyReply } from '../../raft/types/message.js';
-import type { ConfState } from '../../raft/types/snapshot.js';
-import { PAUSE_STEPS } from '../../thresholds.js';
-import { NodeError } from '../node-error.js';
-import type { Tracer } from '../trace/tracer.js';
-import type { Proposals } from '../writes/proposals.js';
-import { ExecutedBatches } from './executed-batches.js';
+import type { AppliedBatch } from '../../kv/applied-batch.ts';
+import { assert } from '../../kv/assert.ts';
+import { describeBatch } from '../../kv/describe-batch.ts';
+import { parseHostList } from '../../kv/host-list.ts';
+import { KvError } from '../../kv/kv-error.ts';
+import { withoutLateLocks } from '../../kv/late-locks.ts';
+import type { Reply } from '../../kv/replies/reply.ts';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Raft } from '../../raft/raft.ts';
+import { decodeConfChange } from '../../raft/types/conf-change.ts';
+import { EMPTY_DATA, type Entry } from '../../raft/types/entry.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { StorageApply, StorageApplyReply } from '../../raft/types/message.ts';
+import type { ConfState } from '../../raft/types/snapshot.ts';
+import { PAUSE_STEPS } from '../../thresholds.ts';
+import { NodeError } from '../node-error.ts';
+import type { Tracer } from '../trace/tracer.ts';
+import type { Proposals } from '../writes/proposals.ts';
+import { ExecutedBatches } from './executed-batches.ts';
 
 /** Returned by `apply` instead of a share of the budget: the entry is not finished, and the queue passes it again later. */
 const UNFINISHED = -1;

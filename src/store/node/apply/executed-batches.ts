@@ -6,10 +6,10 @@
  *
  * @module
  */
-import type { AppliedBatch } from '../../kv/applied-batch.js';
-import { DEFERRED } from '../../kv/execution/entry-budget.js';
-import { isErrorReply, OK, type Reply } from '../../kv/replies/reply.js';
-import type { EntryPosition } from '../../raft/types/decision.js';
+import type { AppliedBatch } from '../../kv/applied-batch.ts';
+import { DEFERRED } from '../../kv/execution/entry-budget.ts';
+import { isErrorReply, OK, type Reply } from '../../kv/replies/reply.ts';
+import type { EntryPosition } from '../../raft/types/decision.ts';
 
 /** Identifies a batch in every message and every log. */
 export interface BatchIdentity {

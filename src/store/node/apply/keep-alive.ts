@@ -9,10 +9,10 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import { NONE } from '../../raft/types/ids.js';
-import type { Environment } from '../environment.js';
-import type { Outbox } from '../messages/outbox.js';
+import type { Raft } from '../../raft/raft.ts';
+import { NONE } from '../../raft/types/ids.ts';
+import type { Environment } from '../environment.ts';
+import type { Outbox } from '../messages/outbox.ts';
 
 /** Number of calls after which a message is due in any case. The clock of nodes that share a thread stands still during a turn. */
 const CALLS_MAX = 32;

@@ -6,12 +6,12 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import { type Environment, keysMsOf } from '../environment.js';
-import type { Outbox } from '../messages/outbox.js';
-import type { ClockReading } from '../wire/messages.js';
-import { queryStamp } from './query-stamps.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
+import { type Environment, keysMsOf } from '../environment.ts';
+import type { Outbox } from '../messages/outbox.ts';
+import type { ClockReading } from '../wire/messages.ts';
+import { queryStamp } from './query-stamps.ts';
 
 /** After this time, the node asks again, because its monotonic clock may run at a wrong rate. */
 const MAX_AGE_MS = 2_000;

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { ClockReading } from '../wire/messages.js';
+import type { ClockReading } from '../wire/messages.ts';
 
 /** About 35 years. */
 const RANGE_MS = 2 ** 40;

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import { type Environment, keysMsOf } from '../environment.js';
-import { type NodeIndex, nodeOf } from '../peer-id.js';
-import type { ClockReading } from '../wire/messages.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import { type Environment, keysMsOf } from '../environment.ts';
+import { type NodeIndex, nodeOf } from '../peer-id.ts';
+import type { ClockReading } from '../wire/messages.ts';
 
 /** Number of samples of which the shortest counts, because a busy node delays single replies. */
 const RECENT_SAMPLES = 3;

@@ -7,9 +7,9 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { RoundTrips } from '../clock/round-trips.js';
-import { type Environment, pacedMsOf } from '../environment.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { RoundTrips } from '../clock/round-trips.ts';
+import { type Environment, pacedMsOf } from '../environment.ts';
 
 /** A shorter lag is not worth an election, and a busy processor can cause it. */
 const MIN_LAG_MS = 20;

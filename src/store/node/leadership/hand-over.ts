@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { RaftId } from '../../raft/types/ids.js';
-import type { Checkpoints } from '../apply/checkpoints.js';
-import { type ControlDone, type ControlResult, controlFailed } from '../control.js';
-import { RollCall, type RollCallParts } from '../membership/roll-call.js';
-import { type NodeIndex, nodeOf } from '../peer-id.js';
-import type { Successors } from './successors.js';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { Checkpoints } from '../apply/checkpoints.ts';
+import { type ControlDone, type ControlResult, controlFailed } from '../control.ts';
+import { RollCall, type RollCallParts } from '../membership/roll-call.ts';
+import { type NodeIndex, nodeOf } from '../peer-id.ts';
+import type { Successors } from './successors.ts';
 
 /** Time limit of a transfer, in election timeouts. The target catches up, stores its term, and collects the votes. */
 export const TRANSFER_ELECTIONS = 3;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import type { Environment } from '../environment.js';
-import { appendEmptyEntry } from '../membership/roll-call.js';
-import { nodeOf } from '../peer-id.js';
-import type { Phases } from '../phase.js';
-import type { DiskLag } from './disk-lag.js';
-import type { HandOver } from './hand-over.js';
-import type { Successors } from './successors.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
+import type { Environment } from '../environment.ts';
+import { appendEmptyEntry } from '../membership/roll-call.ts';
+import { nodeOf } from '../peer-id.ts';
+import type { Phases } from '../phase.ts';
+import type { DiskLag } from './disk-lag.ts';
+import type { HandOver } from './hand-over.ts';
+import type { Successors } from './successors.ts';
 
 /** A leader transfers its leadership if its disk has finished nothing for this many election timeouts. */
 const STALL_ELECTIONS = 2;

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { RaftId } from '../../raft/types/ids.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
 
 export class Successors {
   readonly #raft: Raft;

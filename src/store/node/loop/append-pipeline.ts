@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { levelOf } from '../../kv/batch/batch.js';
-import { FIRST_LEVEL } from '../../kv/level.js';
-import type { Entry } from '../../raft/types/entry.js';
-import type { HardState, StorageAppend } from '../../raft/types/message.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
-import { shrinkable } from '../../thresholds.js';
-import type { Snapshots, StoreDone, StoreError } from '../snapshots/snapshots.js';
+import { levelOf } from '../../kv/batch/batch.ts';
+import { FIRST_LEVEL } from '../../kv/level.ts';
+import type { Entry } from '../../raft/types/entry.ts';
+import type { HardState, StorageAppend } from '../../raft/types/message.ts';
+import type { NodeStorage } from '../../storage/node-storage.ts';
+import { shrinkable } from '../../thresholds.ts';
+import type { Snapshots, StoreDone, StoreError } from '../snapshots/snapshots.ts';
 
 /**
  * With this many pieces of work in the queue, the node keeps only the newest piece without entries.

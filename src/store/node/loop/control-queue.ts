@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
-import type { Checkpoints } from '../apply/checkpoints.js';
-import { type ControlDone, type ControlRequest, controlFailed } from '../control.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import { type HandOver, TRANSFER_ELECTIONS, type Transfer } from '../leadership/hand-over.js';
-import type { Membership } from '../membership/membership.js';
-import { RollCall } from '../membership/roll-call.js';
-import { type NodeIndex, nodeOf } from '../peer-id.js';
-import type { Snapshots } from '../snapshots/snapshots.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Raft } from '../../raft/raft.ts';
+import type { Checkpoints } from '../apply/checkpoints.ts';
+import { type ControlDone, type ControlRequest, controlFailed } from '../control.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
+import { type HandOver, TRANSFER_ELECTIONS, type Transfer } from '../leadership/hand-over.ts';
+import type { Membership } from '../membership/membership.ts';
+import { RollCall } from '../membership/roll-call.ts';
+import { type NodeIndex, nodeOf } from '../peer-id.ts';
+import type { Snapshots } from '../snapshots/snapshots.ts';
 
 interface Request {
   readonly request: ControlRequest;

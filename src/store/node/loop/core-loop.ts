@@ -4,24 +4,24 @@
  *
  * @module
  */
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
-import { RaftError } from '../../raft/types/errors.js';
-import type { Message, PeerMessage } from '../../raft/types/message.js';
-import type { Ready } from '../../raft/types/ready.js';
-import type { Snapshot } from '../../raft/types/snapshot.js';
-import type { Applier } from '../apply/applier.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import type { Environment } from '../environment.js';
-import type { Membership } from '../membership/membership.js';
-import type { Outbox } from '../messages/outbox.js';
-import { NodeError } from '../node-error.js';
-import type { ReadService } from '../reads/read-service.js';
-import type { Snapshots } from '../snapshots/snapshots.js';
-import type { Tracer } from '../trace/tracer.js';
-import { MESSAGE_KINDS } from '../wire/frame.js';
-import type { Proposals } from '../writes/proposals.js';
-import type { AppendPipeline } from './append-pipeline.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Raft } from '../../raft/raft.ts';
+import { RaftError } from '../../raft/types/errors.ts';
+import type { Message, PeerMessage } from '../../raft/types/message.ts';
+import type { Ready } from '../../raft/types/ready.ts';
+import type { Snapshot } from '../../raft/types/snapshot.ts';
+import type { Applier } from '../apply/applier.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
+import type { Environment } from '../environment.ts';
+import type { Membership } from '../membership/membership.ts';
+import type { Outbox } from '../messages/outbox.ts';
+import { NodeError } from '../node-error.ts';
+import type { ReadService } from '../reads/read-service.ts';
+import type { Snapshots } from '../snapshots/snapshots.ts';
+import type { Tracer } from '../trace/tracer.ts';
+import { MESSAGE_KINDS } from '../wire/frame.ts';
+import type { Proposals } from '../writes/proposals.ts';
+import type { AppendPipeline } from './append-pipeline.ts';
 
 /** Maximum number of rounds (core, disk, apply) in one turn before the node handles new messages. */
 const ROUNDS_PER_TURN = 8;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { AppendEntries, Heartbeat } from '../../raft/types/message.js';
-import { isUnknownEpoch } from '../../storage/epochs.js';
-import { NodeError } from '../node-error.js';
-import type { NodeParts } from './node-parts.js';
+import type { AppendEntries, Heartbeat } from '../../raft/types/message.ts';
+import { isUnknownEpoch } from '../../storage/epochs.ts';
+import { NodeError } from '../node-error.ts';
+import type { NodeParts } from './node-parts.ts';
 
 type Parts = Pick<NodeParts, 'raft' | 'machine' | 'storage'>;
 

@@ -4,18 +4,18 @@
  * @module
  */
 
-import { NONE, type RaftId } from '../../raft/types/ids.js';
-import { ownReading } from '../clock/query-stamps.js';
-import { keysMsOf } from '../environment.js';
-import { NodeError } from '../node-error.js';
-import { nodeOf } from '../peer-id.js';
-import { decodeMessage } from '../wire/codec.js';
-import type { Frame } from '../wire/frame.js';
-import { MessageFrame } from '../wire/message-frame.js';
-import type { ClockReading, NodeMessage, Publish, PublishReply } from '../wire/messages.js';
-import type { CoreLoop } from './core-loop.js';
-import { checkHeartbeat, checkHistory } from './disk-check.js';
-import type { NodeParts } from './node-parts.js';
+import { NONE, type RaftId } from '../../raft/types/ids.ts';
+import { ownReading } from '../clock/query-stamps.ts';
+import { keysMsOf } from '../environment.ts';
+import { NodeError } from '../node-error.ts';
+import { nodeOf } from '../peer-id.ts';
+import { decodeMessage } from '../wire/codec.ts';
+import type { Frame } from '../wire/frame.ts';
+import { MessageFrame } from '../wire/message-frame.ts';
+import type { ClockReading, NodeMessage, Publish, PublishReply } from '../wire/messages.ts';
+import type { CoreLoop } from './core-loop.ts';
+import { checkHeartbeat, checkHistory } from './disk-check.ts';
+import type { NodeParts } from './node-parts.ts';
 
 /** Maximum number of reads that wait until the leader knows the time. Further reads are dropped, and their nodes retry. */
 const EARLY_READS_MAX = 4096;

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Frame } from '../wire/frame.js';
+import type { Frame } from '../wire/frame.ts';
 
 export class InputQueue {
   readonly #frameLimit: number;

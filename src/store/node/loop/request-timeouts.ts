@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
-import { NONE } from '../../raft/types/ids.js';
-import type { RoundTrips } from '../clock/round-trips.js';
-import type { ReadService } from '../reads/read-service.js';
-import type { Proposals } from '../writes/proposals.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Raft } from '../../raft/raft.ts';
+import { NONE } from '../../raft/types/ids.ts';
+import type { RoundTrips } from '../clock/round-trips.ts';
+import type { ReadService } from '../reads/read-service.ts';
+import type { Proposals } from '../writes/proposals.ts';
 
 /** A forwarded write needs two round trips. The third allows for a majority that is farther from the leader than this node. */
 const FORWARDED_ROUND_TRIPS = 3;

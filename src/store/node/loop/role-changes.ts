@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { RaftId } from '../../raft/types/ids.js';
-import type { Role } from '../../raft/types/ready.js';
-import type { NodeParts } from './node-parts.js';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { Role } from '../../raft/types/ready.ts';
+import type { NodeParts } from './node-parts.ts';
 
 type Parts = Pick<
   NodeParts,

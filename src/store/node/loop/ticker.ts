@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
+import type { Raft } from '../../raft/raft.ts';
 
 interface HeartbeatTask {
   beat(nowTick: number): void;

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { contradictionIn, type HostList, listedNode } from '../../kv/host-list.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import { incarnationOf, nodeOf } from '../peer-id.js';
+import { contradictionIn, type HostList, listedNode } from '../../kv/host-list.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import { incarnationOf, nodeOf } from '../peer-id.ts';
 
 /** Returns what is wrong with the list, or null. @param members the voters and learners while this list is in force */
 export function hostListProblem(list: HostList, members: Iterable<RaftId>): string | null {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { LeavingHost } from '../control.js';
+import type { LeavingHost } from '../control.ts';
 
 export const isMajority = (working: number, voters: number): boolean => 2 * working > voters;
 

@@ -6,11 +6,11 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import { EMPTY_DATA } from '../../raft/types/entry.js';
-import { RaftError } from '../../raft/types/errors.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { ResolvedOptions } from '../driver-options.js';
+import type { Raft } from '../../raft/raft.ts';
+import { EMPTY_DATA } from '../../raft/types/entry.ts';
+import { RaftError } from '../../raft/types/errors.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
 
 /** A busy machine may delay a healthy member for longer than a short election timeout. */
 const MIN_TIMEOUT_MS = 2_000;

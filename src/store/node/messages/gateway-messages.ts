@@ -7,12 +7,12 @@
  * @module
  */
 
-import type { Raft } from '../../raft/raft.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { GatewayMessage } from '../environment.js';
-import { membersOf, type NodeIndex, nodeOf } from '../peer-id.js';
-import type { Publish, PublishReply } from '../wire/messages.js';
-import type { Outbox } from './outbox.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { GatewayMessage } from '../environment.ts';
+import { membersOf, type NodeIndex, nodeOf } from '../peer-id.ts';
+import type { Publish, PublishReply } from '../wire/messages.ts';
+import type { Outbox } from './outbox.ts';
 
 interface Correspondent {
   readonly id: RaftId;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { FRAME_BYTES_MAX } from '../../thresholds.js';
-import type { Environment } from '../environment.js';
-import { type NodeIndex, nodeOf } from '../peer-id.js';
-import { ByteWriter } from '../wire/byte-writer.js';
-import { encodeMessage, kindNumber } from '../wire/codec.js';
-import type { Frame, QuietHeartbeat } from '../wire/frame.js';
-import { MessageFrame, plainBytes } from '../wire/message-frame.js';
-import type { NodeMessage } from '../wire/messages.js';
+import { FRAME_BYTES_MAX } from '../../thresholds.ts';
+import type { Environment } from '../environment.ts';
+import { type NodeIndex, nodeOf } from '../peer-id.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
+import { encodeMessage, kindNumber } from '../wire/codec.ts';
+import type { Frame, QuietHeartbeat } from '../wire/frame.ts';
+import { MessageFrame, plainBytes } from '../wire/message-frame.ts';
+import type { NodeMessage } from '../wire/messages.ts';
 
 class PendingFrame {
   readonly to: NodeIndex;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { PausingReply } from '../../kv/execution/command.js';
-import { isSteps } from '../../kv/execution/steps.js';
-import type { Reply } from '../../kv/replies/reply.js';
-import type { BatchId, Outcome } from '../requests/outcome.js';
+import type { PausingReply } from '../../kv/execution/command.ts';
+import { isSteps } from '../../kv/execution/steps.ts';
+import type { Reply } from '../../kv/replies/reply.ts';
+import type { BatchId, Outcome } from '../requests/outcome.ts';
 
 /** Number of steps per turn, which take some milliseconds. Then the node handles its messages. */
 const STEPS_A_TURN = 2;

@@ -11,8 +11,8 @@
  *
  * @module
  */
-import type { Exchange } from '../requests/exchange.js';
-import type { BatchId, CommandArguments } from '../requests/outcome.js';
+import type { Exchange } from '../requests/exchange.ts';
+import type { BatchId, CommandArguments } from '../requests/outcome.ts';
 
 export interface PendingRead {
   readonly id: BatchId;

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Reply } from '../../kv/replies/reply.js';
+import type { Reply } from '../../kv/replies/reply.ts';
 
 /** Identifier that the gateway chooses. It is never used twice at the same time. */
 export type BatchId = number;

@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { RaftId } from '../../raft/types/ids.js';
-import type { ClockReading } from '../wire/messages.js';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { ClockReading } from '../wire/messages.ts';
 
 /**
  * Number of resends after a lost probe for which the node assumes loss. While links lose messages, another probe is lost much earlier. When the

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Exchange } from '../requests/exchange.js';
+import type { Exchange } from '../requests/exchange.ts';
 
 const DEVIATIONS = 4;
 /** Weights of a new sample in the mean and in the deviation. */

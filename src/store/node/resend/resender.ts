@@ -17,19 +17,19 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import { NONE, type RaftId } from '../../raft/types/ids.js';
-import { queryStamp } from '../clock/query-stamps.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import { type Environment, keysMsOf, pacedMsOf } from '../environment.js';
-import type { Outbox } from '../messages/outbox.js';
-import type { ReadService } from '../reads/read-service.js';
-import type { ClockReading } from '../wire/messages.js';
-import type { Proposals } from '../writes/proposals.js';
-import type { Proposer } from '../writes/proposer.js';
-import { LossProbes } from './loss-probes.js';
-import { ResendTimer } from './resend-timer.js';
-import { VoteTimer } from './vote-timer.js';
+import type { Raft } from '../../raft/raft.ts';
+import { NONE, type RaftId } from '../../raft/types/ids.ts';
+import { queryStamp } from '../clock/query-stamps.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
+import { type Environment, keysMsOf, pacedMsOf } from '../environment.ts';
+import type { Outbox } from '../messages/outbox.ts';
+import type { ReadService } from '../reads/read-service.ts';
+import type { ClockReading } from '../wire/messages.ts';
+import type { Proposals } from '../writes/proposals.ts';
+import type { Proposer } from '../writes/proposer.ts';
+import { LossProbes } from './loss-probes.ts';
+import { ResendTimer } from './resend-timer.ts';
+import { VoteTimer } from './vote-timer.ts';
 
 /** The leader resends early, because a late commit also ends thrifty replication. */
 const COMMIT_TIMEOUTS = { firstMs: 10, minMs: 2 };

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { timeoutUnderLossMs } from './resend-timer.js';
+import { timeoutUnderLossMs } from './resend-timer.ts';
 
 export class VoteTimer {
   readonly #memoryMs: number;

@@ -7,9 +7,9 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { ProgressStatus } from '../../raft/status.js';
-import type { RaftId } from '../../raft/types/ids.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { ProgressStatus } from '../../raft/status.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
 
 export class Forwarders {
   readonly #raft: Raft;

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Environment } from '../environment.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Environment } from '../environment.ts';
 
 /** Growth of the log between two measurements. */
 const STEP_BYTES = 128 * 1024;

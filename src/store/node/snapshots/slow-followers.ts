@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { RaftStatus } from '../../raft/status.js';
-import type { RaftId } from '../../raft/types/ids.js';
+import type { RaftStatus } from '../../raft/status.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
 
 interface SlowFollower {
   /** The follower has, or is receiving, everything up to this index. */

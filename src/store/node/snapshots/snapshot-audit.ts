@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { Checkpoints } from '../apply/checkpoints.js';
-import type { RoundTrips } from '../clock/round-trips.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import type { Environment } from '../environment.js';
-import { appendEmptyEntry } from '../membership/roll-call.js';
-import { membersOf, nodeOf } from '../peer-id.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { Checkpoints } from '../apply/checkpoints.ts';
+import type { RoundTrips } from '../clock/round-trips.ts';
+import type { ResolvedOptions } from '../driver-options.ts';
+import type { Environment } from '../environment.ts';
+import { appendEmptyEntry } from '../membership/roll-call.ts';
+import { membersOf, nodeOf } from '../peer-id.ts';
 
 /** Number of election timeouts between the empty entries of a leader that withholds a snapshot. */
 const PROBE_ELECTIONS = 4;

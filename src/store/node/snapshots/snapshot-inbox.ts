@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { AppliedState } from '../../kv/applied-state.js';
-import { KvError } from '../../kv/kv-error.js';
-import { Restorer } from '../../kv/snapshot/snapshot-restorer.js';
-import type { Snapshot } from '../../raft/types/snapshot.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
-import type { SnapshotReceiver } from '../../storage/snapshot-receiver.js';
-import type { SnapshotChunk } from '../wire/messages.js';
+import type { AppliedState } from '../../kv/applied-state.ts';
+import { KvError } from '../../kv/kv-error.ts';
+import { Restorer } from '../../kv/snapshot/snapshot-restorer.ts';
+import type { Snapshot } from '../../raft/types/snapshot.ts';
+import type { NodeStorage } from '../../storage/node-storage.ts';
+import type { SnapshotReceiver } from '../../storage/snapshot-receiver.ts';
+import type { SnapshotChunk } from '../wire/messages.ts';
 
 /** A snapshot that has arrived completely, is durable, and can be installed. */
 export interface ReceivedSnapshot {

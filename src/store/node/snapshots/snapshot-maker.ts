@@ -5,16 +5,16 @@
  *
  * @module
  */
-import { KvError } from '../../kv/kv-error.js';
-import type { SnapshotCursor } from '../../kv/snapshot/snapshot-cursor.js';
-import { SnapshotCheck } from '../../kv/snapshot/snapshot-restorer.js';
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { ConfState } from '../../raft/types/snapshot.js';
-import { DiskError } from '../../storage/disk/disk.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
-import type { SnapshotFileWriter } from '../../storage/snapshot-file-writer.js';
-import type { StorageError } from '../../storage/storage-error.js';
-import { type ControlDone, controlFailed } from '../control.js';
+import { KvError } from '../../kv/kv-error.ts';
+import type { SnapshotCursor } from '../../kv/snapshot/snapshot-cursor.ts';
+import { SnapshotCheck } from '../../kv/snapshot/snapshot-restorer.ts';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { ConfState } from '../../raft/types/snapshot.ts';
+import { DiskError } from '../../storage/disk/disk.ts';
+import type { NodeStorage } from '../../storage/node-storage.ts';
+import type { SnapshotFileWriter } from '../../storage/snapshot-file-writer.ts';
+import type { StorageError } from '../../storage/storage-error.ts';
+import { type ControlDone, controlFailed } from '../control.ts';
 
 /** Limits of the log that stays behind a snapshot. */
 export interface LogTail {

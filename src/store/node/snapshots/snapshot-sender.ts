@@ -10,9 +10,9 @@
  *
  * @module
  */
-import type { RaftId } from '../../raft/types/ids.js';
-import type { SnapshotReader } from '../../storage/snapshot-reader.js';
-import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.js';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { SnapshotReader } from '../../storage/snapshot-reader.ts';
+import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.ts';
 
 /** The first and smallest window, in chunks. */
 const MIN_WINDOW = 4;

@@ -3,30 +3,30 @@
  *
  * @module
  */
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Entry } from '../../raft/types/entry.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { HardState, InstallSnapshot } from '../../raft/types/message.js';
-import type { Snapshot } from '../../raft/types/snapshot.js';
-import { DiskError } from '../../storage/disk/disk.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
-import type { SnapshotReader } from '../../storage/snapshot-reader.js';
-import { StorageError } from '../../storage/storage-error.js';
-import type { Applier } from '../apply/applier.js';
-import type { ControlDone } from '../control.js';
-import { pacedMsOf } from '../environment.js';
-import type { Outbox } from '../messages/outbox.js';
-import { membersOf, nodeOf } from '../peer-id.js';
-import { DIFFERS, type Phases } from '../phase.js';
-import type { Tracer } from '../trace/tracer.js';
-import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.js';
-import { Forwarders } from './forwarders.js';
-import { LogRoom } from './log-room.js';
-import { SlowFollowers } from './slow-followers.js';
-import { SnapshotAudit, type SnapshotAuditParts } from './snapshot-audit.js';
-import { SnapshotInbox } from './snapshot-inbox.js';
-import { type LogTail, SnapshotMaker } from './snapshot-maker.js';
-import { SnapshotSender } from './snapshot-sender.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Entry } from '../../raft/types/entry.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { HardState, InstallSnapshot } from '../../raft/types/message.ts';
+import type { Snapshot } from '../../raft/types/snapshot.ts';
+import { DiskError } from '../../storage/disk/disk.ts';
+import type { NodeStorage } from '../../storage/node-storage.ts';
+import type { SnapshotReader } from '../../storage/snapshot-reader.ts';
+import { StorageError } from '../../storage/storage-error.ts';
+import type { Applier } from '../apply/applier.ts';
+import type { ControlDone } from '../control.ts';
+import { pacedMsOf } from '../environment.ts';
+import type { Outbox } from '../messages/outbox.ts';
+import { membersOf, nodeOf } from '../peer-id.ts';
+import { DIFFERS, type Phases } from '../phase.ts';
+import type { Tracer } from '../trace/tracer.ts';
+import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.ts';
+import { Forwarders } from './forwarders.ts';
+import { LogRoom } from './log-room.ts';
+import { SlowFollowers } from './slow-followers.ts';
+import { SnapshotAudit, type SnapshotAuditParts } from './snapshot-audit.ts';
+import { SnapshotInbox } from './snapshot-inbox.ts';
+import { type LogTail, SnapshotMaker } from './snapshot-maker.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
 
 const GIVE_UP_ELECTIONS = 6;
 /** A restarted node leads only in a later term, so the numbers of its chunks still rise. */

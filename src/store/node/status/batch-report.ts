@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { EntryPosition } from '../../raft/types/decision.js';
-import type { BatchIdentity, Execution } from '../apply/executed-batches.js';
-import type { NodeParts } from '../loop/node-parts.js';
-import { entriesWith } from './observation.js';
+import type { EntryPosition } from '../../raft/types/decision.ts';
+import type { BatchIdentity, Execution } from '../apply/executed-batches.ts';
+import type { NodeParts } from '../loop/node-parts.ts';
+import { entriesWith } from './observation.ts';
 
 export interface BatchQuery extends BatchIdentity {
   /** The index of an entry that has held the batch; 0: none is known. */

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { ProgressStatus } from '../../raft/status.js';
-import { NONE, type RaftId } from '../../raft/types/ids.js';
-import type { Role } from '../../raft/types/ready.js';
-import type { HashCheckpoint } from '../apply/checkpoints.js';
-import type { NodeParts } from '../loop/node-parts.js';
-import { incarnationOf, nodeOf } from '../peer-id.js';
-import type { Refusal } from '../trace/decision-log.js';
+import type { ProgressStatus } from '../../raft/status.ts';
+import { NONE, type RaftId } from '../../raft/types/ids.ts';
+import type { Role } from '../../raft/types/ready.ts';
+import type { HashCheckpoint } from '../apply/checkpoints.ts';
+import type { NodeParts } from '../loop/node-parts.ts';
+import { incarnationOf, nodeOf } from '../peer-id.ts';
+import type { Refusal } from '../trace/decision-log.ts';
 
 const TAIL_ENTRIES = 32;
 /** Maximum number of terms that are reported before the tail. Older ones are left out. */

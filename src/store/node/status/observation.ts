@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { BATCH_HEADER_BYTES, readHeader } from '../../kv/batch/batch.js';
-import { PART, partOf } from '../../kv/batch/batch-parts.js';
-import type { EntryPosition } from '../../raft/types/decision.js';
-import type { Role } from '../../raft/types/ready.js';
-import type { NodeStorage } from '../../storage/node-storage.js';
-import type { BatchIdentity, ExecutedBatches, Execution } from '../apply/executed-batches.js';
-import type { NodeParts } from '../loop/node-parts.js';
-import type { ReadProgress } from '../reads/reads.js';
-import type { DecisionMark, NodeDecision } from '../trace/decision-log.js';
+import { BATCH_HEADER_BYTES, readHeader } from '../../kv/batch/batch.ts';
+import { PART, partOf } from '../../kv/batch/batch-parts.ts';
+import type { EntryPosition } from '../../raft/types/decision.ts';
+import type { Role } from '../../raft/types/ready.ts';
+import type { NodeStorage } from '../../storage/node-storage.ts';
+import type { BatchIdentity, ExecutedBatches, Execution } from '../apply/executed-batches.ts';
+import type { NodeParts } from '../loop/node-parts.ts';
+import type { ReadProgress } from '../reads/reads.ts';
+import type { DecisionMark, NodeDecision } from '../trace/decision-log.ts';
 
 /** The newest requests that a node has accepted from its clients. */
 export interface NewestRequests {

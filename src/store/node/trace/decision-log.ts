@@ -10,9 +10,9 @@ import type {
   ElectionStep,
   RefusalReason,
   StepDownReason,
-} from '../../raft/types/decision.js';
-import { nodeOf } from '../peer-id.js';
-import type { Reporter } from './reporter.js';
+} from '../../raft/types/decision.ts';
+import { nodeOf } from '../peer-id.ts';
+import type { Reporter } from './reporter.ts';
 
 const MAX_DECISIONS = 128;
 

@@ -5,11 +5,11 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { Decision, DecisionOf, ElectionStep } from '../../raft/types/decision.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { ConfState } from '../../raft/types/snapshot.js';
-import { nodeOf } from '../peer-id.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { Decision, DecisionOf, ElectionStep } from '../../raft/types/decision.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { ConfState } from '../../raft/types/snapshot.ts';
+import { nodeOf } from '../peer-id.ts';
 
 const REPORTED = [
   'vote-refused',

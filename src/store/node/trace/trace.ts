@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { StepDownReason } from '../../raft/types/decision.js';
-import type { Entry } from '../../raft/types/entry.js';
+import type { StepDownReason } from '../../raft/types/decision.ts';
+import type { Entry } from '../../raft/types/entry.ts';
 
 export type TraceEvent =
   /** The node has started and recovered its state. */

@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { AppliedBatch } from '../../kv/applied-batch.js';
-import type { Entry } from '../../raft/types/entry.js';
-import { NONE, type RaftId } from '../../raft/types/ids.js';
-import type { HardState, Message, StorageAppend } from '../../raft/types/message.js';
-import type { DecisionLog } from './decision-log.js';
-import { entryHash, type Trace, type TraceEvent } from './trace.js';
+import type { AppliedBatch } from '../../kv/applied-batch.ts';
+import type { Entry } from '../../raft/types/entry.ts';
+import { NONE, type RaftId } from '../../raft/types/ids.ts';
+import type { HardState, Message, StorageAppend } from '../../raft/types/message.ts';
+import type { DecisionLog } from './decision-log.ts';
+import { entryHash, type Trace, type TraceEvent } from './trace.ts';
 
 export class Tracer {
   readonly #trace: Trace | null;

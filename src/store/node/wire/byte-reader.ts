@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { NodeError } from '../node-error.js';
+import { NodeError } from '../node-error.ts';
 
 const HIGH_WORD = 0x1_0000_0000;
 const HIGH_WORD_LIMIT = 0x20_0000;

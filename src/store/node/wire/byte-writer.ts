@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { shrinkable } from '../../thresholds.js';
+import { shrinkable } from '../../thresholds.ts';
 
 let INITIAL_BYTES = 4096;
 /** Above this size, `take` returns the buffer itself instead of a copy. */

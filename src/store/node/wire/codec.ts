@@ -7,14 +7,14 @@
  *
  * @module
  */
-import type { Entry, EntryType } from '../../raft/types/entry.js';
-import { type RaftId, raftId } from '../../raft/types/ids.js';
-import type { ConfState, Snapshot } from '../../raft/types/snapshot.js';
-import { NodeError } from '../node-error.js';
-import { ByteReader } from './byte-reader.js';
-import type { ByteWriter } from './byte-writer.js';
-import { MESSAGE_KINDS, type MessageKind } from './frame.js';
-import type { NodeMessage } from './messages.js';
+import type { Entry, EntryType } from '../../raft/types/entry.ts';
+import { type RaftId, raftId } from '../../raft/types/ids.ts';
+import type { ConfState, Snapshot } from '../../raft/types/snapshot.ts';
+import { NodeError } from '../node-error.ts';
+import { ByteReader } from './byte-reader.ts';
+import type { ByteWriter } from './byte-writer.ts';
+import { MESSAGE_KINDS, type MessageKind } from './frame.ts';
+import type { NodeMessage } from './messages.ts';
 
 const ENTRY_TYPES = ['normal', 'conf-change', 'conf-change-v2'] as const satisfies readonly EntryType[];
 export const ENTRY_HEAD_BYTES = 13;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { RaftId } from '../../raft/types/ids.js';
-import type { NodeIndex } from '../peer-id.js';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { NodeIndex } from '../peer-id.ts';
 
 /**
  * Message `i` has the kind `MESSAGE_KINDS[kinds[i]]` and the bytes `body[ends[i - 1] ?? 0 .. ends[i]]`. The arrays are plain, because a

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import type { Entry } from '../../raft/types/entry.js';
-import type { NodeIndex } from '../peer-id.js';
-import { ByteWriter } from './byte-writer.js';
-import { ENTRY_HEAD_BYTES, encodeMessage, kindNumber } from './codec.js';
-import type { Frame } from './frame.js';
-import type { NodeMessage } from './messages.js';
+import type { Entry } from '../../raft/types/entry.ts';
+import type { NodeIndex } from '../peer-id.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { ENTRY_HEAD_BYTES, encodeMessage, kindNumber } from './codec.ts';
+import type { Frame } from './frame.ts';
+import type { NodeMessage } from './messages.ts';
 
 const HEAD_BYTES = 16;
 const COUNT_BYTES = 4;

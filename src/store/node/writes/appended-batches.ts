@@ -5,9 +5,9 @@
  *
  * @module
  */
-import { WINDOW_BATCHES } from '../../kv/duplicates.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import type { Arrival } from './large-batches.js';
+import { WINDOW_BATCHES } from '../../kv/duplicates.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import type { Arrival } from './large-batches.ts';
 
 interface Origin {
   readonly epoch: number;

@@ -6,9 +6,9 @@
  * @module
  */
 
-import { predecessorsOf } from '../../kv/batch/predecessors.js';
-import { shrinkable } from '../../thresholds.js';
-import type { Arrival } from './large-batches.js';
+import { predecessorsOf } from '../../kv/batch/predecessors.ts';
+import { shrinkable } from '../../thresholds.ts';
+import type { Arrival } from './large-batches.ts';
 
 /** Beyond this number, the oldest batch enters the log without its predecessors. */
 let MAX_WAITING = 256;

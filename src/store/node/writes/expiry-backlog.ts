@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Raft } from '../../raft/raft.ts';
 
 /** If clients outrun even such rounds, the data limit refuses their writes until the rounds have caught up. */
 const ROUND_ENTRIES_MAX = 64;

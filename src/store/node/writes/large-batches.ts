@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { RaftId } from '../../raft/types/ids.js';
+import type { RaftId } from '../../raft/types/ids.ts';
 
 /** A batch that another node has sent. */
 export interface Arrival {

@@ -10,12 +10,12 @@
  * @module
  */
 
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import { shrinkable } from '../../thresholds.js';
-import type { RoundTrips } from '../clock/round-trips.js';
-import { type Environment, keysMsOf } from '../environment.js';
+import type { StateMachine } from '../../kv/state-machine.ts';
+import type { Raft } from '../../raft/raft.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import { shrinkable } from '../../thresholds.ts';
+import type { RoundTrips } from '../clock/round-trips.ts';
+import { type Environment, keysMsOf } from '../environment.ts';
 
 /** Number of full parts that may wait for disks and processors. With more, small batches would wait longer. With fewer, disks would idle. */
 const PARTS_AHEAD = 4;

@@ -10,11 +10,11 @@
  * @module
  */
 
-import type { Reply } from '../../kv/replies/reply.js';
-import { ResendBudget } from '../../raft/tracker/resend-budget.js';
-import { NONE, type RaftId } from '../../raft/types/ids.js';
-import type { Exchange } from '../requests/exchange.js';
-import { type BatchId, type Outcome, type RefusalCode, refused, unknown } from '../requests/outcome.js';
+import type { Reply } from '../../kv/replies/reply.ts';
+import { ResendBudget } from '../../raft/tracker/resend-budget.ts';
+import { NONE, type RaftId } from '../../raft/types/ids.ts';
+import type { Exchange } from '../requests/exchange.ts';
+import { type BatchId, type Outcome, type RefusalCode, refused, unknown } from '../requests/outcome.ts';
 
 /** A large batch takes long to enter the log, so it gets one more timeout for this many bytes. */
 const BYTES_A_TIMEOUT = 4 * 1024 * 1024;

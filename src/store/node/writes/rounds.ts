@@ -8,11 +8,11 @@
  *
  * @module
  */
-import type { Raft } from '../../raft/raft.js';
-import type { RaftId } from '../../raft/types/ids.js';
-import { type Environment, pacedMsOf } from '../environment.js';
-import type { Arrival } from './large-batches.js';
-import type { DueBatch } from './proposals.js';
+import type { Raft } from '../../raft/raft.ts';
+import type { RaftId } from '../../raft/types/ids.ts';
+import { type Environment, pacedMsOf } from '../environment.ts';
+import type { Arrival } from './large-batches.ts';
+import type { DueBatch } from './proposals.ts';
 
 /** The wait ends this long after the commit of the last round, because its clients may have nothing more to write. */
 const AFTER_COMMIT_MS = 3;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Entry } from '../types/entry.js';
+import type { Entry } from '../types/entry.ts';
 
 /** Length of `value` as a base-128 varint, in bytes. */
 export function varintBytes(value: number): number {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Entry } from '../types/entry.js';
-import type { HardState } from '../types/message.js';
-import type { ConfState, Snapshot } from '../types/snapshot.js';
+import type { Entry } from '../types/entry.ts';
+import type { HardState } from '../types/message.ts';
+import type { ConfState, Snapshot } from '../types/snapshot.ts';
 
 export interface LogReader {
   /** Hard state and membership found at start. The hard state is null if nothing was stored yet. */

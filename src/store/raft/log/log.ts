@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { assert } from '../types/assert.js';
-import type { Entry } from '../types/entry.js';
-import type { Snapshot } from '../types/snapshot.js';
-import { entriesBytes, prefixWithin } from './entry-size.js';
-import type { LogReader } from './log-reader.js';
+import { assert } from '../types/assert.ts';
+import type { Entry } from '../types/entry.ts';
+import type { Snapshot } from '../types/snapshot.ts';
+import { entriesBytes, prefixWithin } from './entry-size.ts';
+import type { LogReader } from './log-reader.ts';
 
 const SCAN_BYTES = 1 << 20;
 const NO_ENTRIES: readonly Entry[] = [];

@@ -6,11 +6,11 @@
  *
  * @module
  */
-import type { ConfChange, ConfChangeOperation } from '../types/conf-change.js';
-import { RaftError } from '../types/errors.js';
-import { NONE, type RaftId } from '../types/ids.js';
-import type { ConfState } from '../types/snapshot.js';
-import { Progress, type WindowLimits } from './progress.js';
+import type { ConfChange, ConfChangeOperation } from '../types/conf-change.ts';
+import { RaftError } from '../types/errors.ts';
+import { NONE, type RaftId } from '../types/ids.ts';
+import type { ConfState } from '../types/snapshot.ts';
+import { Progress, type WindowLimits } from './progress.ts';
 
 export const EMPTY_CONFIGURATION: ConfState = {
   voters: [],

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { assert } from '../types/assert.js';
+import { assert } from '../types/assert.ts';
 
 const LARGE_MESSAGE_BYTES = 512 * 1024;
 

@@ -28,10 +28,10 @@
  *
  * @module
  */
-import { assert } from '../types/assert.js';
-import type { RaftId } from '../types/ids.js';
-import { Inflights } from './inflights.js';
-import { ResendBudget } from './resend-budget.js';
+import { assert } from '../types/assert.ts';
+import type { RaftId } from '../types/ids.ts';
+import { Inflights } from './inflights.ts';
+import { ResendBudget } from './resend-budget.ts';
 
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RaftId } from '../types/ids.js';
+import type { RaftId } from '../types/ids.ts';
 
 export type VoteOutcome = 'won' | 'lost' | 'pending';
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { RaftId } from '../types/ids.js';
-import type { ConfState } from '../types/snapshot.js';
-import { EMPTY_CONFIGURATION, type Membership } from './changer.js';
-import type { Progress } from './progress.js';
-import { type AckedIndexes, jointCommitted, jointVote, type VoteOutcome } from './quorum.js';
+import type { RaftId } from '../types/ids.ts';
+import type { ConfState } from '../types/snapshot.ts';
+import { EMPTY_CONFIGURATION, type Membership } from './changer.ts';
+import type { Progress } from './progress.ts';
+import { type AckedIndexes, jointCommitted, jointVote, type VoteOutcome } from './quorum.ts';
 
 export class Tracker implements AckedIndexes {
   readonly #self: RaftId;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { RaftError } from './errors.js';
+import { RaftError } from './errors.ts';
 
 /**
  * @param message the expected condition, as a constant string, so that a passing assertion formats nothing

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import { EMPTY_DATA, type Entry } from './entry.js';
-import { RaftError } from './errors.js';
-import { type RaftId, raftId } from './ids.js';
+import { EMPTY_DATA, type Entry } from './entry.ts';
+import { RaftError } from './errors.ts';
+import { type RaftId, raftId } from './ids.ts';
 
 export type ConfChangeKind = 'add-voter' | 'remove' | 'update' | 'add-learner';
 

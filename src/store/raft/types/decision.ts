@@ -5,8 +5,8 @@
  *
  * @module
  */
-import type { RaftId } from './ids.js';
-import type { Role } from './ready.js';
+import type { RaftId } from './ids.ts';
+import type { Role } from './ready.ts';
 
 export interface EntryPosition {
   readonly index: number;

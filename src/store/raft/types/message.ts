@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { Entry } from './entry.js';
-import type { RaftId } from './ids.js';
-import type { Snapshot } from './snapshot.js';
+import type { Entry } from './entry.ts';
+import type { RaftId } from './ids.ts';
+import type { Snapshot } from './snapshot.ts';
 
 interface Envelope {
   readonly from: RaftId;

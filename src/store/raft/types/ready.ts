@@ -10,10 +10,10 @@
  *
  * @module
  */
-import type { Entry } from './entry.js';
-import type { RaftId } from './ids.js';
-import type { HardState, Message } from './message.js';
-import type { Snapshot } from './snapshot.js';
+import type { Entry } from './entry.ts';
+import type { RaftId } from './ids.ts';
+import type { HardState, Message } from './message.ts';
+import type { Snapshot } from './snapshot.ts';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 

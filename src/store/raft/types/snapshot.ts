@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RaftId } from './ids.js';
+import type { RaftId } from './ids.ts';
 
 /** Membership as stored in snapshots. `outgoing` is non-empty only in joint consensus. */
 export interface ConfState {

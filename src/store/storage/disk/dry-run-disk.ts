@@ -6,8 +6,8 @@
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { closedError, type Disk, DiskError, type DiskFile, type SyncDone } from './disk.js';
-import { formerName, historyName } from './history-names.js';
+import { closedError, type Disk, DiskError, type DiskFile, type SyncDone } from './disk.ts';
+import { formerName, historyName } from './history-names.ts';
 
 /** Content of one file: on the disk until it is changed, in memory afterwards. */
 class Content {

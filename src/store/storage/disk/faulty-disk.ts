@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type SyncDone } from './disk.js';
+import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type SyncDone } from './disk.ts';
 
 /** `full`: writes fail, even over existing bytes, as on a copy-on-write file system. `eio`: writes and syncs fail. `slow`: syncs take `ms` longer. */
 export type DiskFault =

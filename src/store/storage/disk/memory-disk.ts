@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type SyncDone } from './disk.js';
+import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type SyncDone } from './disk.ts';
 
 /** Content of one in-memory file. It can be read and written at any position and contains zeros where nothing was written. */
 class GrowableBytes {

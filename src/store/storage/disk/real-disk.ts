@@ -25,11 +25,11 @@ import {
   type DiskFile,
   type FileUse,
   type SyncDone,
-} from './disk.js';
-import { makeDataDirectory, syncDirectory } from './make-directory.js';
-import { OpenFile } from './open-files.js';
-import { finishRemovals, isRemovedFile, removeFile } from './remove-file.js';
-import { renameFile } from './rename-file.js';
+} from './disk.ts';
+import { makeDataDirectory, syncDirectory } from './make-directory.ts';
+import { OpenFile } from './open-files.ts';
+import { finishRemovals, isRemovedFile, removeFile } from './remove-file.ts';
+import { renameFile } from './rename-file.ts';
 
 /**
  * Maximum amount of data that is synced in the caller's thread. More takes longer than the two wake-ups of the thread pool, and many times

@@ -9,7 +9,7 @@
 import { randomUUID } from 'node:crypto';
 import { readdirSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { renameFile } from './rename-file.js';
+import { renameFile } from './rename-file.ts';
 
 const REMOVED_ENDING = '.removed';
 

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type SyncDone } from './disk.js';
+import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type SyncDone } from './disk.ts';
 
 /** File names and contents. The map may be sent to a thread unchanged. */
 export type SharedFiles = ReadonlyMap<string, SharedArrayBuffer>;

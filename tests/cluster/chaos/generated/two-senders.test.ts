@@ -1,6 +1,6 @@
 /** @module Runs a few seeds of the generated lines. `npm run search` runs new ones. */
 import { test } from 'uvu';
-import { runTwoSenders } from './two-senders.js';
+import { runTwoSenders } from './two-senders.ts';
 
 for (const hosts of [1, 3] as const)
   test(`the lines of two senders leave the faults of the model, with hosts: ${hosts}`, async () => {

@@ -5,14 +5,14 @@
  * @module
  */
 import * as assert from 'node:assert/strict';
-import { END_REQUEST, withOwner } from '../../../../src/cluster/chaos/owner-requests.js';
-import { AwaitedLines } from '../../../../src/cluster/control/awaited-lines.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
-import type { ClusterStatus } from '../../../../src/contract/status/status.js';
-import { MachineRoom } from '../../../../src/sim/hosts/machine-room.js';
-import type { Server } from '../../../../src/sim/hosts/server.js';
-import { pick } from '../../../../src/sim/random.js';
-import { FaultModel, type Holder, KILLED, PAUSED } from './fault-model.js';
+import { END_REQUEST, withOwner } from '../../../../src/cluster/chaos/owner-requests.ts';
+import { AwaitedLines } from '../../../../src/cluster/control/awaited-lines.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import type { ClusterStatus } from '../../../../src/contract/status/status.ts';
+import { MachineRoom } from '../../../../src/sim/hosts/machine-room.ts';
+import type { Server } from '../../../../src/sim/hosts/server.ts';
+import { pick } from '../../../../src/sim/random.ts';
+import { FaultModel, type Holder, KILLED, PAUSED } from './fault-model.ts';
 
 const STEPS = 30;
 /** Time in which the hosts report a change to each other. */

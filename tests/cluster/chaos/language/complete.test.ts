@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_NAMES, COMMANDS } from '../../../../src/cluster/chaos/language/command-table.js';
-import { commandHelp, complete, hint } from '../../../../src/cluster/chaos/language/complete.js';
-import { parse } from '../../../../src/cluster/chaos/language/parse.js';
+import { COMMAND_NAMES, COMMANDS } from '../../../../src/cluster/chaos/language/command-table.ts';
+import { commandHelp, complete, hint } from '../../../../src/cluster/chaos/language/complete.ts';
+import { parse } from '../../../../src/cluster/chaos/language/parse.ts';
 
 const test = suite('completion and hints');
 const CONTEXT = { nodes: 3, names: ['old'], keys: ['two words', 'k1'] };

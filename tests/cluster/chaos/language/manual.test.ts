@@ -6,12 +6,12 @@
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../../src/base/config/load-config.js';
-import { COMMAND_NAMES, formHelpOf } from '../../../../src/cluster/chaos/language/command-table.js';
-import { helpOf, helpText } from '../../../../src/cluster/chaos/language/help.js';
-import { withCurrentTables } from '../../../../src/cluster/chaos/language/manual.js';
-import { parseScript } from '../../../../src/cluster/chaos/script/script.js';
-import { readProjectText } from '../../../helpers/project-text.js';
+import { shippedFile } from '../../../../src/base/config/load-config.ts';
+import { COMMAND_NAMES, formHelpOf } from '../../../../src/cluster/chaos/language/command-table.ts';
+import { helpOf, helpText } from '../../../../src/cluster/chaos/language/help.ts';
+import { withCurrentTables } from '../../../../src/cluster/chaos/language/manual.ts';
+import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';
+import { readProjectText } from '../../../helpers/project-text.ts';
 
 const test = suite('docs/reference/chaos.md');
 const path = shippedFile('docs/reference/chaos.md');

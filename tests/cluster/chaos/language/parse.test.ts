@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ParseContext } from '../../../../src/cluster/chaos/language/argument-reader.js';
-import { COMMAND_NAMES, COMMANDS } from '../../../../src/cluster/chaos/language/command-table.js';
-import { parse } from '../../../../src/cluster/chaos/language/parse.js';
-import { print } from '../../../../src/cluster/chaos/language/print.js';
-import { CommandSyntaxError } from '../../../../src/cluster/chaos/language/syntax-error.js';
+import type { ParseContext } from '../../../../src/cluster/chaos/language/argument-reader.ts';
+import { COMMAND_NAMES, COMMANDS } from '../../../../src/cluster/chaos/language/command-table.ts';
+import { parse } from '../../../../src/cluster/chaos/language/parse.ts';
+import { print } from '../../../../src/cluster/chaos/language/print.ts';
+import { CommandSyntaxError } from '../../../../src/cluster/chaos/language/syntax-error.ts';
 
 const test = suite('command grammar');
 const FIVE: ParseContext = { nodes: 5, names: new Set(['old', 't']) };

@@ -5,16 +5,16 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createInterpreter } from '../../../../src/cluster/chaos/interpreter.js';
-import { parse } from '../../../../src/cluster/chaos/language/parse.js';
-import { CommandSyntaxError } from '../../../../src/cluster/chaos/language/syntax-error.js';
+import { createInterpreter } from '../../../../src/cluster/chaos/interpreter.ts';
+import { parse } from '../../../../src/cluster/chaos/language/parse.ts';
+import { CommandSyntaxError } from '../../../../src/cluster/chaos/language/syntax-error.ts';
 import {
   type HistoryFinding,
   WORKLOAD_WORDS,
   type WorkloadRunner,
   type WorkloadSettings,
-} from '../../../../src/cluster/chaos/language/workload.js';
-import { FakeControl } from '../fake-control.js';
+} from '../../../../src/cluster/chaos/language/workload.ts';
+import { FakeControl } from '../fake-control.ts';
 
 const test = suite('workload');
 

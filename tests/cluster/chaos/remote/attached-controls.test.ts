@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { AttachedControls } from '../../../../src/cluster/chaos/remote/attached-controls.js';
+import { AttachedControls } from '../../../../src/cluster/chaos/remote/attached-controls.ts';
 
 const test = suite('attached controls');
 

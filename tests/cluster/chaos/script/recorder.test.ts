@@ -1,13 +1,13 @@
 /** Tests that a recording repeats its session under any seed. */
-import '../../../helpers/virtual/clock.js';
+import '../../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Recording } from '../../../../src/cluster/chaos/language/execution/execution-context.js';
-import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.js';
-import { parseScript } from '../../../../src/cluster/chaos/script/script.js';
-import { activeFaultsOf } from '../../../../src/contract/faults/active-faults.js';
-import type { ClusterStatus } from '../../../../src/contract/status/status.js';
-import { withVirtualCluster } from '../../../helpers/virtual/cluster.js';
+import type { Recording } from '../../../../src/cluster/chaos/language/execution/execution-context.ts';
+import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
+import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';
+import { activeFaultsOf } from '../../../../src/contract/faults/active-faults.ts';
+import type { ClusterStatus } from '../../../../src/contract/status/status.ts';
+import { withVirtualCluster } from '../../../helpers/virtual/cluster.ts';
 
 const SESSION = [
   'delay 0 1 2ms',

@@ -6,10 +6,10 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runScript, type ScriptStep } from '../../../../src/cluster/chaos/script/run-script.js';
-import { parseScript, ScriptError } from '../../../../src/cluster/chaos/script/script.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
-import { fc } from '../../../helpers/properties.js';
+import { runScript, type ScriptStep } from '../../../../src/cluster/chaos/script/run-script.ts';
+import { parseScript, ScriptError } from '../../../../src/cluster/chaos/script/script.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 const test = suite('scripts');
 

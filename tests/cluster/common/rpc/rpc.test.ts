@@ -7,8 +7,8 @@
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
-import { planted } from '../../../helpers/planted.js';
-import { crash, startEcho } from '../../echo-process.js';
+import { planted } from '../../../helpers/planted.ts';
+import { crash, startEcho } from '../../echo-process.ts';
 
 const rpc = suite('rpc');
 

@@ -7,8 +7,8 @@ import { pbkdf2 } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
-import { NO_HASHES, writeStoredHashes } from '../../../../src/cluster/data/stored-hashes.js';
-import { RealDisk } from '../../../../src/store/storage/disk/real-disk.js';
+import { NO_HASHES, writeStoredHashes } from '../../../../src/cluster/data/stored-hashes.ts';
+import { RealDisk } from '../../../../src/store/storage/disk/real-disk.ts';
 
 const { work, directory } = workerData as { work: 'store hashes' | 'remove a snapshot'; directory: string };
 

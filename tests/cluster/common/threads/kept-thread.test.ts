@@ -1,10 +1,10 @@
 /** Tests when a kept thread survives its task, and that the owner receives every message of the task in any case. */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { KeptThread } from '../../../../src/cluster/common/threads/kept-thread.js';
-import type { ThreadTask } from '../../../../src/cluster/common/threads/thread-task.js';
-import { planted } from '../../../helpers/planted.js';
-import type { Behaviour } from './task-worker.js';
+import { KeptThread } from '../../../../src/cluster/common/threads/kept-thread.ts';
+import type { ThreadTask } from '../../../../src/cluster/common/threads/thread-task.ts';
+import { planted } from '../../../helpers/planted.ts';
+import type { Behaviour } from './task-worker.ts';
 
 const test = suite<{ thread: KeptThread }>('kept thread');
 test.before.each(context => {
@@ -21,7 +21,7 @@ interface Ended {
 
 /** Runs a task, and calls `finish` at its first message. */
 function run(thread: KeptThread, data: Behaviour, finish = (task: ThreadTask) => task.end()): Promise<Ended> {
-  const entry = new URL('./task-worker.js', import.meta.url);
+  const entry = new URL('./task-worker.ts', import.meta.url);
   const messages: unknown[] = [];
   let error: string | null = null;
   return new Promise(resolve => {

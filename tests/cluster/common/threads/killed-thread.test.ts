@@ -9,8 +9,8 @@ import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
-import { eventually } from '../../../helpers/serve.js';
-import { withDirectory } from '../../cluster-helpers.js';
+import { eventually } from '../../../helpers/serve.ts';
+import { withDirectory } from '../../cluster-helpers.ts';
 
 const DESCRIPTORS = '/proc/self/fd';
 
@@ -34,7 +34,7 @@ if (!hasProc) process.stdout.write('skipped: needs /proc\n');
 for (const work of ['store hashes', 'remove a snapshot'])
   (hasProc ? test : test.skip)(`a thread that is killed while it tries to ${work} leaves no file open`, () =>
     withDirectory(async directory => {
-      const worker = new Worker(new URL('./file-worker.js', import.meta.url), {
+      const worker = new Worker(new URL('./file-worker.ts', import.meta.url), {
         workerData: { work, directory },
       });
       try {

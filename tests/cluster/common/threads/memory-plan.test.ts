@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { allowedMemory } from '../../../../src/base/system/allowed-memory.js';
-import { demandRoom, planMemory } from '../../../../src/cluster/common/threads/memory-plan.js';
-import { storedBytes } from '../../../../src/cluster/data/stored-size.js';
-import { limitsOfNodes } from '../../../../src/cluster/supervisor/node-limits.js';
+import { allowedMemory } from '../../../../src/base/system/allowed-memory.ts';
+import { demandRoom, planMemory } from '../../../../src/cluster/common/threads/memory-plan.ts';
+import { storedBytes } from '../../../../src/cluster/data/stored-size.ts';
+import { limitsOfNodes } from '../../../../src/cluster/supervisor/node-limits.ts';
 
 const MIB = 2 ** 20;
 const MACHINE = 16_384 * MIB;

@@ -4,7 +4,7 @@
  * @module
  */
 import { threadId } from 'node:worker_threads';
-import { serveTasks } from '../../../../src/cluster/common/threads/kept-thread.js';
+import { serveTasks } from '../../../../src/cluster/common/threads/kept-thread.ts';
 
 export type Behaviour = 'ends' | 'hangs' | 'crashes';
 

@@ -19,8 +19,8 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { install } from '@sinonjs/fake-timers';
 import { suite } from 'uvu';
-import { runProgram } from '../../../../src/cluster/common/threads/thread-program.js';
-import { eventually } from '../../../helpers/serve.js';
+import { runProgram } from '../../../../src/cluster/common/threads/thread-program.ts';
+import { eventually } from '../../../helpers/serve.ts';
 
 const test = suite('program of a thread');
 

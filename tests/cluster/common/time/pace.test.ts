@@ -5,9 +5,9 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { Pace } from '../../../../src/cluster/common/time/pace.js';
-import { NodeClock } from '../../../../src/cluster/node-worker/node-clock.js';
-import { RouterHarness } from '../../router-harness.js';
+import { Pace } from '../../../../src/cluster/common/time/pace.ts';
+import { NodeClock } from '../../../../src/cluster/node-worker/node-clock.ts';
+import { RouterHarness } from '../../router-harness.ts';
 
 const test = suite('pace');
 

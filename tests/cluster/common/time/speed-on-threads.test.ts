@@ -5,9 +5,9 @@
  */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import type { Cluster } from '../../../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
-import { withCluster } from '../../cluster-helpers.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.ts';
+import { withCluster } from '../../cluster-helpers.ts';
 
 async function done(cluster: Cluster, line: string): Promise<string> {
   const { kind, text } = await cluster.execute(line);

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import '../../../helpers/virtual/clock.js';
+import '../../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import type { Cluster } from '../../../../src/index.js';
-import { withVirtualCluster } from '../../../helpers/virtual/cluster.js';
-import { putSurely } from '../../cluster-helpers.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withVirtualCluster } from '../../../helpers/virtual/cluster.ts';
+import { putSurely } from '../../cluster-helpers.ts';
 
 const speed = suite('speed');
 const LONG = { timeoutMs: 60_000 };

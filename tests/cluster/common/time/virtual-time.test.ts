@@ -3,14 +3,14 @@
  *
  * @module
  */
-import '../../../helpers/virtual/clock.js';
+import '../../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { test } from 'uvu';
-import { inVirtualTime } from '../../../helpers/virtual/clock.js';
-import { withVirtualCluster } from '../../../helpers/virtual/cluster.js';
-import { portOf, putSurely } from '../../cluster-helpers.js';
+import { inVirtualTime } from '../../../helpers/virtual/clock.ts';
+import { withVirtualCluster } from '../../../helpers/virtual/cluster.ts';
+import { portOf, putSurely } from '../../cluster-helpers.ts';
 
 test('a leader leads for a minute, and another node follows when the leader is killed', () =>
   withVirtualCluster({}, async cluster => {

@@ -6,8 +6,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { CallReport } from '../../../../src/cluster/control/clients/node-clients.js';
+import { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { CallReport } from '../../../../src/cluster/control/clients/node-clients.ts';
 
 const test = suite('client board');
 

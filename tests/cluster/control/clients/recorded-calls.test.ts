@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Cluster, type RecordedCall, type RecordedEvent, startCluster } from '../../../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
-import { STABLE_ELECTIONS } from '../../../helpers/stable-elections.js';
-import { encode, RawClient } from '../../gateway/helpers.js';
+import { type Cluster, type RecordedCall, type RecordedEvent, startCluster } from '../../../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.ts';
+import { STABLE_ELECTIONS } from '../../../helpers/stable-elections.ts';
+import { encode, RawClient } from '../../gateway/helpers.ts';
 
 const test = suite('recorded calls');
 let cluster: Cluster;

@@ -6,9 +6,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CaughtUp } from '../../../../src/cluster/control/status/caught-up.js';
-import type { ClusterStatus } from '../../../../src/contract/status/status.js';
-import { FakeControl } from '../../chaos/fake-control.js';
+import { CaughtUp } from '../../../../src/cluster/control/status/caught-up.ts';
+import type { ClusterStatus } from '../../../../src/contract/status/status.ts';
+import { FakeControl } from '../../chaos/fake-control.ts';
 
 const test = suite('converged under load');
 

@@ -1,7 +1,7 @@
 /** Tests when a failover begins and ends. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FailoverLog } from '../../../../src/cluster/control/status/failover-log.js';
+import { FailoverLog } from '../../../../src/cluster/control/status/failover-log.ts';
 
 const test = suite('failover log');
 

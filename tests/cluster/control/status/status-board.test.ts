@@ -5,14 +5,14 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import type { NodeReport } from '../../../../src/cluster/control/status/node-report.js';
+import type { NodeReport } from '../../../../src/cluster/control/status/node-report.ts';
 import {
   MAX_EVENTS,
   type NodeFacts,
   StatusBoard,
-} from '../../../../src/cluster/control/status/status-board.js';
-import type { NodeState, RaftStatus } from '../../../../src/contract/status/status.js';
-import { LatencyHistogram, LatencySum } from '../../../../src/store/engine/latency-histogram.js';
+} from '../../../../src/cluster/control/status/status-board.ts';
+import type { NodeState, RaftStatus } from '../../../../src/contract/status/status.ts';
+import { LatencyHistogram, LatencySum } from '../../../../src/store/engine/latency-histogram.ts';
 
 const board = suite('status board');
 

@@ -5,7 +5,7 @@ import {
   MAX_MESSAGE_BYTES,
   MessageReader,
   withHeader,
-} from '../../../../src/cluster/external/etcd/message-stream.js';
+} from '../../../../src/cluster/external/etcd/message-stream.ts';
 
 const test = suite('message stream');
 

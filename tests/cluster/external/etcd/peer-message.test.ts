@@ -2,10 +2,10 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RecentNumbers, seal, unseal } from '../../../../src/cluster/external/etcd/link-envelope.js';
-import { peekMessage } from '../../../../src/cluster/external/etcd/peer-message.js';
-import { MESSAGE_KINDS } from '../../../../src/store/node/wire/frame.js';
-import { fc } from '../../../helpers/properties.js';
+import { RecentNumbers, seal, unseal } from '../../../../src/cluster/external/etcd/link-envelope.ts';
+import { peekMessage } from '../../../../src/cluster/external/etcd/peer-message.ts';
+import { MESSAGE_KINDS } from '../../../../src/store/node/wire/frame.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 const test = suite('peer message');
 

@@ -2,13 +2,13 @@
 import * as assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { test } from 'uvu';
-import { connect } from '../../../../src/base/client/index.js';
-import { holdsSecret } from '../../../../src/base/text/secrets.js';
-import { AskedCalls } from '../../../../src/cluster/gateway/record/asked-calls.js';
-import { CallJournal } from '../../../../src/cluster/gateway/record/call-journal.js';
-import { error, QUEUED, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { RawClient, startGateway, until } from '../helpers.js';
+import { connect } from '../../../../src/base/client/index.ts';
+import { holdsSecret } from '../../../../src/base/text/secrets.ts';
+import { AskedCalls } from '../../../../src/cluster/gateway/record/asked-calls.ts';
+import { CallJournal } from '../../../../src/cluster/gateway/record/call-journal.ts';
+import { error, QUEUED, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { RawClient, startGateway, until } from '../helpers.ts';
 
 const LINES = [
   'AUTH ann hunter2',

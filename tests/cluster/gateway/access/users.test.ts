@@ -6,13 +6,13 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
-import { subcommandsOf } from '../../../../src/cluster/gateway/commands/subcommands.js';
-import { Users } from '../../../../src/cluster/gateway/config/users.js';
-import { accountOf } from '../../../helpers/accounts.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { bulk, encode, RawClient, startGateway, type TestGateway } from '../helpers.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.ts';
+import { subcommandsOf } from '../../../../src/cluster/gateway/commands/subcommands.ts';
+import { Users } from '../../../../src/cluster/gateway/config/users.ts';
+import { accountOf } from '../../../helpers/accounts.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { bulk, encode, RawClient, startGateway, type TestGateway } from '../helpers.ts';
 
 const test = suite('users');
 let server: TestGateway;

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WrongPasswords } from '../../../../src/cluster/gateway/config/wrong-passwords.js';
-import { accountOf } from '../../../helpers/accounts.js';
-import { RawClient, startGateway, until } from '../helpers.js';
+import { WrongPasswords } from '../../../../src/cluster/gateway/config/wrong-passwords.ts';
+import { accountOf } from '../../../helpers/accounts.ts';
+import { RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite('wrong passwords');
 /** So many that their waits take longer than any test. */

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { formatEventClasses, parseEventClasses } from '../../../../src/cluster/gateway/config/key-events.js';
-import { inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
+import { formatEventClasses, parseEventClasses } from '../../../../src/cluster/gateway/config/key-events.ts';
+import { inMemoryOnly, RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite('key events');
 

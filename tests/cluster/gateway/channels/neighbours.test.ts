@@ -1,8 +1,8 @@
 /** Tests how long a gateway waits for the other gateways. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Neighbours } from '../../../../src/cluster/gateway/channels/neighbours.js';
-import type { OtherGateways } from '../../../../src/cluster/node-worker/node-gateway.js';
+import { Neighbours } from '../../../../src/cluster/gateway/channels/neighbours.ts';
+import type { OtherGateways } from '../../../../src/cluster/node-worker/node-gateway.ts';
 
 test('after a timeout, questions do not wait for the silent node until it answers again', async () => {
   let number = 0;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import '../../../helpers/virtual/clock.js';
+import '../../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { portOf } from '../../cluster-helpers.js';
-import { inCluster, type Scene } from '../virtual-scene.js';
+import { portOf } from '../../cluster-helpers.ts';
+import { inCluster, type Scene } from '../virtual-scene.ts';
 
 const LINK_MS = 50;
 const SETTLE_MS = 600;

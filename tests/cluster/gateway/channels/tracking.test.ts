@@ -6,7 +6,7 @@
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bulk, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import { bulk, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('tracking');
 const inMemory = inMemoryOnly(test);

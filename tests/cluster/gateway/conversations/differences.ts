@@ -5,14 +5,14 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { DecodedReply } from '../../../../src/base/client/decode-reply.js';
-import { CALL_SCRIPT } from '../../../../src/harness/conversations/conversation.js';
-import { type Command, isSubscription, type Turn } from '../../../../src/harness/conversations/turns.js';
-import { RdbReader } from '../../../../src/store/kv/rdb/rdb-reader.js';
-import { isDump } from '../../../../src/store/kv/rdb/restore.js';
-import { comparable } from '../../../store/kv/comparable.js';
-import { SCRIPTS, shaOf } from './other-commands.js';
-import { DUMP, type RedisVersion } from './table-data.js';
+import type { DecodedReply } from '../../../../src/base/client/decode-reply.ts';
+import { CALL_SCRIPT } from '../../../../src/harness/conversations/conversation.ts';
+import { type Command, isSubscription, type Turn } from '../../../../src/harness/conversations/turns.ts';
+import { RdbReader } from '../../../../src/store/kv/rdb/rdb-reader.ts';
+import { isDump } from '../../../../src/store/kv/rdb/restore.ts';
+import { comparable } from '../../../store/kv/comparable.ts';
+import { SCRIPTS, shaOf } from './other-commands.ts';
+import { DUMP, type RedisVersion } from './table-data.ts';
 
 export interface Situation {
   readonly version: RedisVersion;

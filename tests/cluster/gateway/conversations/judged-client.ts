@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { DecodedReply } from '../../../../src/base/client/decode-reply.js';
-import { READ_COMMANDS } from '../../../../src/base/command-names.js';
-import type { Command } from '../../../../src/harness/conversations/turns.js';
-import { calledBy, isError } from './differences.js';
+import type { DecodedReply } from '../../../../src/base/client/decode-reply.ts';
+import { READ_COMMANDS } from '../../../../src/base/command-names.ts';
+import type { Command } from '../../../../src/harness/conversations/turns.ts';
+import { calledBy, isError } from './differences.ts';
 
 /** Replies and messages that the judge has not compared yet. */
 export interface Inbox {

@@ -4,7 +4,7 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import type { Random, Template } from '../../../store/kv/random/random.js';
+import type { Random, Template } from '../../../store/kv/random/random.ts';
 
 /** Unix times in the distant future or in the past. */
 const second = (r: Random) => r.pick(['4000000000', '4100000000', '1', 'x']);

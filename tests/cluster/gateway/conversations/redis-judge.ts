@@ -4,15 +4,15 @@
  * @module
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { DecodedReply } from '../../../../src/base/client/decode-reply.js';
-import type { ConversationJudge } from '../../../../src/harness/conversations/converse.js';
-import { Player, type PlayerOptions } from '../../../../src/harness/conversations/player.js';
+import type { DecodedReply } from '../../../../src/base/client/decode-reply.ts';
+import type { ConversationJudge } from '../../../../src/harness/conversations/converse.ts';
+import { Player, type PlayerOptions } from '../../../../src/harness/conversations/player.ts';
 import {
   type Command,
   isSubscription,
   type TalkEvent,
   type Turn,
-} from '../../../../src/harness/conversations/turns.js';
+} from '../../../../src/harness/conversations/turns.ts';
 import {
   calledBy,
   compareReplies,
@@ -26,9 +26,9 @@ import {
   needsCurrentNode,
   type Situation,
   WATCH_COMMANDS,
-} from './differences.js';
-import { JudgedClient } from './judged-client.js';
-import type { RedisVersion } from './table-data.js';
+} from './differences.ts';
+import { JudgedClient } from './judged-client.ts';
+import type { RedisVersion } from './table-data.ts';
 
 export interface JudgeOptions {
   readonly version: RedisVersion;

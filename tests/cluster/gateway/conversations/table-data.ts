@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { coreData, type DataSource, type Stage } from '../../../../src/harness/conversations/data-source.js';
-import type { Command } from '../../../../src/harness/conversations/turns.js';
-import { LATER_FAMILIES } from '../../../store/kv/random/later-commands.js';
-import { Random, type Template } from '../../../store/kv/random/random.js';
-import { FAMILIES } from '../../../store/kv/random/random-commands.js';
-import { FIELD_TTLS, OTHER_FAMILIES } from './other-commands.js';
+import { coreData, type DataSource, type Stage } from '../../../../src/harness/conversations/data-source.ts';
+import type { Command } from '../../../../src/harness/conversations/turns.ts';
+import { LATER_FAMILIES } from '../../../store/kv/random/later-commands.ts';
+import { Random, type Template } from '../../../store/kv/random/random.ts';
+import { FAMILIES } from '../../../store/kv/random/random-commands.ts';
+import { FIELD_TTLS, OTHER_FAMILIES } from './other-commands.ts';
 
 export type RedisVersion = 7 | 8;
 

@@ -4,16 +4,16 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type ClientConnection, connect } from '../../../../src/base/client/connection.js';
-import { LoadRandom } from '../../../../src/base/load-random.js';
-import { Conversation, TOPICS } from '../../../../src/harness/conversations/conversation.js';
-import { converse } from '../../../../src/harness/conversations/converse.js';
-import type { PlayerOptions } from '../../../../src/harness/conversations/player.js';
-import type { Turn } from '../../../../src/harness/conversations/turns.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { waitFor } from './differences.js';
-import { RedisJudge } from './redis-judge.js';
-import { type RedisVersion, tableData } from './table-data.js';
+import { type ClientConnection, connect } from '../../../../src/base/client/connection.ts';
+import { LoadRandom } from '../../../../src/base/load-random.ts';
+import { Conversation, TOPICS } from '../../../../src/harness/conversations/conversation.ts';
+import { converse } from '../../../../src/harness/conversations/converse.ts';
+import type { PlayerOptions } from '../../../../src/harness/conversations/player.ts';
+import type { Turn } from '../../../../src/harness/conversations/turns.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { waitFor } from './differences.ts';
+import { RedisJudge } from './redis-judge.ts';
+import { type RedisVersion, tableData } from './table-data.ts';
 
 const AT_ONCE = 24;
 

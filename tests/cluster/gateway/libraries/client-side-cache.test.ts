@@ -6,8 +6,8 @@
 import { BasicClientSideCache, createClient } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventually } from '../../../helpers/serve.js';
-import { withCluster } from '../cluster.js';
+import { eventually } from '../../../helpers/serve.ts';
+import { withCluster } from '../cluster.ts';
 
 const test = suite('client-side cache');
 

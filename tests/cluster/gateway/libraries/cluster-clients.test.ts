@@ -7,9 +7,9 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Cluster as RedisCluster } from 'ioredis';
 import { suite } from 'uvu';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { hasProgram } from '../../../helpers/serve.js';
-import { surviveKills, withCluster } from '../cluster.js';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { hasProgram } from '../../../helpers/serve.ts';
+import { surviveKills, withCluster } from '../cluster.ts';
 
 const test = suite('cluster-mode clients');
 

@@ -5,8 +5,8 @@
  */
 import { createCluster } from 'redis';
 import { suite } from 'uvu';
-import type { NodeAddress } from '../../../../src/base/client/index.js';
-import { surviveKills, type Writer, withCluster } from '../cluster.js';
+import type { NodeAddress } from '../../../../src/base/client/index.ts';
+import { surviveKills, type Writer, withCluster } from '../cluster.ts';
 
 const test = suite('node-redis in cluster mode');
 

@@ -6,7 +6,7 @@
 import { Cluster, Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inMemoryOnly, startGateway, type TestGateway } from '../helpers.js';
+import { inMemoryOnly, startGateway, type TestGateway } from '../helpers.ts';
 
 const test = suite('ioredis');
 const inMemory = inMemoryOnly(test);

@@ -6,7 +6,7 @@
 import { createClient, createCluster, RESP_TYPES } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inMemoryOnly, isOnMemoryEngine, startGateway, type TestGateway } from '../helpers.js';
+import { inMemoryOnly, isOnMemoryEngine, startGateway, type TestGateway } from '../helpers.ts';
 
 let server: TestGateway;
 

@@ -7,9 +7,9 @@ import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { withCluster } from '../cluster.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { withCluster } from '../cluster.ts';
 
 const test = suite('php-sessions');
 const run = promisify(execFile);

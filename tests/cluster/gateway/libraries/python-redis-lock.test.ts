@@ -7,16 +7,16 @@
  *
  * @module
  */
-import '../../../helpers/virtual/clock.js';
+import '../../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis, ReplyError } from 'ioredis';
 import { test } from 'uvu';
-import type { Cluster } from '../../../../src/cluster/library/cluster.js';
-import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
-import { casesOf } from '../../../helpers/long-form.js';
-import { withVirtualCluster } from '../../../helpers/virtual/cluster.js';
-import { portOf } from '../../cluster-helpers.js';
+import type { Cluster } from '../../../../src/cluster/library/cluster.ts';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.ts';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { withVirtualCluster } from '../../../helpers/virtual/cluster.ts';
+import { portOf } from '../../cluster-helpers.ts';
 
 const NODES = [0, 1, 2];
 const LOCK = 'lock:report';

@@ -7,8 +7,8 @@ import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { inMemoryOnly, startGateway, type TestGateway } from '../helpers.js';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { inMemoryOnly, startGateway, type TestGateway } from '../helpers.ts';
 
 const test = suite('redis-cli');
 const installed = (program: string) => spawnSync(program, ['--version']).status === 0;

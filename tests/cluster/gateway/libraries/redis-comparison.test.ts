@@ -7,9 +7,9 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../../helpers/free-ports.js';
-import { eventually } from '../../../helpers/serve.js';
-import { encode, isOnMemoryEngine, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import { freePorts } from '../../../helpers/free-ports.ts';
+import { eventually } from '../../../helpers/serve.ts';
+import { encode, isOnMemoryEngine, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('the same replies as Redis');
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;

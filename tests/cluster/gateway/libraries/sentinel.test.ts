@@ -7,10 +7,10 @@ import { spawn, spawnSync } from 'node:child_process';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeAddress } from '../../../../src/base/client/index.js';
-import { PATIENTLY } from '../../../helpers/hang-limit.js';
-import { eventually } from '../../../helpers/serve.js';
-import { surviveKills, withCluster } from '../cluster.js';
+import type { NodeAddress } from '../../../../src/base/client/index.ts';
+import { PATIENTLY } from '../../../helpers/hang-limit.ts';
+import { eventually } from '../../../helpers/serve.ts';
+import { surviveKills, withCluster } from '../cluster.ts';
 
 const test = suite('sentinels');
 const PYTHON = '/usr/bin/python3';

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_PARSER_LIMITS } from '../../../../src/cluster/gateway/resp/limits.js';
-import { bulk, encode, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import { DEFAULT_PARSER_LIMITS } from '../../../../src/cluster/gateway/resp/limits.ts';
+import { bulk, encode, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('limits');
 

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-budget.js';
-import { bulk, encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
+import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-budget.ts';
+import { bulk, encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite('back pressure');
 

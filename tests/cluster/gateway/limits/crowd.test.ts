@@ -9,8 +9,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BAD_KINDS, BadClient } from '../../../helpers/bad-clients.js';
-import { encode, RawClient, startGateway, until } from '../helpers.js';
+import { BAD_KINDS, BadClient } from '../../../helpers/bad-clients.ts';
+import { encode, RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite('crowd');
 const [IDLE = 400, BUSY = 50] = (process.env.CROWD ?? '400,50').split(',').map(Number);

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import { inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('full of data');
 const inMemory = inMemoryOnly(test);

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BULK_BYTES } from '../../../../src/cluster/gateway/batching/batches.js';
-import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.js';
-import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.js';
-import { bulk, inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
+import { BULK_BYTES } from '../../../../src/cluster/gateway/batching/batches.ts';
+import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.ts';
+import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.ts';
+import { bulk, inMemoryOnly, RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite('large values');
 const FEW_STEPS = { ...DEFAULT_LIMITS, script: { steps: 1000, bytes: 1024 * 1024 } };

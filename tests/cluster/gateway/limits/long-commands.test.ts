@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LongCommands } from '../../../../src/cluster/gateway/batching/long-commands.js';
-import type { Engine } from '../../../../src/store/engine/engine.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.js';
-import { Replica, type Words } from '../../../store/kv/replica.js';
+import { LongCommands } from '../../../../src/cluster/gateway/batching/long-commands.ts';
+import type { Engine } from '../../../../src/store/engine/engine.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.ts';
+import { Replica, type Words } from '../../../store/kv/replica.ts';
 
 const test = suite('long commands of a gateway');
 

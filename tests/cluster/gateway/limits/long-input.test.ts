@@ -6,7 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LongInput } from '../../../../src/cluster/gateway/long-input.js';
+import { LongInput } from '../../../../src/cluster/gateway/long-input.ts';
 
 const PORTION = 64 * 1024;
 

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('pipeline');
 const inMemory = inMemoryOnly(test);

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ScriptBackoff } from '../../../../src/cluster/gateway/batching/long-commands.js';
+import { ScriptBackoff } from '../../../../src/cluster/gateway/batching/long-commands.ts';
 
 test('the first script leaves at once, each further one waits longer, up to half a second', () => {
   const rests = new ScriptBackoff();

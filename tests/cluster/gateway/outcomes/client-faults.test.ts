@@ -6,12 +6,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FaultList } from '../../../../src/cluster/control/clients/fault-list.js';
-import { REDIS_COMMANDS } from '../../../../src/cluster/control/clients/redis-commands.js';
-import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
-import type { ClientEffect, ClientFaultRequest } from '../../../../src/contract/calls/client-fault.js';
-import { accountOf } from '../../../helpers/accounts.js';
-import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import { FaultList } from '../../../../src/cluster/control/clients/fault-list.ts';
+import { REDIS_COMMANDS } from '../../../../src/cluster/control/clients/redis-commands.ts';
+import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.ts';
+import type { ClientEffect, ClientFaultRequest } from '../../../../src/contract/calls/client-fault.ts';
+import { accountOf } from '../../../helpers/accounts.ts';
+import { bulk, encode, inMemoryOnly, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('faults of clients');
 const LIST_SEED = 7;

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bulk, encode, RawClient, startGateway, until } from '../helpers.js';
+import { bulk, encode, RawClient, startGateway, until } from '../helpers.ts';
 
 const GOOD = 30;
 const ROUNDS = 20;

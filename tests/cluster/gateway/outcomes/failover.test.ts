@@ -5,15 +5,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientError } from '../../../../src/base/client/client-error.js';
-import { type ClientConnection, connect } from '../../../../src/base/client/connection.js';
-import { ClusterClient, type NodeAddress } from '../../../../src/base/client/index.js';
-import { plain } from '../../../../src/base/client/reply.js';
-import type { Cluster } from '../../../../src/index.js';
-import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { openSession } from '../../../helpers/session-client.js';
-import { withCluster } from '../cluster.js';
+import { ClientError } from '../../../../src/base/client/client-error.ts';
+import { type ClientConnection, connect } from '../../../../src/base/client/connection.ts';
+import { ClusterClient, type NodeAddress } from '../../../../src/base/client/index.ts';
+import { plain } from '../../../../src/base/client/reply.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.ts';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { openSession } from '../../../helpers/session-client.ts';
+import { withCluster } from '../cluster.ts';
 
 const test = suite('failover');
 const FAULTS = ['kill', 'isolate', 'pause'] as const;

@@ -6,10 +6,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../../src/base/random.js';
-import { FaultList } from '../../../../src/cluster/control/clients/fault-list.js';
-import type { ClientEffect } from '../../../../src/contract/calls/client-fault.js';
-import { bulk, encode, RawClient, startGateway, until } from '../helpers.js';
+import { Random } from '../../../../src/base/random.ts';
+import { FaultList } from '../../../../src/cluster/control/clients/fault-list.ts';
+import type { ClientEffect } from '../../../../src/contract/calls/client-fault.ts';
+import { bulk, encode, RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite("never another's answer");
 const ROUNDS = 60;

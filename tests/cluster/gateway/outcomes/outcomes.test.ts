@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RefusalCode } from '../../../../src/store/engine/engine.js';
-import { bulk, encode, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
+import type { RefusalCode } from '../../../../src/store/engine/engine.ts';
+import { bulk, encode, RawClient, startGateway, type TestGateway, until } from '../helpers.ts';
 
 const test = suite('outcomes');
 let server: TestGateway;

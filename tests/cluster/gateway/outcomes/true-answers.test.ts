@@ -5,8 +5,8 @@ import { connect } from 'node:net';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NO_STORE_LIMIT } from '../../../../src/store/kv/limits.js';
-import { encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
+import { NO_STORE_LIMIT } from '../../../../src/store/kv/limits.ts';
+import { encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.ts';
 
 const test = suite('true answers');
 

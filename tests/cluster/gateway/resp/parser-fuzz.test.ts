@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RequestParser } from '../../../../src/cluster/gateway/resp/parser.js';
-import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.js';
-import { triesOf } from '../../../helpers/long-form.js';
-import { testSeed } from '../../../helpers/test-seed.js';
+import { RequestParser } from '../../../../src/cluster/gateway/resp/parser.ts';
+import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.ts';
+import { triesOf } from '../../../helpers/long-form.ts';
+import { testSeed } from '../../../helpers/test-seed.ts';
 
 const FRAMES = triesOf(60_000);
 const SEED = testSeed();

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../../../../src/cluster/gateway/resp/limits.js';
-import { RequestParser } from '../../../../src/cluster/gateway/resp/parser.js';
-import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.js';
+import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../../../../src/cluster/gateway/resp/limits.ts';
+import { RequestParser } from '../../../../src/cluster/gateway/resp/parser.ts';
+import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 

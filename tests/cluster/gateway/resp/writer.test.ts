@@ -6,9 +6,9 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isLong, type Protocol, ReplyWriter } from '../../../../src/cluster/gateway/resp/writer.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { fc } from '../../../helpers/properties.js';
+import { isLong, type Protocol, ReplyWriter } from '../../../../src/cluster/gateway/resp/writer.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 const test = suite('reply writer');
 

@@ -1,10 +1,10 @@
 /** Tests the clients of a paused node that shares its thread with other nodes. */
-import '../../../helpers/virtual/clock.js';
+import '../../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
-import { withVirtualCluster } from '../../../helpers/virtual/cluster.js';
-import { ask, portOf } from '../../cluster-helpers.js';
+import { withVirtualCluster } from '../../../helpers/virtual/cluster.ts';
+import { ask, portOf } from '../../cluster-helpers.ts';
 
 test('a client of a paused node gets its reply after the resume, and does not hang', () =>
   withVirtualCluster({ nodes: 1 }, async cluster => {

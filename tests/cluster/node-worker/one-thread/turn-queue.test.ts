@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterTime } from '../../../../src/cluster/common/time/cluster-time.js';
-import { TurnQueue } from '../../../../src/cluster/node-worker/one-thread/turn-queue.js';
+import type { ClusterTime } from '../../../../src/cluster/common/time/cluster-time.ts';
+import { TurnQueue } from '../../../../src/cluster/node-worker/one-thread/turn-queue.ts';
 
 /** Clocks that advance with each reading, and rounds that start on request. */
 function steppingTime() {

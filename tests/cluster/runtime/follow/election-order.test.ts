@@ -1,9 +1,9 @@
 /** @module Tests that the facts of one step follow the order in which the router has seen their causes. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Fact } from '../../../../src/cluster/common/reasons/fact.js';
-import { inOrderOfTime } from '../../../../src/cluster/runtime/follow/election-order.js';
-import type { Passage } from '../../../../src/cluster/runtime/follow/story.js';
+import type { Fact } from '../../../../src/cluster/common/reasons/fact.ts';
+import { inOrderOfTime } from '../../../../src/cluster/runtime/follow/election-order.ts';
+import type { Passage } from '../../../../src/cluster/runtime/follow/story.ts';
 
 const arrival = (from: number, to: number, type: Passage['message']['type']): Passage => ({
   from,

@@ -1,19 +1,19 @@
 /** @module Tests the times of a blocking command, what a replica has for it, and what a refusal means for it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { refusal } from '../../../../src/store/engine/outcome-replies.js';
+import { refusal } from '../../../../src/store/engine/outcome-replies.ts';
 import {
   graceMs,
   isWrongType,
   popText,
   retryDelayMs,
   supplyFor,
-} from '../../../../src/store/engine/waiting/blocked-request.js';
-import { resultOfRefusal, type WaitingStore } from '../../../../src/store/engine/waiting/waiting-store.js';
-import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
-import { error } from '../../../../src/store/kv/replies/reply.js';
-import { stub } from '../../../helpers/stubs.js';
-import { requestOf, ScriptedStore } from './scripted-store.js';
+} from '../../../../src/store/engine/waiting/blocked-request.ts';
+import { resultOfRefusal, type WaitingStore } from '../../../../src/store/engine/waiting/waiting-store.ts';
+import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.ts';
+import { error } from '../../../../src/store/kv/replies/reply.ts';
+import { stub } from '../../../helpers/stubs.ts';
+import { requestOf, ScriptedStore } from './scripted-store.ts';
 
 test('the further time after a timeout is the time for a request, but at least a second', () => {
   const graces = [999, 1001].map(requestTimeoutMs => graceMs(stub<WaitingStore>({ requestTimeoutMs })));

@@ -1,7 +1,7 @@
 /** @module Tests the index of a node's waiting clients by their keys. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientsByKey } from '../../../../src/store/engine/waiting/clients-by-key.js';
+import { ClientsByKey } from '../../../../src/store/engine/waiting/clients-by-key.ts';
 
 const FIRST = { keys: ['a', 'b'] };
 const SECOND = { keys: ['b', 'c', 'c'] };

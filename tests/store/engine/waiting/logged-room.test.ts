@@ -1,11 +1,11 @@
 /** @module Tests the states of a wait at its node: which record follows each result, and what the client is told. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ENDED, ENDED_EXPOSED } from '../../../../src/store/engine/waiting/blocked-request.js';
-import { LoggedRoom } from '../../../../src/store/engine/waiting/logged-room.js';
-import type { SubmitResult } from '../../../../src/store/engine/waiting/waiting-store.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { REFUSED, REJECTED, replied, requestOf, ScriptedStore, STOPPED, UNKNOWN } from './scripted-store.js';
+import { ENDED, ENDED_EXPOSED } from '../../../../src/store/engine/waiting/blocked-request.ts';
+import { LoggedRoom } from '../../../../src/store/engine/waiting/logged-room.ts';
+import type { SubmitResult } from '../../../../src/store/engine/waiting/waiting-store.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { REFUSED, REJECTED, replied, requestOf, ScriptedStore, STOPPED, UNKNOWN } from './scripted-store.ts';
 
 const RESULTS: Readonly<Record<string, SubmitResult>> = {
   refused: REFUSED,

@@ -1,9 +1,9 @@
 /** @module Tests when the timeouts of idle workers end, and how their next waits are gathered. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SharedTimeouts } from '../../../../src/store/engine/waiting/shared-timeouts.js';
-import { Calls } from '../../../helpers/stubs.js';
-import { ScriptedStore } from './scripted-store.js';
+import { SharedTimeouts } from '../../../../src/store/engine/waiting/shared-timeouts.ts';
+import { Calls } from '../../../helpers/stubs.ts';
+import { ScriptedStore } from './scripted-store.ts';
 
 /** The clock shows 30 ms. */
 function setUp() {

@@ -1,11 +1,11 @@
 /** @module Tests when a client in XREAD reads, and what ends its wait. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StreamReaders } from '../../../../src/store/engine/waiting/stream-readers.js';
-import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
-import { error, NULL_ARRAY, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../../kv/replica.js';
-import { requestOf, ScriptedStore } from './scripted-store.js';
+import { StreamReaders } from '../../../../src/store/engine/waiting/stream-readers.ts';
+import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.ts';
+import { error, NULL_ARRAY, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica } from '../../kv/replica.ts';
+import { requestOf, ScriptedStore } from './scripted-store.ts';
 
 /** The streams are empty until `show`, and the test ends each catch-up. */
 function setUp() {

@@ -7,7 +7,7 @@ import {
   WAIT_STATES,
   type WaitEvent,
   type WaitState,
-} from '../../../../src/store/engine/waiting/wait-states.js';
+} from '../../../../src/store/engine/waiting/wait-states.ts';
 
 const STATES = Object.keys(WAIT_STATES) as WaitState[];
 

@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SAMPLES, sampleData, sampleWords } from '../../../../bench/loads/command-samples.js';
-import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.js';
-import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.js';
-import { isLimitError } from '../../../../src/store/kv/replies/limit-errors.js';
-import { isErrorReply } from '../../../../src/store/kv/replies/reply.js';
-import { sha1 } from '../../../../src/store/kv/scripts/sha1.js';
-import { appendWords, Replica, takeChunks, type Words } from '../replica.js';
+import { SAMPLES, sampleData, sampleWords } from '../../../../bench/loads/command-samples.ts';
+import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.ts';
+import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.ts';
+import { isLimitError } from '../../../../src/store/kv/replies/limit-errors.ts';
+import { isErrorReply } from '../../../../src/store/kv/replies/reply.ts';
+import { sha1 } from '../../../../src/store/kv/scripts/sha1.ts';
+import { appendWords, Replica, takeChunks, type Words } from '../replica.ts';
 
 const LIMITS = { ...DEFAULT_LIMITS, script: { steps: 10_000, bytes: 2 ** 20 } };
 const ENDLESS = 'while true do end';

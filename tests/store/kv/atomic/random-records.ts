@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { Limits } from '../../../../src/store/kv/limits.js';
-import { sha1 } from '../../../../src/store/kv/scripts/sha1.js';
-import { COMPARED_STRING_TEMPLATES } from '../random/compared-strings.js';
-import { HASH_FIELD_TEMPLATES } from '../random/hash-fields.js';
-import type { Random, Template } from '../random/random.js';
-import { FAMILIES } from '../random/random-commands.js';
-import { STREAM_DELETION_TEMPLATES } from '../random/stream-deletions.js';
-import type { Words } from '../replica.js';
+import type { Limits } from '../../../../src/store/kv/limits.ts';
+import { sha1 } from '../../../../src/store/kv/scripts/sha1.ts';
+import { COMPARED_STRING_TEMPLATES } from '../random/compared-strings.ts';
+import { HASH_FIELD_TEMPLATES } from '../random/hash-fields.ts';
+import type { Random, Template } from '../random/random.ts';
+import { FAMILIES } from '../random/random-commands.ts';
+import { STREAM_DELETION_TEMPLATES } from '../random/stream-deletions.ts';
+import type { Words } from '../replica.ts';
 
 const MIB = 1024 * 1024;
 export const LIMITS: Limits = {

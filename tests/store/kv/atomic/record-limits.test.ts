@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-budget.js';
-import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from '../../../../src/store/kv/limits.js';
-import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { sha1 } from '../../../../src/store/kv/scripts/sha1.js';
-import { appendWords, Replica, type Words } from '../replica.js';
+import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-budget.ts';
+import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from '../../../../src/store/kv/limits.ts';
+import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { sha1 } from '../../../../src/store/kv/scripts/sha1.ts';
+import { appendWords, Replica, type Words } from '../replica.ts';
 
 const MIB = 1024 * 1024;
 const times = <Item>(count: number, make: (at: number) => Item): Item[] =>

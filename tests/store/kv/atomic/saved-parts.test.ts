@@ -1,9 +1,9 @@
 /** Tests that scripts, libraries and sessions come back in their order, although an undo records only their changes. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { LoadedScripts } from '../../../../src/store/kv/scripts/loaded-scripts.js';
-import { Sessions } from '../../../../src/store/kv/sessions.js';
-import { fc } from '../../../helpers/properties.js';
+import { LoadedScripts } from '../../../../src/store/kv/scripts/loaded-scripts.ts';
+import { Sessions } from '../../../../src/store/kv/sessions.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 const SCRIPT_CHANGES: readonly ((scripts: LoadedScripts, name: string) => unknown)[] = [
   (scripts, name) => scripts.add(name, `return ${name}`, true),

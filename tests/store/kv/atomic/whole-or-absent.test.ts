@@ -7,15 +7,15 @@
  */
 import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { test } from 'uvu';
-import { checkCommand } from '../../../../src/store/kv/admission.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { DEFERRED } from '../../../../src/store/kv/execution/entry-budget.js';
-import { isLimitError } from '../../../../src/store/kv/replies/limit-errors.js';
-import { isArrayReply, isErrorReply, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import type { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import { isLong } from '../../../helpers/long-form.js';
-import { Random } from '../random/random.js';
-import { appendWords, Replica, takeChunks, type Words } from '../replica.js';
+import { checkCommand } from '../../../../src/store/kv/admission.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { DEFERRED } from '../../../../src/store/kv/execution/entry-budget.ts';
+import { isLimitError } from '../../../../src/store/kv/replies/limit-errors.ts';
+import { isArrayReply, isErrorReply, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import type { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import { isLong } from '../../../helpers/long-form.ts';
+import { Random } from '../random/random.ts';
+import { appendWords, Replica, takeChunks, type Words } from '../replica.ts';
 import {
   DATA_LIMIT,
   LIMITS,
@@ -23,7 +23,7 @@ import {
   PREPARATION,
   type RandomRecord,
   randomRecord,
-} from './random-records.js';
+} from './random-records.ts';
 
 const FIRST_SEED = Number(process.env.TEST_SEED) || 1;
 const SEEDS = isLong ? 6 : 1;

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CALLBACKS, PRELUDE, WRAPPERS } from './extreme-programs.js';
+import { CALLBACKS, PRELUDE, WRAPPERS } from './extreme-programs.ts';
 
 const nested = (wrapper: string, times: number, inner: string): string => {
   const [before = '', after = ''] = wrapper.split('@');
@@ -76,7 +76,7 @@ const CASES: readonly (readonly [level: number, program: string, reply: string])
 
 test('every recursion fits into an ordinary stack, and ends at a fixed depth with an error reply', async () => {
   const source = `
-    const { Replica } = await import(${JSON.stringify(new URL('../replica.js', import.meta.url).href)});
+    const { Replica } = await import(${JSON.stringify(new URL('../replica.ts', import.meta.url).href)});
     const { parentPort, workerData } = await import('node:worker_threads');
     parentPort.postMessage(workerData.map(([level, program]) => {
       try {

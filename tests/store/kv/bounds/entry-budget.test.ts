@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeTimeTick, readDataLimit, writeDataLimit } from '../../../../src/store/kv/batch/batch.js';
-import { isReply } from '../../../../src/store/kv/execution/steps.js';
-import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { appendWords, Replica, type Words } from '../replica.js';
+import { encodeTimeTick, readDataLimit, writeDataLimit } from '../../../../src/store/kv/batch/batch.ts';
+import { isReply } from '../../../../src/store/kv/execution/steps.ts';
+import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { appendWords, Replica, type Words } from '../replica.ts';
 
 const MIB = 1024 * 1024;
 const LAST_BIT = String(8 * MIB - 1);

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { SAMPLES, sampleWords } from '../../../../bench/loads/command-samples.js';
-import type { Random } from '../random/random.js';
-import type { Words } from '../replica.js';
+import { SAMPLES, sampleWords } from '../../../../bench/loads/command-samples.ts';
+import type { Random } from '../random/random.ts';
+import type { Words } from '../replica.ts';
 
 /** Limit on the length of an argument and of a string. */
 export const VALUE_BYTES = 256 * 1024;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random } from '../random/random.js';
+import type { Random } from '../random/random.ts';
 
 const SIZES = [0, 1, 2, 3, 20, 40, 60, 90, 190, 300, 1000, 3000, 20_000];
 const NUMBERS = ['0', '1', '-1', '7', '0/0', '1/0', '2^31', '-2^32', '2^40', '2^53', '-2^63', '1e6', '8000'];

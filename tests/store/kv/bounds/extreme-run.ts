@@ -5,13 +5,13 @@
  */
 import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { parentPort, workerData } from 'node:worker_threads';
-import { sampleData } from '../../../../bench/loads/command-samples.js';
-import { checkCommand } from '../../../../src/store/kv/admission.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { Random } from '../random/random.js';
-import { appendWords, Replica, type Words } from '../replica.js';
-import { extremeCommands, VALUE_BYTES } from './extreme-commands.js';
-import { extremeProgram } from './extreme-programs.js';
+import { sampleData } from '../../../../bench/loads/command-samples.ts';
+import { checkCommand } from '../../../../src/store/kv/admission.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { Random } from '../random/random.ts';
+import { appendWords, Replica, type Words } from '../replica.ts';
+import { extremeCommands, VALUE_BYTES } from './extreme-commands.ts';
+import { extremeProgram } from './extreme-programs.ts';
 
 /** Lists a value level by level. `deepStrictEqual` would overflow the small stack on a reply that is 1,000 levels deep. */
 function flattened(value: unknown): unknown[] {

@@ -7,8 +7,8 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
-import { testSeed } from '../../../helpers/test-seed.js';
-import type { ExtremeRun } from './extreme-run.js';
+import { testSeed } from '../../../helpers/test-seed.ts';
+import type { ExtremeRun } from './extreme-run.ts';
 
 /** Less stack than a main thread has, and a small heap for both replicas together. */
 const SMALL = { stackSizeMb: 1, maxOldGenerationSizeMb: 384 };
@@ -16,7 +16,7 @@ const LONG_ENTRY_MS = 2000;
 const ENTRIES_A_SEED = 80;
 
 async function run(task: ExtremeRun): Promise<void> {
-  const worker = new Worker(new URL('./extreme-run.js', import.meta.url), {
+  const worker = new Worker(new URL('./extreme-run.ts', import.meta.url), {
     workerData: task,
     resourceLimits: SMALL,
   });

@@ -9,12 +9,12 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Words } from '../replica.js';
+import type { Words } from '../replica.ts';
 
 /** Returns the beginning of the last reply. All commands are one entry, except those that a full entry defers. */
 async function lastReply(commands: readonly Words[], heapMb = 40): Promise<string> {
   const source = `
-    const { Replica } = await import(${JSON.stringify(new URL('../replica.js', import.meta.url).href)});
+    const { Replica } = await import(${JSON.stringify(new URL('../replica.ts', import.meta.url).href)});
     const { parentPort, workerData } = await import('node:worker_threads');
     const replica = new Replica();
     const runRest = commands => {

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hashText } from '../../../../src/store/kv/values/content-hash.js';
-import { PagedText, patched } from '../../../../src/store/kv/values/paged-text.js';
-import { Random } from '../random/random.js';
-import { Replica } from '../replica.js';
+import { hashText } from '../../../../src/store/kv/values/content-hash.ts';
+import { PagedText, patched } from '../../../../src/store/kv/values/paged-text.ts';
+import { Random } from '../random/random.ts';
+import { Replica } from '../replica.ts';
 
 test('a paged text has the content and the hash of a plain string with the same patches', () => {
   const random = new Random(1);

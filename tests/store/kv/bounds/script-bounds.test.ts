@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isErrorReply, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../replica.js';
+import { isErrorReply, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica } from '../replica.ts';
 
 const textOf = (reply: Reply): string => (isErrorReply(reply) ? reply.text : JSON.stringify(reply));
 const SMALL = { keyBytes: 1024, valueBytes: 2 ** 23, script: { steps: 100_000, bytes: 2 ** 23 } };

@@ -6,9 +6,9 @@
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BUILT_IN_CALLS, CALL_DATA } from '../../../../bench/loads/built-in-calls.js';
-import { ScriptRunner } from '../../../../src/store/kv/scripts/script-runner.js';
-import { Replica } from '../replica.js';
+import { BUILT_IN_CALLS, CALL_DATA } from '../../../../bench/loads/built-in-calls.ts';
+import { ScriptRunner } from '../../../../src/store/kv/scripts/script-runner.ts';
+import { Replica } from '../replica.ts';
 
 const LIMITS = { steps: 30_000_000, bytes: 8 * 2 ** 20 };
 const RUNNERS = {

@@ -6,11 +6,11 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sampleData } from '../../../../bench/loads/command-samples.js';
-import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-budget.js';
-import { finish } from '../../../../src/store/kv/execution/steps.js';
-import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { appendWords, Replica, takeChunks, type Words } from '../replica.js';
+import { sampleData } from '../../../../bench/loads/command-samples.ts';
+import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-budget.ts';
+import { finish } from '../../../../src/store/kv/execution/steps.ts';
+import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { appendWords, Replica, takeChunks, type Words } from '../replica.ts';
 
 const errorOf = (reply: Reply | undefined): string =>
   reply !== undefined && isErrorReply(reply) ? reply.text : 'no error';

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
-import { seededDraw } from '../random/random.js';
-import { Replica } from '../replica.js';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.ts';
+import { seededDraw } from '../random/random.ts';
+import { Replica } from '../replica.ts';
 
 const test = suite('bits');
 

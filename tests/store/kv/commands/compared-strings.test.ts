@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { digestOf } from '../../../../src/store/kv/bytes/xxh3.js';
-import { SYNTAX_ERROR } from '../../../../src/store/kv/replies/error-replies.js';
-import { error, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica, START_MS } from '../replica.js';
+import { digestOf } from '../../../../src/store/kv/bytes/xxh3.ts';
+import { SYNTAX_ERROR } from '../../../../src/store/kv/replies/error-replies.ts';
+import { error, OK, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica, START_MS } from '../replica.ts';
 
 const test = suite('strings that are compared');
 

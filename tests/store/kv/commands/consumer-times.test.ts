@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../replica.js';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica } from '../replica.ts';
 
 const run = (replica: Replica, text: string): Reply => replica.run(...text.split(' '));
 

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { randomCommands } from '../random/random-commands.js';
-import { appendWords, Replica, takeChunks } from '../replica.js';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { randomCommands } from '../random/random-commands.ts';
+import { appendWords, Replica, takeChunks } from '../replica.ts';
 
 const opcodeOf = (name: string): number => commandNamed(name)?.opcode ?? 0;
 

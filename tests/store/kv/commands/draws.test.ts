@@ -6,10 +6,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isSteps } from '../../../../src/store/kv/execution/steps.js';
-import { SEEN_IN_A_STEP, STEP_ELEMENTS } from '../../../../src/store/kv/pausing.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica, type Words } from '../replica.js';
+import { isSteps } from '../../../../src/store/kv/execution/steps.ts';
+import { SEEN_IN_A_STEP, STEP_ELEMENTS } from '../../../../src/store/kv/pausing.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica, type Words } from '../replica.ts';
 
 const test = suite('draws');
 

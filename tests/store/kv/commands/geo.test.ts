@@ -1,7 +1,7 @@
 /** @module Tests the GEO commands on a sorted set that GEOADD did not write. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Replica } from '../replica.js';
+import { Replica } from '../replica.ts';
 
 const SEARCH = ['georadiusbymember', 'k', 'm', '1', 'km'];
 

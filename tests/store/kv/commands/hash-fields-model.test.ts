@@ -6,8 +6,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../random/random.js';
-import { Replica, type Words } from '../replica.js';
+import { Random } from '../random/random.ts';
+import { Replica, type Words } from '../replica.ts';
 
 const test = suite('fields that expire, beside a model');
 

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeClockRecord } from '../../../../src/store/kv/leader-records.js';
-import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica, START_MS, type Words } from '../replica.js';
+import { encodeClockRecord } from '../../../../src/store/kv/leader-records.ts';
+import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica, START_MS, type Words } from '../replica.ts';
 
 const test = suite('fields that expire');
 

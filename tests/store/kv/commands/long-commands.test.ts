@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Replica, takeChunks, type Words } from '../replica.js';
+import { Replica, takeChunks, type Words } from '../replica.ts';
 
 const test = suite('long commands');
 

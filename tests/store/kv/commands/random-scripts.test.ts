@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freePorts } from '../../../helpers/free-ports.js';
-import { testSeed } from '../../../helpers/test-seed.js';
-import { comparable } from '../comparable.js';
-import { differsFromRedis7 } from '../disagreement.js';
-import { FAMILY_NAMES, randomCommands } from '../random/random-commands.js';
-import { isRedisInstalled, RedisProcess } from '../redis-process.js';
-import { Replica } from '../replica.js';
+import { freePorts } from '../../../helpers/free-ports.ts';
+import { testSeed } from '../../../helpers/test-seed.ts';
+import { comparable } from '../comparable.ts';
+import { differsFromRedis7 } from '../disagreement.ts';
+import { FAMILY_NAMES, randomCommands } from '../random/random-commands.ts';
+import { isRedisInstalled, RedisProcess } from '../redis-process.ts';
+import { Replica } from '../replica.ts';
 
 const PORT = await freePorts(10);
 const COMMANDS = 60;

@@ -1,9 +1,9 @@
 /** @module Tests streams in which XSETID has moved the last id below a deleted entry, as after an XADD with a wrong id. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { isErrorReply, OK } from '../../../../src/store/kv/replies/reply.js';
-import { Replica, takeChunks } from '../replica.js';
+import { NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import { isErrorReply, OK } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica, takeChunks } from '../replica.ts';
 
 const adds = (ids: readonly number[]): string[] => ids.map(id => `xadd s ${id} f v`);
 const setBackTo = (id: number): string[] => ['xsetid s 900 maxdeletedid 0-1', `xsetid s ${id}`];

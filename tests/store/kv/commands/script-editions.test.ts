@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { stampTime } from '../../../../src/store/kv/batch/batch.js';
-import { appendWords, Replica } from '../replica.js';
+import { stampTime } from '../../../../src/store/kv/batch/batch.ts';
+import { appendWords, Replica } from '../replica.ts';
 
 /** A script, its result in version 0.11.0, and its result in Redis 7.0.15 and 8.8.0. */
 const CORRECTED: readonly (readonly [string, string | number, string | number])[] = [

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import { appendWords, Replica, takeChunks } from '../replica.js';
+import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import { appendWords, Replica, takeChunks } from '../replica.ts';
 
 const LIBRARY = `#!lua name=counters
 local calls = 0

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SYNTAX_ERROR } from '../../../../src/store/kv/replies/error-replies.js';
-import { OK } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../replica.js';
+import { SYNTAX_ERROR } from '../../../../src/store/kv/replies/error-replies.ts';
+import { OK } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica } from '../replica.ts';
 
 const test = suite('SET IFEQ');
 

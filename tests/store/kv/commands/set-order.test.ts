@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FIRST_LEVEL } from '../../../../src/store/kv/level.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { appendWords, Replica, type Words } from '../replica.js';
+import { FIRST_LEVEL } from '../../../../src/store/kv/level.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { appendWords, Replica, type Words } from '../replica.ts';
 
 const set = (...items: string[]): Reply => ({ kind: 'set', items });
 

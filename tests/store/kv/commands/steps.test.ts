@@ -6,10 +6,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { finish, isSteps } from '../../../../src/store/kv/execution/steps.js';
-import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../../../src/store/kv/pausing.js';
-import { appendWords, Replica, type Words } from '../replica.js';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { finish, isSteps } from '../../../../src/store/kv/execution/steps.ts';
+import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../../../src/store/kv/pausing.ts';
+import { appendWords, Replica, type Words } from '../replica.ts';
 
 const test = suite('steps');
 

@@ -4,7 +4,7 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { firstDifference, pinOf, readPins, readSections, THIS_VERSION } from './pins.js';
+import { firstDifference, pinOf, readPins, readSections, THIS_VERSION } from './pins.ts';
 
 const sections = readSections();
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { test } from 'uvu';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { checkLevel } from './check-level.js';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import { checkLevel } from './check-level.ts';
 
 for (let level = FIRST_LEVEL; level < NEWEST_LEVEL - 1; level++)
   test(`format level ${level} gives its pinned replies and state hashes`, () => checkLevel(level));

@@ -9,11 +9,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { AppliedState } from '../../../../src/store/kv/applied-state.js';
-import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.js';
-import { writeReply } from '../../../../src/store/kv/replies/reply-codec.js';
-import { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import { type PlannedEntry, PlannedLog } from '../random/planned-log.js';
+import { AppliedState } from '../../../../src/store/kv/applied-state.ts';
+import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.ts';
+import { writeReply } from '../../../../src/store/kv/replies/reply-codec.ts';
+import { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import { type PlannedEntry, PlannedLog } from '../random/planned-log.ts';
 
 export interface Section {
   readonly fromLevel: number;
@@ -35,7 +35,7 @@ export interface Version {
 
 export const THIS_VERSION: Version = { AppliedState, StateMachine };
 
-const FOLDER = new URL('../../../../../tests/store/kv/levels/', import.meta.url);
+const FOLDER = new URL('../../../../tests/store/kv/levels/', import.meta.url);
 export const LOG_FILE = new URL('log.json.gz', FOLDER);
 export const PINS_FILE = new URL('pins.json', FOLDER);
 const ENTRIES_PER_MARK = 5;

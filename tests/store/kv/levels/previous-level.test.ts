@@ -4,8 +4,8 @@
  * @module
  */
 import { test } from 'uvu';
-import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { checkLevel } from './check-level.js';
+import { NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import { checkLevel } from './check-level.ts';
 
 test('the previous format level gives its pinned replies and state hashes', () =>
   checkLevel(NEWEST_LEVEL - 1));

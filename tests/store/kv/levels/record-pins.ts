@@ -7,13 +7,13 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { SAMPLES, sampleData, sampleWords } from '../../../../bench/loads/command-samples.js';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { releasedBuild } from '../../../helpers/released-build.js';
-import { RELEASED_LEVEL, RELEASES } from '../../../helpers/releases.js';
-import { AGREED_COMMANDS } from '../agreed-commands.js';
-import type { PlannedEntry, PlannedRecord } from '../random/planned-log.js';
-import { isAdmitted, plainEntry, randomLog } from '../random/random-log.js';
+import { SAMPLES, sampleData, sampleWords } from '../../../../bench/loads/command-samples.ts';
+import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import { releasedBuild } from '../../../helpers/released-build.ts';
+import { RELEASED_LEVEL, RELEASES } from '../../../helpers/releases.ts';
+import { AGREED_COMMANDS } from '../agreed-commands.ts';
+import type { PlannedEntry, PlannedRecord } from '../random/planned-log.ts';
+import { isAdmitted, plainEntry, randomLog } from '../random/random-log.ts';
 import {
   LOG_FILE,
   PINS_FILE,
@@ -23,7 +23,7 @@ import {
   type Section,
   THIS_VERSION,
   type Version,
-} from './pins.js';
+} from './pins.ts';
 
 const FIRST_ROUNDS = 3;
 

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.js';
-import { levelOfOpcode, NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { readPins, readSections } from './pins.js';
+import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.ts';
+import { levelOfOpcode, NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import { readPins, readSections } from './pins.ts';
 
 /** The format level of the first section that has each command. */
 const firstLevels = new Map<string, number>();

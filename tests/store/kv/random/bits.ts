@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const bit = (r: Random) => r.pick(['0', '1', '0', '1', '2', 'x']);
 const width = (r: Random) =>

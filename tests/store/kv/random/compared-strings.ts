@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { digestOf } from '../../../../src/store/kv/bytes/xxh3.js';
-import type { Random, Template } from './random.js';
+import { digestOf } from '../../../../src/store/kv/bytes/xxh3.ts';
+import type { Random, Template } from './random.ts';
 
 const WORDS = ['ifeq', 'IFNE', 'ifdeq', 'ifdne'] as const;
 

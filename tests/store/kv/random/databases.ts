@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 /** Uses mostly three databases, so that commands find the data of earlier ones. */
 const database = (r: Random) =>

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Words } from '../replica.js';
-import type { Random, Template } from './random.js';
+import type { Words } from '../replica.ts';
+import type { Random, Template } from './random.ts';
 
 /** Positions that are far apart, close together, or at the edges of the map. */
 const PLACES = [

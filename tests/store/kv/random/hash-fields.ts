@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const field = (r: Random) => r.pick(['f1', 'f2', 'f3', 'f4', 'f5']);
 const fields = (r: Random) => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const field = (r: Random) => r.pick(['f1', 'f2', 'f3', 'f4']);
 const pairs = (r: Random) => r.several(3, () => [field(r), r.value()]);

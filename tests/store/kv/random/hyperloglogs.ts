@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const elements = (r: Random) => {
   const first = r.draw(40_000);

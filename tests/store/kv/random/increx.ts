@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const INTEGERS = [
   '0',

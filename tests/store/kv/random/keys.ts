@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Template } from './random.js';
+import type { Template } from './random.ts';
 
 export const KEY_TEMPLATES: readonly Template[] = [
   r => ['del', r.key(), r.key()],

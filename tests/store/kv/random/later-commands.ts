@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Words } from '../replica.js';
-import { COMPARED_STRING_TEMPLATES } from './compared-strings.js';
-import { HASH_FIELD_TEMPLATES } from './hash-fields.js';
-import { HASH_TEMPLATES } from './hashes.js';
-import { INCREX_TEMPLATES } from './increx.js';
-import { Random, type Template } from './random.js';
-import { STREAM_DELETION_TEMPLATES } from './stream-deletions.js';
+import type { Words } from '../replica.ts';
+import { COMPARED_STRING_TEMPLATES } from './compared-strings.ts';
+import { HASH_FIELD_TEMPLATES } from './hash-fields.ts';
+import { HASH_TEMPLATES } from './hashes.ts';
+import { INCREX_TEMPLATES } from './increx.ts';
+import { Random, type Template } from './random.ts';
+import { STREAM_DELETION_TEMPLATES } from './stream-deletions.ts';
 
 export const LATER_FAMILIES: Readonly<Record<string, readonly Template[]>> = {
   'fields that expire': [...HASH_FIELD_TEMPLATES, ...HASH_FIELD_TEMPLATES, ...HASH_TEMPLATES],

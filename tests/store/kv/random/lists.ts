@@ -1,5 +1,5 @@
 /** @module Random commands about lists. */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const end = (r: Random) => r.pick(['left', 'RIGHT', 'left', 'Right', 'up']);
 const count = (r: Random) => r.pick(['1', '2', '1', '3', '0', '-1', 'x']);

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { stampTime } from '../../../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.js';
-import { encodePart, PARTS_LEVEL } from '../../../../src/store/kv/batch/batch-parts.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { LOG_COMMANDS } from '../../../../src/store/kv/commands/log-commands.js';
-import type { Command } from '../../../../src/store/kv/execution/command.js';
-import { FIRST_LEVEL, levelOfOpcode, ORDERED_LEVEL } from '../../../../src/store/kv/level.js';
-import type { DataLimit, Limits } from '../../../../src/store/kv/limits.js';
-import { isArrayReply, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { START_MS, type Words } from '../replica.js';
+import { stampTime } from '../../../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.ts';
+import { encodePart, PARTS_LEVEL } from '../../../../src/store/kv/batch/batch-parts.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { LOG_COMMANDS } from '../../../../src/store/kv/commands/log-commands.ts';
+import type { Command } from '../../../../src/store/kv/execution/command.ts';
+import { FIRST_LEVEL, levelOfOpcode, ORDERED_LEVEL } from '../../../../src/store/kv/level.ts';
+import type { DataLimit, Limits } from '../../../../src/store/kv/limits.ts';
+import { isArrayReply, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { START_MS, type Words } from '../replica.ts';
 
 export interface PlannedRecord {
   /** One command, unless the record is a transaction. */

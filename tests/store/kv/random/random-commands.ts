@@ -5,20 +5,20 @@
  *
  * @module
  */
-import type { Words } from '../replica.js';
-import { BIT_TEMPLATES } from './bits.js';
-import { DATABASE_TEMPLATES } from './databases.js';
-import { GEO_TEMPLATES } from './geo.js';
-import { HASH_TEMPLATES } from './hashes.js';
-import { HYPERLOGLOG_TEMPLATES } from './hyperloglogs.js';
-import { KEY_TEMPLATES } from './keys.js';
-import { LIST_TEMPLATES } from './lists.js';
-import { Random, type Template } from './random.js';
-import { SET_TEMPLATES } from './sets.js';
-import { SORTED_SET_TEMPLATES } from './sorted-sets.js';
-import { SORT_TEMPLATES } from './sorts.js';
-import { STREAM_TEMPLATES } from './streams.js';
-import { STRING_TEMPLATES } from './strings.js';
+import type { Words } from '../replica.ts';
+import { BIT_TEMPLATES } from './bits.ts';
+import { DATABASE_TEMPLATES } from './databases.ts';
+import { GEO_TEMPLATES } from './geo.ts';
+import { HASH_TEMPLATES } from './hashes.ts';
+import { HYPERLOGLOG_TEMPLATES } from './hyperloglogs.ts';
+import { KEY_TEMPLATES } from './keys.ts';
+import { LIST_TEMPLATES } from './lists.ts';
+import { Random, type Template } from './random.ts';
+import { SET_TEMPLATES } from './sets.ts';
+import { SORTED_SET_TEMPLATES } from './sorted-sets.ts';
+import { SORT_TEMPLATES } from './sorts.ts';
+import { STREAM_TEMPLATES } from './streams.ts';
+import { STRING_TEMPLATES } from './strings.ts';
 
 export const FAMILIES = {
   strings: STRING_TEMPLATES,

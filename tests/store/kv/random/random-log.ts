@@ -4,16 +4,16 @@
  *
  * @module
  */
-import { checkCommand } from '../../../../src/store/kv/admission.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { type DataLimit, NO_DATA_LIMIT } from '../../../../src/store/kv/limits.js';
-import { sha1 } from '../../../../src/store/kv/scripts/sha1.js';
-import { RandomProgram } from '../../lua/random-program.js';
-import type { Words } from '../replica.js';
-import { LATER_FAMILIES } from './later-commands.js';
-import type { PlannedEntry, PlannedRecord } from './planned-log.js';
-import { Random, type Template } from './random.js';
-import { FAMILIES } from './random-commands.js';
+import { checkCommand } from '../../../../src/store/kv/admission.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { type DataLimit, NO_DATA_LIMIT } from '../../../../src/store/kv/limits.ts';
+import { sha1 } from '../../../../src/store/kv/scripts/sha1.ts';
+import { RandomProgram } from '../../lua/random-program.ts';
+import type { Words } from '../replica.ts';
+import { LATER_FAMILIES } from './later-commands.ts';
+import type { PlannedEntry, PlannedRecord } from './planned-log.ts';
+import { Random, type Template } from './random.ts';
+import { FAMILIES } from './random-commands.ts';
 
 const MIB = 2 ** 20;
 /** Number of entries that draw their commands from one topic, so that the keys have the types that the commands need. */

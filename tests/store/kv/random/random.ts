@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Words } from '../replica.js';
+import type { Words } from '../replica.ts';
 
 /** Returns a generator of random integers from 0 to `bound - 1` (mulberry32). */
 export function seededDraw(seed: number): (bound: number) => number {

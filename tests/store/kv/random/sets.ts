@@ -1,5 +1,5 @@
 /** @module Random commands about sets. */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const members = (r: Random) => r.several(4, () => r.value());
 const keys = (r: Random) => r.several(3, () => r.key());

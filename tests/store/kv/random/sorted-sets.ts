@@ -1,6 +1,6 @@
 /** @module Random commands about sorted sets. */
-import type { Words } from '../replica.js';
-import type { Random, Template } from './random.js';
+import type { Words } from '../replica.ts';
+import type { Random, Template } from './random.ts';
 
 const SCORES = [
   ...['0', '1', '2', '3', '-1', '1.5', '-0', '3.1', '1e3', '7362687959412738', '0.1', '1e-7', '1e17', '0x10'],

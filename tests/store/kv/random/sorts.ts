@@ -1,6 +1,6 @@
 /** @module Random commands about sorting. */
-import type { Words } from '../replica.js';
-import type { Random, Template } from './random.js';
+import type { Words } from '../replica.ts';
+import type { Random, Template } from './random.ts';
 
 const element = (r: Random) => r.pick(['1', '2', '3', '10', '-5', '1.5', 'a', 'b', 'c', 'd', 'inf', '']);
 const number = (r: Random) => r.pick(['1', '2', '3', '10', '-5', '1.5']);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Random, Template } from './random.js';
+import type { Random, Template } from './random.ts';
 
 const id = (r: Random) => `${1 + r.draw(12)}-1`;
 const group = (r: Random) => r.pick(['g1', 'g2']);

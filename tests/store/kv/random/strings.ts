@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Template } from './random.js';
+import type { Template } from './random.ts';
 
 export const STRING_TEMPLATES: readonly Template[] = [
   r => ['set', r.key(), r.value()],

@@ -6,18 +6,18 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readListpack, writeListpack } from '../../../../src/store/kv/bytes/listpack.js';
-import { Crc64 } from '../../../../src/store/kv/rdb/crc64.js';
-import { dump, dumpInSteps } from '../../../../src/store/kv/rdb/dump.js';
-import { compressLzf, expandLzf } from '../../../../src/store/kv/rdb/lzf.js';
-import { STRING_TOO_LONG } from '../../../../src/store/kv/replies/error-replies.js';
-import { OK } from '../../../../src/store/kv/replies/reply.js';
-import { freePorts } from '../../../helpers/free-ports.js';
-import { fc } from '../../../helpers/properties.js';
-import { comparable } from '../comparable.js';
-import { isRedisInstalled, RedisProcess } from '../redis-process.js';
-import { Replica, type Words } from '../replica.js';
-import { dumpOfVersion } from './newer-dump.js';
+import { readListpack, writeListpack } from '../../../../src/store/kv/bytes/listpack.ts';
+import { Crc64 } from '../../../../src/store/kv/rdb/crc64.ts';
+import { dump, dumpInSteps } from '../../../../src/store/kv/rdb/dump.ts';
+import { compressLzf, expandLzf } from '../../../../src/store/kv/rdb/lzf.ts';
+import { STRING_TOO_LONG } from '../../../../src/store/kv/replies/error-replies.ts';
+import { OK } from '../../../../src/store/kv/replies/reply.ts';
+import { freePorts } from '../../../helpers/free-ports.ts';
+import { fc } from '../../../helpers/properties.ts';
+import { comparable } from '../comparable.ts';
+import { isRedisInstalled, RedisProcess } from '../redis-process.ts';
+import { Replica, type Words } from '../replica.ts';
+import { dumpOfVersion } from './newer-dump.ts';
 
 const test = suite('dumps');
 const PORT = await freePorts(10);

@@ -1,5 +1,5 @@
 /** @module Makes dumps as a future version of Redis would write them. */
-import { Crc64 } from '../../../../src/store/kv/rdb/crc64.js';
+import { Crc64 } from '../../../../src/store/kv/rdb/crc64.ts';
 
 /** Returns the encoded value with the version and the checksum of a dump. */
 export function dumpOfVersion(encoded: string, version: number): string {

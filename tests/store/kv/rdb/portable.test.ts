@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { streamTexts } from '../../../../src/ops/migrate/stream-parts.js';
-import { littleEndian, writeListpack } from '../../../../src/store/kv/bytes/listpack.js';
-import { dumpForClient, dumpForLog } from '../../../../src/store/kv/rdb/portable.js';
-import { rdbText } from '../../../../src/store/kv/rdb/rdb-text.js';
-import { error, OK } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../replica.js';
-import { dumpOfVersion } from './newer-dump.js';
+import { streamTexts } from '../../../../src/ops/migrate/stream-parts.ts';
+import { littleEndian, writeListpack } from '../../../../src/store/kv/bytes/listpack.ts';
+import { dumpForClient, dumpForLog } from '../../../../src/store/kv/rdb/portable.ts';
+import { rdbText } from '../../../../src/store/kv/rdb/rdb-text.ts';
+import { error, OK } from '../../../../src/store/kv/replies/reply.ts';
+import { Replica } from '../replica.ts';
+import { dumpOfVersion } from './newer-dump.ts';
 
 const test = suite('the two generations of listpacks');
 const ITEM = 'z'.repeat(16_378);

@@ -6,10 +6,10 @@
 import { getHeapStatistics } from 'node:v8';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { collectGarbage } from '../../../../src/base/system/collect-garbage.js';
-import { isErrorReply } from '../../../../src/store/kv/replies/reply.js';
-import { eventually } from '../../../helpers/serve.js';
-import { Replica, takeChunks } from '../replica.js';
+import { collectGarbage } from '../../../../src/base/system/collect-garbage.ts';
+import { isErrorReply } from '../../../../src/store/kv/replies/reply.ts';
+import { eventually } from '../../../helpers/serve.ts';
+import { Replica, takeChunks } from '../replica.ts';
 
 /** Heap per counted byte. Appended strings come close to the maximum. */
 const MAX_FACTOR = 1.5;

@@ -6,15 +6,15 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import type { Databases } from '../../../../src/store/kv/store/databases.js';
-import { triesOf } from '../../../helpers/long-form.js';
-import { Random } from '../random/random.js';
-import { randomCommands } from '../random/random-commands.js';
-import { appendWords, Replica, type Words } from '../replica.js';
-import { PlainReplica } from './plain-store.js';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import type { Databases } from '../../../../src/store/kv/store/databases.ts';
+import { triesOf } from '../../../helpers/long-form.ts';
+import { Random } from '../random/random.ts';
+import { randomCommands } from '../random/random-commands.ts';
+import { appendWords, Replica, type Words } from '../replica.ts';
+import { PlainReplica } from './plain-store.ts';
 
 const equal = suite('equal stores');
 

@@ -5,10 +5,10 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { NO_REF } from '../../../../src/store/kv/store/entry-log.js';
-import { hashKey, hashOfKeyBytes, setHashKey } from '../../../../src/store/kv/store/key-hash.js';
-import { KeyTable } from '../../../../src/store/kv/store/key-table.js';
-import { fc } from '../../../helpers/properties.js';
+import { NO_REF } from '../../../../src/store/kv/store/entry-log.ts';
+import { hashKey, hashOfKeyBytes, setHashKey } from '../../../../src/store/kv/store/key-hash.ts';
+import { KeyTable } from '../../../../src/store/kv/store/key-table.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 const map = suite('key index');
 

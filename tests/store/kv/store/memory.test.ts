@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { seededDraw } from '../random/random.js';
-import { Replica, type Words } from '../replica.js';
+import { seededDraw } from '../random/random.ts';
+import { Replica, type Words } from '../replica.ts';
 
 const memory = suite('memory');
 

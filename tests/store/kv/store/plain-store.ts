@@ -5,23 +5,23 @@
  * @module
  */
 
-import { AppliedState } from '../../../../src/store/kv/applied-state.js';
-import type { Command } from '../../../../src/store/kv/execution/command.js';
-import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { DATABASE_COUNT, Databases } from '../../../../src/store/kv/store/databases.js';
-import type { HashWords } from '../../../../src/store/kv/store/hash-terms.js';
+import { AppliedState } from '../../../../src/store/kv/applied-state.ts';
+import type { Command } from '../../../../src/store/kv/execution/command.ts';
+import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { DATABASE_COUNT, Databases } from '../../../../src/store/kv/store/databases.ts';
+import type { HashWords } from '../../../../src/store/kv/store/hash-terms.ts';
 import {
   DEADLINE_OVERHEAD,
   KEY_OVERHEAD,
   memoryOfValue,
-} from '../../../../src/store/kv/store/memory-bytes.js';
-import type { Shared } from '../../../../src/store/kv/store/shared.js';
-import type { Store } from '../../../../src/store/kv/store/store.js';
-import { isUnixDeadline, wholeDeadline } from '../../../../src/store/kv/store/unix-deadline.js';
-import { hashText, mix, mixNumber } from '../../../../src/store/kv/values/content-hash.js';
-import { type Patch, patched } from '../../../../src/store/kv/values/paged-text.js';
-import type { Value } from '../../../../src/store/kv/values/value-types.js';
+} from '../../../../src/store/kv/store/memory-bytes.ts';
+import type { Shared } from '../../../../src/store/kv/store/shared.ts';
+import type { Store } from '../../../../src/store/kv/store/store.ts';
+import { isUnixDeadline, wholeDeadline } from '../../../../src/store/kv/store/unix-deadline.ts';
+import { hashText, mix, mixNumber } from '../../../../src/store/kv/values/content-hash.ts';
+import { type Patch, patched } from '../../../../src/store/kv/values/paged-text.ts';
+import type { Value } from '../../../../src/store/kv/values/value-types.ts';
 
 interface PlainEntry {
   readonly key: string;

@@ -5,14 +5,14 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import { Databases } from '../../../../src/store/kv/store/databases.js';
-import type { HashWords } from '../../../../src/store/kv/store/hash-terms.js';
-import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { seededDraw } from '../random/random.js';
-import { randomCommands } from '../random/random-commands.js';
-import { Replica, takeChunks, type Words } from '../replica.js';
+import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import { Databases } from '../../../../src/store/kv/store/databases.ts';
+import type { HashWords } from '../../../../src/store/kv/store/hash-terms.ts';
+import { ListValue } from '../../../../src/store/kv/values/list-value.ts';
+import { seededDraw } from '../random/random.ts';
+import { randomCommands } from '../random/random-commands.ts';
+import { Replica, takeChunks, type Words } from '../replica.ts';
 
 const hashes = suite('store hash');
 

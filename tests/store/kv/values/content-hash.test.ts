@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import wabt from 'wabt';
-import { hashBytes, hashText, RADIX } from '../../../../src/store/kv/values/content-hash.js';
-import { hashBlocks, MODULE } from '../../../../src/store/kv/values/vector-hash.js';
-import { fc } from '../../../helpers/properties.js';
+import { hashBytes, hashText, RADIX } from '../../../../src/store/kv/values/content-hash.ts';
+import { hashBlocks, MODULE } from '../../../../src/store/kv/values/vector-hash.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 const SOURCE = 'src/store/kv/values/vector-hash.wat';
 

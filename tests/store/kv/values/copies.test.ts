@@ -6,17 +6,17 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ConsumerGroup } from '../../../../src/store/kv/values/stream/consumer-group.js';
-import { type StreamId, streamId } from '../../../../src/store/kv/values/stream/stream-id.js';
-import type { StreamValue } from '../../../../src/store/kv/values/stream/stream-value.js';
+import { ConsumerGroup } from '../../../../src/store/kv/values/stream/consumer-group.ts';
+import { type StreamId, streamId } from '../../../../src/store/kv/values/stream/stream-id.ts';
+import type { StreamValue } from '../../../../src/store/kv/values/stream/stream-value.ts';
 import {
   COLLECTION_TYPES,
   type CollectionValue,
   typeOfCollection,
-} from '../../../../src/store/kv/values/value-types.js';
-import { fc } from '../../../helpers/properties.js';
-import { seededDraw } from '../random/random.js';
-import { Replica, type Words } from '../replica.js';
+} from '../../../../src/store/kv/values/value-types.ts';
+import { fc } from '../../../helpers/properties.ts';
+import { seededDraw } from '../random/random.ts';
+import { Replica, type Words } from '../replica.ts';
 
 const test = suite('copies');
 

@@ -1,7 +1,7 @@
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { resultOf } from '../../../../src/store/kv/pausing.js';
-import { BLOCK_SIZE, BlockBuilder } from '../../../../src/store/kv/values/item-blocks.js';
+import { resultOf } from '../../../../src/store/kv/pausing.ts';
+import { BLOCK_SIZE, BlockBuilder } from '../../../../src/store/kv/values/item-blocks.ts';
 
 test('the items that remain after many removals share one block', () => {
   const owner = {};

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ItemDeque } from '../../../../src/store/kv/values/item-deque.js';
-import { seededDraw } from '../random/random.js';
+import { ItemDeque } from '../../../../src/store/kv/values/item-deque.ts';
+import { seededDraw } from '../random/random.ts';
 
 test('a deque equals an array while it grows and shrinks at both ends, and a copy stays as it was', () => {
   const draw = seededDraw(1);

@@ -1,10 +1,10 @@
 /** Tests changes in the middle of a list against an array: the items, the hash, the counted work and the undo. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { resultOf } from '../../../../src/store/kv/pausing.js';
-import { ListEdits } from '../../../../src/store/kv/values/list-edit.js';
-import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { fc } from '../../../helpers/properties.js';
+import { resultOf } from '../../../../src/store/kv/pausing.ts';
+import { ListEdits } from '../../../../src/store/kv/values/list-edit.ts';
+import { ListValue } from '../../../../src/store/kv/values/list-value.ts';
+import { fc } from '../../../helpers/properties.ts';
 
 function listOf(items: readonly string[]): ListValue {
   const list = new ListValue();

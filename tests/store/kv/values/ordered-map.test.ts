@@ -6,9 +6,9 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OrderedMap } from '../../../../src/store/kv/values/ordered-map.js';
-import { fc } from '../../../helpers/properties.js';
-import { seededDraw } from '../random/random.js';
+import { OrderedMap } from '../../../../src/store/kv/values/ordered-map.ts';
+import { fc } from '../../../helpers/properties.ts';
+import { seededDraw } from '../random/random.ts';
 
 const test = suite('ordered map');
 

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ScoreTree } from '../../../../src/store/kv/values/score-tree.js';
-import { seededDraw } from '../random/random.js';
+import { ScoreTree } from '../../../../src/store/kv/values/score-tree.ts';
+import { seededDraw } from '../random/random.ts';
 
 type Pair = readonly [member: string, score: number];
 

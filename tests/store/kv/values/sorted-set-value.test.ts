@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SortedSetValue } from '../../../../src/store/kv/values/sorted-set-value.js';
-import { seededDraw } from '../random/random.js';
-import { Replica } from '../replica.js';
+import { SortedSetValue } from '../../../../src/store/kv/values/sorted-set-value.ts';
+import { seededDraw } from '../random/random.ts';
+import { Replica } from '../replica.ts';
 
 test('the hash depends on members and scores only, not on the way there', () => {
   const draw = seededDraw(3);

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hashText } from '../../../../src/store/kv/values/content-hash.js';
-import { TextMap } from '../../../../src/store/kv/values/text-map.js';
-import { seededDraw } from '../random/random.js';
+import { hashText } from '../../../../src/store/kv/values/content-hash.ts';
+import { TextMap } from '../../../../src/store/kv/values/text-map.ts';
+import { seededDraw } from '../random/random.ts';
 
 function contentOf(map: TextMap<number>, pageSize = 1000): [string, number][] {
   const entries: [string, number][] = [];

@@ -5,21 +5,21 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { EventQueue } from '../../../../src/sim/event-queue.js';
-import type { Place } from '../../../../src/store/engine/waiting/blocked-request.js';
-import { AppliedState } from '../../../../src/store/kv/applied-state.js';
-import { encodeTimeTick, stampTime } from '../../../../src/store/kv/batch/batch.js';
-import { ByteReader } from '../../../../src/store/kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.js';
-import { OPCODE_RETURN } from '../../../../src/store/kv/commands/log-commands.js';
-import { isArrayReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import { readWaiters } from '../../../../src/store/kv/waiters/waiters-format.js';
-import { Random } from '../random/random.js';
-import { appendWords, START_MS, takeChunks, type Words } from '../replica.js';
-import { ElementModel, type Holder, NEVER, type SeenKey } from './element-model.js';
-import { type Submitted, WaitingNode } from './waiting-node.js';
+import { EventQueue } from '../../../../src/sim/event-queue.ts';
+import type { Place } from '../../../../src/store/engine/waiting/blocked-request.ts';
+import { AppliedState } from '../../../../src/store/kv/applied-state.ts';
+import { encodeTimeTick, stampTime } from '../../../../src/store/kv/batch/batch.ts';
+import { ByteReader } from '../../../../src/store/kv/bytes/byte-reader.ts';
+import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.ts';
+import { OPCODE_RETURN } from '../../../../src/store/kv/commands/log-commands.ts';
+import { isArrayReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import { readWaiters } from '../../../../src/store/kv/waiters/waiters-format.ts';
+import { Random } from '../random/random.ts';
+import { appendWords, START_MS, takeChunks, type Words } from '../replica.ts';
+import { ElementModel, type Holder, NEVER, type SeenKey } from './element-model.ts';
+import { type Submitted, WaitingNode } from './waiting-node.ts';
 
 const LISTS = ['high', 'low'];
 const SETS = ['soon', 'late'];

@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.js';
-import { isLong } from '../../../helpers/long-form.js';
-import { testSeed } from '../../../helpers/test-seed.js';
-import { Random } from '../random/random.js';
-import { AccountingRun, blockingLines } from './accounting-run.js';
+import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.ts';
+import { isLong } from '../../../helpers/long-form.ts';
+import { testSeed } from '../../../helpers/test-seed.ts';
+import { Random } from '../random/random.ts';
+import { AccountingRun, blockingLines } from './accounting-run.ts';
 
 const SEEDS = isLong ? 500 : 20;
 const STEPS = 300;

@@ -1,9 +1,9 @@
 /** @module Tests the set of waits that is sorted by their arrival. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ArrivalOrder } from '../../../../src/store/kv/waiters/arrival-order.js';
-import type { Wait } from '../../../../src/store/kv/waiters/wait.js';
-import { stub } from '../../../helpers/stubs.js';
+import { ArrivalOrder } from '../../../../src/store/kv/waiters/arrival-order.ts';
+import type { Wait } from '../../../../src/store/kv/waiters/wait.ts';
+import { stub } from '../../../helpers/stubs.ts';
 
 const waitOf = (ordinal: number): Wait => stub({ ordinal });
 

@@ -1,12 +1,12 @@
 /** @module Tests what ends the wait of a consumer, and what a restored backup does with blocked clients. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WAITING_GROUP_READ } from '../../../../src/store/kv/commands/streams/xread-waiting.js';
-import type { Waiting } from '../../../../src/store/kv/execution/command.js';
-import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.js';
-import { takeChunks } from '../replica.js';
-import { resultOf, WaiterParts } from './waiter-parts.js';
-import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.js';
+import { WAITING_GROUP_READ } from '../../../../src/store/kv/commands/streams/xread-waiting.ts';
+import type { Waiting } from '../../../../src/store/kv/execution/command.ts';
+import { Restorer } from '../../../../src/store/kv/snapshot/snapshot-restorer.ts';
+import { takeChunks } from '../replica.ts';
+import { resultOf, WaiterParts } from './waiter-parts.ts';
+import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.ts';
 
 const consume = (group: string, name: string): string =>
   `XREADGROUP GROUP ${group} ${name} COUNT 1 BLOCK 0 STREAMS s >`;

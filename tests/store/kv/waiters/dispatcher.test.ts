@@ -1,10 +1,10 @@
 /** @module Tests which blocked client gets which element, and what the dispatcher reports about that. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isErrorReply } from '../../../../src/store/kv/replies/reply.js';
-import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.js';
-import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
-import { NOW_MS, resultOf, roomOf, WaiterParts } from './waiter-parts.js';
+import { isErrorReply } from '../../../../src/store/kv/replies/reply.ts';
+import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.ts';
+import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.ts';
+import { NOW_MS, resultOf, roomOf, WaiterParts } from './waiter-parts.ts';
 
 const CONSUME = 'XREADGROUP GROUP g ada BLOCK 0 STREAMS s >';
 const CREATE_STREAM = 'XGROUP CREATE s g 0 MKSTREAM';

@@ -1,11 +1,11 @@
 /** @module Tests what `Gaps` records when a wait takes elements, and how later commands change these records. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NO_DEADLINE } from '../../../../src/store/kv/store/entry.js';
-import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { Gaps } from '../../../../src/store/kv/waiters/gaps.js';
-import { DELETED, type Gap, NEVER, NO_RUN } from '../../../../src/store/kv/waiters/key-gaps.js';
-import { NOW_MS, WaiterParts } from './waiter-parts.js';
+import { NO_DEADLINE } from '../../../../src/store/kv/store/entry.ts';
+import { ListValue } from '../../../../src/store/kv/values/list-value.ts';
+import { Gaps } from '../../../../src/store/kv/waiters/gaps.ts';
+import { DELETED, type Gap, NEVER, NO_RUN } from '../../../../src/store/kv/waiters/key-gaps.ts';
+import { NOW_MS, WaiterParts } from './waiter-parts.ts';
 
 /** Runs the lines, and lets wait 1 take elements. */
 function taken(lines: string, pop = 'BLPOP q 0') {

@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.js';
-import { isLong } from '../../../helpers/long-form.js';
-import { testSeed } from '../../../helpers/test-seed.js';
-import { Random } from '../random/random.js';
-import { Replica, type Words } from '../replica.js';
-import { ListModel } from './list-model.js';
-import { WaitingReplica } from './waiting-replica.js';
+import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.ts';
+import { isLong } from '../../../helpers/long-form.ts';
+import { testSeed } from '../../../helpers/test-seed.ts';
+import { Random } from '../random/random.ts';
+import { Replica, type Words } from '../replica.ts';
+import { ListModel } from './list-model.ts';
+import { WaitingReplica } from './waiting-replica.ts';
 
 const SEEDS = isLong ? 2000 : 40;
 const KEYS = ['a', 'b'];

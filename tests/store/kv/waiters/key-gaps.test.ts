@@ -1,10 +1,10 @@
 /** @module Tests how the gaps and the moved items of one key follow the edits of its list. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NO_DEADLINE } from '../../../../src/store/kv/store/entry.js';
-import type { ListEdit } from '../../../../src/store/kv/values/list-edit.js';
-import { type Gap, KeyGaps, NEVER, NO_RUN, type Run } from '../../../../src/store/kv/waiters/key-gaps.js';
-import { stub } from '../../../helpers/stubs.js';
+import { NO_DEADLINE } from '../../../../src/store/kv/store/entry.ts';
+import type { ListEdit } from '../../../../src/store/kv/values/list-edit.ts';
+import { type Gap, KeyGaps, NEVER, NO_RUN, type Run } from '../../../../src/store/kv/waiters/key-gaps.ts';
+import { stub } from '../../../helpers/stubs.ts';
 
 const NOW_MS = 1000;
 

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OPCODE_RETURN, WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
-import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
-import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.js';
+import { OPCODE_RETURN, WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.ts';
+import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.ts';
+import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.ts';
 
 test('a claim that a later record has overtaken takes no new element', () => {
   const replica = new WaitingReplica();

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Words } from '../replica.js';
+import type { Words } from '../replica.ts';
 
 interface Item {
   readonly text: string;

@@ -1,7 +1,7 @@
 /** @module Tests the values at positions of a list. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Positioned, Positions } from '../../../../src/store/kv/waiters/positions.js';
+import { type Positioned, Positions } from '../../../../src/store/kv/waiters/positions.ts';
 
 const textOf = (entries: readonly Positioned<string>[]): string =>
   entries.map(({ position, value }) => `${value}${position}`).join(' ');

@@ -1,9 +1,9 @@
 /** @module Tests the index that decides which results are postponed, and when their postponement ends. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Priorities } from '../../../../src/store/kv/waiters/priorities.js';
-import type { Wait } from '../../../../src/store/kv/waiters/wait.js';
-import { stub } from '../../../helpers/stubs.js';
+import { Priorities } from '../../../../src/store/kv/waiters/priorities.ts';
+import type { Wait } from '../../../../src/store/kv/waiters/wait.ts';
+import { stub } from '../../../helpers/stubs.ts';
 
 const waitOf = (
   ordinal: number,

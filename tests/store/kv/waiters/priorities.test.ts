@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isArrayReply, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
-import { Random } from '../random/random.js';
-import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.js';
+import { isArrayReply, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.ts';
+import { Random } from '../random/random.ts';
+import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.ts';
 
 const taken = (...reply: readonly string[]) => ['taken', reply];
 

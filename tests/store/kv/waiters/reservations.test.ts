@@ -1,13 +1,13 @@
 /** @module Tests how a result is reserved, claimed and returned, and when its claim is due. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WAITERS_LEVEL } from '../../../../src/store/kv/level.js';
-import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
-import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.js';
-import { Priorities } from '../../../../src/store/kv/waiters/priorities.js';
-import { CLAIM_MS, Reservations } from '../../../../src/store/kv/waiters/reservations.js';
-import { isUnclaimed, type Wait } from '../../../../src/store/kv/waiters/wait.js';
-import { NOW_MS, resultOf, roomOf, WaiterParts } from './waiter-parts.js';
+import { WAITERS_LEVEL } from '../../../../src/store/kv/level.ts';
+import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.ts';
+import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.ts';
+import { Priorities } from '../../../../src/store/kv/waiters/priorities.ts';
+import { CLAIM_MS, Reservations } from '../../../../src/store/kv/waiters/reservations.ts';
+import { isUnclaimed, type Wait } from '../../../../src/store/kv/waiters/wait.ts';
+import { NOW_MS, resultOf, roomOf, WaiterParts } from './waiter-parts.ts';
 
 function setUp(lines: string) {
   const parts = new WaiterParts();

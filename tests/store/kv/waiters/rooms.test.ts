@@ -1,18 +1,18 @@
 /** @module Tests the records of a node's room, and what becomes of the room when its node is silent or starts again. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ByteReader } from '../../../../src/store/kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { OPCODE_RETURN, WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
-import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.js';
-import { OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.js';
-import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
-import { SILENCE_MS } from '../../../../src/store/kv/waiters/waiters.js';
-import { readWaiters } from '../../../../src/store/kv/waiters/waiters-format.js';
-import { stub } from '../../../helpers/stubs.js';
-import { NOW_MS, newState, runLines } from './waiter-parts.js';
+import { ByteReader } from '../../../../src/store/kv/bytes/byte-reader.ts';
+import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { OPCODE_RETURN, WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.ts';
+import { WRONG_TYPE } from '../../../../src/store/kv/replies/error-replies.ts';
+import { OK, type Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.ts';
+import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.ts';
+import { SILENCE_MS } from '../../../../src/store/kv/waiters/waiters.ts';
+import { readWaiters } from '../../../../src/store/kv/waiters/waiters-format.ts';
+import { stub } from '../../../helpers/stubs.ts';
+import { NOW_MS, newState, runLines } from './waiter-parts.ts';
 
 const TAKEN_A = ['taken', ['q', 'a']];
 

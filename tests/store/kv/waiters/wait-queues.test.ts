@@ -1,9 +1,9 @@
 /** @module Tests the queues of waits for each key, and the order in which these queues are served. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Wait } from '../../../../src/store/kv/waiters/wait.js';
-import { WaitQueues } from '../../../../src/store/kv/waiters/wait-queues.js';
-import { stub } from '../../../helpers/stubs.js';
+import type { Wait } from '../../../../src/store/kv/waiters/wait.ts';
+import { WaitQueues } from '../../../../src/store/kv/waiters/wait-queues.ts';
+import { stub } from '../../../helpers/stubs.ts';
 
 const waitFor = (ordinal: number, ...keys: readonly string[]): Wait =>
   stub({ ordinal, keys, database: 0, waiting: { type: 'list' } });

@@ -4,17 +4,17 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { AppliedState } from '../../../../src/store/kv/applied-state.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import type { Context, Waiting } from '../../../../src/store/kv/execution/command.js';
-import { executeAlive } from '../../../../src/store/kv/execution/execute-alive.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Dispatcher } from '../../../../src/store/kv/waiters/dispatcher.js';
-import { Gaps } from '../../../../src/store/kv/waiters/gaps.js';
-import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.js';
-import { Priorities } from '../../../../src/store/kv/waiters/priorities.js';
-import { Reservations } from '../../../../src/store/kv/waiters/reservations.js';
-import type { Room, Wait } from '../../../../src/store/kv/waiters/wait.js';
+import { AppliedState } from '../../../../src/store/kv/applied-state.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import type { Context, Waiting } from '../../../../src/store/kv/execution/command.ts';
+import { executeAlive } from '../../../../src/store/kv/execution/execute-alive.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { Dispatcher } from '../../../../src/store/kv/waiters/dispatcher.ts';
+import { Gaps } from '../../../../src/store/kv/waiters/gaps.ts';
+import { NEVER } from '../../../../src/store/kv/waiters/key-gaps.ts';
+import { Priorities } from '../../../../src/store/kv/waiters/priorities.ts';
+import { Reservations } from '../../../../src/store/kv/waiters/reservations.ts';
+import type { Room, Wait } from '../../../../src/store/kv/waiters/wait.ts';
 
 /** Log time at the start of a test. */
 export const NOW_MS = 10_000;

@@ -1,13 +1,13 @@
 /** @module Tests the bytes of blocked clients and gaps in a snapshot, and the replies to their records. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ByteReader } from '../../../../src/store/kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { writeReply } from '../../../../src/store/kv/replies/reply-codec.js';
-import { Databases } from '../../../../src/store/kv/store/databases.js';
-import { statusOf, statusReply } from '../../../../src/store/kv/waiters/wait-records.js';
-import { readWaiters, writeWaiters } from '../../../../src/store/kv/waiters/waiters-format.js';
+import { ByteReader } from '../../../../src/store/kv/bytes/byte-reader.ts';
+import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { writeReply } from '../../../../src/store/kv/replies/reply-codec.ts';
+import { Databases } from '../../../../src/store/kv/store/databases.ts';
+import { statusOf, statusReply } from '../../../../src/store/kv/waiters/wait-records.ts';
+import { readWaiters, writeWaiters } from '../../../../src/store/kv/waiters/waiters-format.ts';
 
 const BLPOP = commandNamed('blpop');
 

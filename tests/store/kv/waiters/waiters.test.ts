@@ -5,15 +5,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeTimeTick } from '../../../../src/store/kv/batch/batch.js';
-import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
-import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
-import { SILENCE_MS } from '../../../../src/store/kv/waiters/waiters.js';
-import { testSeed } from '../../../helpers/test-seed.js';
-import { Random } from '../random/random.js';
-import { appendWords, Replica, takeChunks } from '../replica.js';
-import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.js';
+import { encodeTimeTick } from '../../../../src/store/kv/batch/batch.ts';
+import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.ts';
+import { ListValue } from '../../../../src/store/kv/values/list-value.ts';
+import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.ts';
+import { SILENCE_MS } from '../../../../src/store/kv/waiters/waiters.ts';
+import { testSeed } from '../../../helpers/test-seed.ts';
+import { Random } from '../random/random.ts';
+import { appendWords, Replica, takeChunks } from '../replica.ts';
+import { NODE, OTHER_NODE, WaitingReplica } from './waiting-replica.ts';
 
 const taken = (...reply: readonly string[]) => ['taken', reply];
 

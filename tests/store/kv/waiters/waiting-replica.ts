@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { AppliedBatch } from '../../../../src/store/kv/applied-batch.js';
-import { stampTime } from '../../../../src/store/kv/batch/batch.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { appendWords, Replica } from '../replica.js';
+import type { AppliedBatch } from '../../../../src/store/kv/applied-batch.ts';
+import { stampTime } from '../../../../src/store/kv/batch/batch.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { appendWords, Replica } from '../replica.ts';
 
 /** The raft id of `Replica.run` is 1. */
 export const NODE = 2;

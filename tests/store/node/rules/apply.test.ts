@@ -1,10 +1,10 @@
 /** Tests how a node applies committed entries: in bounded turns, with fresh stamps, and without late locks. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readHeader } from '../../../../src/store/kv/batch/batch.js';
-import { HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
-import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
+import { readHeader } from '../../../../src/store/kv/batch/batch.ts';
+import { HEARTBEAT_MS, Script, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
+import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.ts';
 
 /** Commits the requests of a single node together, and pauses the node before it applies them. */
 function committedTogether<Requests>(node: ScriptNode, send: () => Requests): Requests {

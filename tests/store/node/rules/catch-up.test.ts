@@ -1,10 +1,10 @@
 /** Tests how many bytes a follower is sent to catch up, over a slow link without loss on which heartbeats pass the entries. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
-import { payloadBytes } from '../../../../src/store/raft/log/entry-size.js';
-import { ELECTION_MS, type Script, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
+import { payloadBytes } from '../../../../src/store/raft/log/entry-size.ts';
+import { ELECTION_MS, type Script, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
 
 const LINK_MS = 15;
 /** Time in which the link can carry the missing bytes. */

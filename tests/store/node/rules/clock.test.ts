@@ -1,12 +1,12 @@
 /** Tests which clocks a node believes. A wrong log time expires keys early or keeps them too long. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ownReading, queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
-import { raftId } from '../../../../src/store/raft/types/ids.js';
-import { HEARTBEAT_TICKS } from '../cluster.js';
-import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
-import { assertAbout, statesOf, times } from '../script/steps.js';
+import { ownReading, queryStamp } from '../../../../src/store/node/clock/query-stamps.ts';
+import { raftId } from '../../../../src/store/raft/types/ids.ts';
+import { HEARTBEAT_TICKS } from '../cluster.ts';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
+import { assertAbout, statesOf, times } from '../script/steps.ts';
 
 const HOUR_MS = 3_600_000;
 const errorOf = (script: Script, node: ScriptNode): number => node.driver.unixMs - script.nowMs;

@@ -1,7 +1,7 @@
 /** Tests what a node promises about its disk, and what it does when the disk is slow, full or broken. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.js';
+import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.ts';
 
 test('a follower acknowledges an entry only when the entry is durable', () => {
   const { a, b } = withLeader({ voters: 2 });

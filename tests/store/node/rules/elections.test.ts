@@ -1,8 +1,8 @@
 /** @module Tests what a node may claim, promise and count in an election, also after a restart. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
 
 const voteRequests = (node: ScriptNode) => [...node.sent('PreVote'), ...node.sent('RequestVote')];
 

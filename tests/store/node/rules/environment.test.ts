@@ -1,14 +1,14 @@
 /** Tests the contract between a driver and its environment: options, ticks, frames, and the end of a node. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readHeader } from '../../../../src/store/kv/batch/batch.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
-import { ELECTION_TICKS, HEARTBEAT_TICKS } from '../cluster.js';
-import { frameOf, messagesIn } from '../script/messages.js';
-import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
-import { batchOf } from '../script/script-node.js';
-import { statesOf, times } from '../script/steps.js';
+import { readHeader } from '../../../../src/store/kv/batch/batch.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.ts';
+import { ELECTION_TICKS, HEARTBEAT_TICKS } from '../cluster.ts';
+import { frameOf, messagesIn } from '../script/messages.ts';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.ts';
+import { batchOf } from '../script/script-node.ts';
+import { statesOf, times } from '../script/steps.ts';
 
 const HEARTBEAT = { type: 'Heartbeat', commit: 0, readSequence: 0 } as const;
 

@@ -1,7 +1,7 @@
 /** Tests that expired keys leave the memory as fast as clients add keys, although one entry removes only 1,000. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HEARTBEAT_MS, withLeader } from '../script/script.js';
+import { HEARTBEAT_MS, withLeader } from '../script/script.ts';
 
 const KEYS = 4_000;
 const repeated = (call: string): string[] => ['eval', `for i = 1, ${KEYS} do redis.call(${call}) end`, '0'];

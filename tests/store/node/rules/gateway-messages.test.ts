@@ -1,9 +1,9 @@
 /** Tests that messages between gateways arrive at most once and in order. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { GatewayMessage } from '../../../../src/store/node/environment.js';
-import { raftIdOf } from '../../../../src/store/node/peer-id.js';
-import { withLeader } from '../script/script.js';
+import type { GatewayMessage } from '../../../../src/store/node/environment.ts';
+import { raftIdOf } from '../../../../src/store/node/peer-id.ts';
+import { withLeader } from '../script/script.ts';
 
 const bytes = Uint8Array.of(7);
 

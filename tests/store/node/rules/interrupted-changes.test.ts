@@ -1,11 +1,11 @@
 /** Tests changes of the members that a power cut, a lost message or a new leader interrupts. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ControlRequest } from '../../../../src/store/node/control.js';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
-import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
-import { statesOf, times } from '../script/steps.js';
+import type { ControlRequest } from '../../../../src/store/node/control.ts';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
+import { statesOf, times } from '../script/steps.ts';
 
 const add = ({ node }: ScriptNode, incarnation = 0): ControlRequest => ({ kind: 'add', node, incarnation });
 const remove = ({ node }: ScriptNode): ControlRequest => ({ kind: 'remove', node });

@@ -1,8 +1,8 @@
 /** Tests what a node keeps and retries while a fault lasts. `tests/sim/endurance` measures the same on whole clusters. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.js';
-import type { ScriptDisk } from '../script/script-disk.js';
+import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.ts';
+import type { ScriptDisk } from '../script/script-disk.ts';
 
 const STUCK_DISKS = {
   full: { begin: (disk: ScriptDisk) => disk.becomes('full'), end: (disk: ScriptDisk) => disk.becomes('ok') },

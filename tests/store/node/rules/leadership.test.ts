@@ -1,9 +1,9 @@
 /** Tests elections, transfers and handovers as a node's environment and its operator see them. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { TICK_MS } from '../cluster.js';
-import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
-import { assertAbout, statesOf, times } from '../script/steps.js';
+import { TICK_MS } from '../cluster.ts';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.ts';
+import { assertAbout, statesOf, times } from '../script/steps.ts';
 
 test('an election names its votes and its cause, and the former leader names the term that it has led', () => {
   const { script, a, b } = withLeader({ voters: 2 });

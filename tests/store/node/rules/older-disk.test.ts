@@ -1,10 +1,10 @@
 /** Tests a node that returns with an older copy of its disk, when no host has exposed the copy. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { codeOf } from '../../../../src/base/text/errors.js';
-import { readWholeFile } from '../../../../src/store/storage/disk/disk.js';
-import { ELECTION_MS, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
+import { codeOf } from '../../../../src/base/text/errors.ts';
+import { readWholeFile } from '../../../../src/store/storage/disk/disk.ts';
+import { ELECTION_MS, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
 
 /** Returns a function that starts the node from a copy of its present files. */
 function takeImage(node: ScriptNode): (chance: number) => void {

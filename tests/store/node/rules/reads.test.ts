@@ -1,11 +1,11 @@
 /** Tests when a node may answer a read: after a confirmation of its own, or under a lease. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.js';
-import { TICK_MS } from '../cluster.js';
-import { ELECTION_MS, HEARTBEAT_MS, type Script, TIMEOUT_MS, withLeader } from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
-import { longTransaction, statesOf, times } from '../script/steps.js';
+import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.ts';
+import { TICK_MS } from '../cluster.ts';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, TIMEOUT_MS, withLeader } from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
+import { longTransaction, statesOf, times } from '../script/steps.ts';
 
 /** Whether the node answers a lease read without its peers. */
 function hasLease(script: Script, node: ScriptNode): boolean {

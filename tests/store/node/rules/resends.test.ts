@@ -2,10 +2,10 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../../src/base/random.js';
-import { readHeader } from '../../../../src/store/kv/batch/batch.js';
-import { ELECTION_MS, HEARTBEAT_MS, Script, type ScriptOptions, withLeader } from '../script/script.js';
-import { times } from '../script/steps.js';
+import { Random } from '../../../../src/base/random.ts';
+import { readHeader } from '../../../../src/store/kv/batch/batch.ts';
+import { ELECTION_MS, HEARTBEAT_MS, Script, type ScriptOptions, withLeader } from '../script/script.ts';
+import { times } from '../script/steps.ts';
 
 /** With these options, no tick or heartbeat repairs a loss in the time of a test. */
 const RARE_HEARTBEATS = { voters: 2, heartbeatTicks: 500, electionTicks: 1000 };

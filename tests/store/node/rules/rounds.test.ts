@@ -1,10 +1,10 @@
 /** Tests when the leader lets batches wait, so that they share a round. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Frame } from '../../../../src/store/node/wire/frame.js';
-import { messagesIn } from '../script/messages.js';
-import { HEARTBEAT_MS, withLeader } from '../script/script.js';
-import { assertAbout, statesOf, times } from '../script/steps.js';
+import type { Frame } from '../../../../src/store/node/wire/frame.ts';
+import { messagesIn } from '../script/messages.ts';
+import { HEARTBEAT_MS, withLeader } from '../script/script.ts';
+import { assertAbout, statesOf, times } from '../script/steps.ts';
 
 const entriesIn = (frame: Frame): number =>
   messagesIn(frame).flatMap(message => (message.type === 'AppendEntries' ? message.entries : [])).length;

@@ -1,10 +1,10 @@
 /** Tests when a node makes a snapshot, and that it gives up no log before the snapshot is safe. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.js';
-import type { NodeOptions } from '../script/script-node.js';
-import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
+import { ListValue } from '../../../../src/store/kv/values/list-value.ts';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.ts';
+import type { NodeOptions } from '../script/script-node.ts';
+import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.ts';
 
 const SNAPSHOT = { kind: 'snapshot' } as const;
 

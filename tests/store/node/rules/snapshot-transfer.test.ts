@@ -3,8 +3,8 @@
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
-import { TICK_MS } from '../cluster.js';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
+import { TICK_MS } from '../cluster.ts';
 import {
   ELECTION_MS,
   HEARTBEAT_MS,
@@ -12,9 +12,9 @@ import {
   type ScriptOptions,
   TIMEOUT_MS,
   withLeader,
-} from '../script/script.js';
-import type { ScriptNode } from '../script/script-node.js';
-import { corrupt, lagBehindSnapshot, longTransaction, statesOf, times } from '../script/steps.js';
+} from '../script/script.ts';
+import type { ScriptNode } from '../script/script-node.ts';
+import { corrupt, lagBehindSnapshot, longTransaction, statesOf, times } from '../script/steps.ts';
 
 const limits = { logTailEntries: 1, snapshotChunkBytes: 200 };
 const LATER_CHUNKS = {

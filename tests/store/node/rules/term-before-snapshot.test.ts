@@ -4,7 +4,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ELECTION_MS, withLeader } from '../script/script.js';
+import { ELECTION_MS, withLeader } from '../script/script.ts';
 
 for (const trouble of ['frozen', 'full'] as const) {
   test(`a node with a ${trouble} log makes no snapshot of a commit from a term that it has not stored`, () => {

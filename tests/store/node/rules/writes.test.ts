@@ -1,12 +1,12 @@
 /** Tests the way of a write into the log, and which outcomes are certain. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelOf, readHeader } from '../../../../src/store/kv/batch/batch.js';
-import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { HEARTBEAT_TICKS, TICK_MS } from '../cluster.js';
-import { ELECTION_MS, HEARTBEAT_MS, Script, TIMEOUT_MS, withLeader } from '../script/script.js';
-import { batchOf, type ScriptNode } from '../script/script-node.js';
-import { assertAbout, statesOf, times } from '../script/steps.js';
+import { levelOf, readHeader } from '../../../../src/store/kv/batch/batch.ts';
+import { NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import { HEARTBEAT_TICKS, TICK_MS } from '../cluster.ts';
+import { ELECTION_MS, HEARTBEAT_MS, Script, TIMEOUT_MS, withLeader } from '../script/script.ts';
+import { batchOf, type ScriptNode } from '../script/script-node.ts';
+import { assertAbout, statesOf, times } from '../script/steps.ts';
 
 const sequencesSentBy = (node: ScriptNode): readonly number[] =>
   node.sent('Propose').flatMap(({ entries }) => entries.map(({ data }) => readHeader(data).sequence));

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { nodeOf } from '../../../../src/store/node/peer-id.js';
-import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
-import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.js';
-import type { Frame } from '../../../../src/store/node/wire/frame.js';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
+import { nodeOf } from '../../../../src/store/node/peer-id.ts';
+import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.ts';
+import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.ts';
+import type { Frame } from '../../../../src/store/node/wire/frame.ts';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
 
 export type MessageType = NodeMessage['type'];
 export type MessageOf<Type extends MessageType> = NodeMessage & { readonly type: Type };

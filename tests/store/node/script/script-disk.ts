@@ -9,9 +9,9 @@ import {
   type FileUse,
   ForwardingFile,
   type SyncDone,
-} from '../../../../src/store/storage/disk/disk.js';
-import { type DiskFault, FaultyDisk } from '../../../../src/store/storage/disk/faulty-disk.js';
-import { type CrashPolicy, MemoryDisk } from '../../../../src/store/storage/disk/memory-disk.js';
+} from '../../../../src/store/storage/disk/disk.ts';
+import { type DiskFault, FaultyDisk } from '../../../../src/store/storage/disk/faulty-disk.ts';
+import { type CrashPolicy, MemoryDisk } from '../../../../src/store/storage/disk/memory-disk.ts';
 
 interface Files {
   readonly open: Set<DiskFile>;

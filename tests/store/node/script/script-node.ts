@@ -4,28 +4,28 @@
  *
  * @module
  */
-import { appendCommand } from '../../../../src/store/kv/admission.js';
-import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { describeBatch } from '../../../../src/store/kv/describe-batch.js';
-import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import type { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import type { ControlFailure, ControlRequest } from '../../../../src/store/node/control.js';
-import { NodeDriver } from '../../../../src/store/node/driver.js';
-import type { DriverOptions } from '../../../../src/store/node/driver-options.js';
-import type { DriverEvent, Environment } from '../../../../src/store/node/environment.js';
-import { loadMachine } from '../../../../src/store/node/load-machine.js';
-import { type NodeIndex, nodeOf, raftIdOf } from '../../../../src/store/node/peer-id.js';
-import type { Outcome, ReadConsistency, RefusalCode } from '../../../../src/store/node/requests/outcome.js';
-import type { TraceEvent } from '../../../../src/store/node/trace/trace.js';
-import type { Frame } from '../../../../src/store/node/wire/frame.js';
-import type { Entry } from '../../../../src/store/raft/types/entry.js';
-import type { RaftId } from '../../../../src/store/raft/types/ids.js';
-import { NodeStorage } from '../../../../src/store/storage/node-storage.js';
-import { ELECTION_TICKS, HEARTBEAT_TICKS, TICK_MS } from '../cluster.js';
-import { frameOf, type MessageBody, type MessageOf, type MessageType, messagesIn } from './messages.js';
-import { ScriptDisk } from './script-disk.js';
+import { appendCommand } from '../../../../src/store/kv/admission.ts';
+import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { describeBatch } from '../../../../src/store/kv/describe-batch.ts';
+import { NEWEST_LEVEL } from '../../../../src/store/kv/level.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import type { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import type { ControlFailure, ControlRequest } from '../../../../src/store/node/control.ts';
+import { NodeDriver } from '../../../../src/store/node/driver.ts';
+import type { DriverOptions } from '../../../../src/store/node/driver-options.ts';
+import type { DriverEvent, Environment } from '../../../../src/store/node/environment.ts';
+import { loadMachine } from '../../../../src/store/node/load-machine.ts';
+import { type NodeIndex, nodeOf, raftIdOf } from '../../../../src/store/node/peer-id.ts';
+import type { Outcome, ReadConsistency, RefusalCode } from '../../../../src/store/node/requests/outcome.ts';
+import type { TraceEvent } from '../../../../src/store/node/trace/trace.ts';
+import type { Frame } from '../../../../src/store/node/wire/frame.ts';
+import type { Entry } from '../../../../src/store/raft/types/entry.ts';
+import type { RaftId } from '../../../../src/store/raft/types/ids.ts';
+import { NodeStorage } from '../../../../src/store/storage/node-storage.ts';
+import { ELECTION_TICKS, HEARTBEAT_TICKS, TICK_MS } from '../cluster.ts';
+import { frameOf, type MessageBody, type MessageOf, type MessageType, messagesIn } from './messages.ts';
+import { ScriptDisk } from './script-disk.ts';
 
 export interface NodeOptions extends Partial<Omit<DriverOptions, 'node' | 'raftId' | 'epoch'>> {
   /** Format level at the start. Default: the newest. */

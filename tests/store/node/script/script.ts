@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { nodeIndex, nodeOf, raftIdOf } from '../../../../src/store/node/peer-id.js';
-import type { Frame } from '../../../../src/store/node/wire/frame.js';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
-import type { RaftId } from '../../../../src/store/raft/types/ids.js';
-import { ELECTION_TICKS, HEARTBEAT_TICKS, TICK_MS } from '../cluster.js';
-import { frameOf, type MessageType, messagesIn } from './messages.js';
-import { type NodeOptions, ScriptNode } from './script-node.js';
+import { nodeIndex, nodeOf, raftIdOf } from '../../../../src/store/node/peer-id.ts';
+import type { Frame } from '../../../../src/store/node/wire/frame.ts';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
+import type { RaftId } from '../../../../src/store/raft/types/ids.ts';
+import { ELECTION_TICKS, HEARTBEAT_TICKS, TICK_MS } from '../cluster.ts';
+import { frameOf, type MessageType, messagesIn } from './messages.ts';
+import { type NodeOptions, ScriptNode } from './script-node.ts';
 
 export const HEARTBEAT_MS = HEARTBEAT_TICKS * TICK_MS;
 export const ELECTION_MS = ELECTION_TICKS * TICK_MS;

@@ -4,9 +4,9 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.js';
-import { HEARTBEAT_MS, type Script } from './script.js';
-import { batchOf, type ScriptNode } from './script-node.js';
+import type { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.ts';
+import { HEARTBEAT_MS, type Script } from './script.ts';
+import { batchOf, type ScriptNode } from './script-node.ts';
 
 export const statesOf = (...requests: readonly { readonly state: string }[]): string =>
   requests.map(({ state }) => state).join(' ');

@@ -1,8 +1,8 @@
 /** @module Tests the layout of numbers and bytes on the wire, and the limits of the reader and the writer. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ByteReader } from '../../../../src/store/node/wire/byte-reader.js';
-import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
+import { ByteReader } from '../../../../src/store/node/wire/byte-reader.ts';
+import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.ts';
 
 const readerOf = (...bytes: readonly number[]): ByteReader =>
   new ByteReader(Uint8Array.of(9, ...bytes).subarray(1));

@@ -6,16 +6,16 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NodeError } from '../../../../src/store/node/node-error.js';
-import { nodeIndex } from '../../../../src/store/node/peer-id.js';
-import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
-import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.js';
-import { bodyBytes, MESSAGE_KINDS, type MessageKind } from '../../../../src/store/node/wire/frame.js';
-import { MessageFrame, plainBytes } from '../../../../src/store/node/wire/message-frame.js';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
-import { raftId } from '../../../../src/store/raft/types/ids.js';
-import { fc } from '../../../helpers/properties.js';
-import { frameOf, messagesIn } from '../script/messages.js';
+import { NodeError } from '../../../../src/store/node/node-error.ts';
+import { nodeIndex } from '../../../../src/store/node/peer-id.ts';
+import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.ts';
+import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.ts';
+import { bodyBytes, MESSAGE_KINDS, type MessageKind } from '../../../../src/store/node/wire/frame.ts';
+import { MessageFrame, plainBytes } from '../../../../src/store/node/wire/message-frame.ts';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
+import { raftId } from '../../../../src/store/raft/types/ids.ts';
+import { fc } from '../../../helpers/properties.ts';
+import { frameOf, messagesIn } from '../script/messages.ts';
 
 const id = fc.integer({ min: 1, max: 0xffff }).map(raftId);
 const number = fc.maxSafeNat();

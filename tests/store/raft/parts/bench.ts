@@ -4,15 +4,15 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { resolveConfig } from '../../../../src/store/raft/config.js';
-import { type PeerMessage, raftId } from '../../../../src/store/raft/index.js';
-import { RaftLog } from '../../../../src/store/raft/log/log.js';
-import { restoreConfiguration } from '../../../../src/store/raft/membership.js';
-import { RaftState } from '../../../../src/store/raft/state.js';
-import type { Progress } from '../../../../src/store/raft/tracker/progress.js';
-import type { Decision } from '../../../../src/store/raft/types/decision.js';
-import type { MemoryLog } from '../memory-log.js';
-import { DRAWN_TICKS, ELECTION_TICKS, entry, type NodeOptions, SingleNode } from '../single-node.js';
+import { resolveConfig } from '../../../../src/store/raft/config.ts';
+import { type PeerMessage, raftId } from '../../../../src/store/raft/index.ts';
+import { RaftLog } from '../../../../src/store/raft/log/log.ts';
+import { restoreConfiguration } from '../../../../src/store/raft/membership.ts';
+import { RaftState } from '../../../../src/store/raft/state.ts';
+import type { Progress } from '../../../../src/store/raft/tracker/progress.ts';
+import type { Decision } from '../../../../src/store/raft/types/decision.ts';
+import type { MemoryLog } from '../memory-log.ts';
+import { DRAWN_TICKS, ELECTION_TICKS, entry, type NodeOptions, SingleNode } from '../single-node.ts';
 
 function describe(message: PeerMessage): string {
   const { to, type } = message;

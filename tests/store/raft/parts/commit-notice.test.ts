@@ -7,9 +7,9 @@ import {
   notifiesCommitOnTick,
   notifyCommit,
   notifyCommitOnTick,
-} from '../../../../src/store/raft/commit-notice.js';
-import { raftId } from '../../../../src/store/raft/index.js';
-import { type Bench, leading } from './bench.js';
+} from '../../../../src/store/raft/commit-notice.ts';
+import { raftId } from '../../../../src/store/raft/index.ts';
+import { type Bench, leading } from './bench.ts';
 
 const BOTH = ['2: after 2 []', '3: after 2 []'];
 

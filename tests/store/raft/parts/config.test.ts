@@ -1,8 +1,8 @@
 /** @module Tests the defaults of the core and the settings that it refuses. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveConfig } from '../../../../src/store/raft/config.js';
-import { raftId } from '../../../../src/store/raft/index.js';
+import { resolveConfig } from '../../../../src/store/raft/config.ts';
+import { raftId } from '../../../../src/store/raft/index.ts';
 
 const REQUIRED = { id: raftId(1), electionTicks: 10, heartbeatTicks: 9, drawElectionTimeout: () => 10 };
 const NO_LIMIT = Number.POSITIVE_INFINITY;

@@ -6,9 +6,9 @@ import {
   endElectionTimeout,
   sendVoteRequests,
   startElection,
-} from '../../../../src/store/raft/election.js';
-import { type Entry, type Message, raftId } from '../../../../src/store/raft/index.js';
-import { stepMessage } from '../../../../src/store/raft/step.js';
+} from '../../../../src/store/raft/election.ts';
+import { type Entry, type Message, raftId } from '../../../../src/store/raft/index.ts';
+import { stepMessage } from '../../../../src/store/raft/step.ts';
 import {
   append,
   entry,
@@ -17,8 +17,8 @@ import {
   snapshotMessage,
   voteReply,
   voteRequest,
-} from '../single-node.js';
-import { Bench, leading } from './bench.js';
+} from '../single-node.ts';
+import { Bench, leading } from './bench.ts';
 
 const changeAt = (index: number): Entry => ({ ...entry(index, 1), type: 'conf-change-v2' });
 

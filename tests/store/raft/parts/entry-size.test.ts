@@ -8,8 +8,8 @@ import {
   prefixWithin,
   REFUSED_CHANGE_DATA,
   varintBytes,
-} from '../../../../src/store/raft/log/entry-size.js';
-import { entry } from '../single-node.js';
+} from '../../../../src/store/raft/log/entry-size.ts';
+import { entry } from '../single-node.ts';
 
 test('a number takes one byte for each seven bits', () => {
   assert.equal([0, 127, 128, 16_383, 16_384].map(varintBytes), [1, 1, 2, 2, 3]);

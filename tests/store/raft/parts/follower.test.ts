@@ -1,11 +1,11 @@
 /** @module Tests what a follower answers to its leader, and what it reports about its log. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tickElection } from '../../../../src/store/raft/follower.js';
-import { NONE, raftId } from '../../../../src/store/raft/index.js';
-import { stepMessage } from '../../../../src/store/raft/step.js';
-import { append, appendReply, codeOf, entry, heartbeat, rejection, snapshotMessage } from '../single-node.js';
-import { Bench } from './bench.js';
+import { tickElection } from '../../../../src/store/raft/follower.ts';
+import { NONE, raftId } from '../../../../src/store/raft/index.ts';
+import { stepMessage } from '../../../../src/store/raft/step.ts';
+import { append, appendReply, codeOf, entry, heartbeat, rejection, snapshotMessage } from '../single-node.ts';
+import { Bench } from './bench.ts';
 
 const accepted = (term: number, index: number) => [appendReply(1, term, index, raftId(2))];
 

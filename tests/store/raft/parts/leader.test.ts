@@ -1,11 +1,11 @@
 /** @module Tests which replies a leader requires, what it does with them, and what it reports about commits. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { raftId } from '../../../../src/store/raft/index.js';
-import { advanceCommit, stepLeader, tickLeader } from '../../../../src/store/raft/leader.js';
-import { stepMessage } from '../../../../src/store/raft/step.js';
-import { appendReply, heartbeat, heartbeatReply, type NodeOptions, rejection } from '../single-node.js';
-import { type Bench, leading } from './bench.js';
+import { raftId } from '../../../../src/store/raft/index.ts';
+import { advanceCommit, stepLeader, tickLeader } from '../../../../src/store/raft/leader.ts';
+import { stepMessage } from '../../../../src/store/raft/step.ts';
+import { appendReply, heartbeat, heartbeatReply, type NodeOptions, rejection } from '../single-node.ts';
+import { type Bench, leading } from './bench.ts';
 
 const FIVE = [1, 2, 3, 4, 5];
 

@@ -2,13 +2,13 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodeConfChange, type Message, type Role, raftId } from '../../../../src/store/raft/index.js';
-import { assert as check } from '../../../../src/store/raft/types/assert.js';
-import type { Decision } from '../../../../src/store/raft/types/decision.js';
-import { NO_LISTENER } from '../../../../src/store/raft/types/decision.js';
-import { change } from '../group.js';
-import { appendReply, codeOf, confState, heartbeat, ofType, SingleNode } from '../single-node.js';
-import { inRole, leader } from '../standing-nodes.js';
+import { decodeConfChange, type Message, type Role, raftId } from '../../../../src/store/raft/index.ts';
+import { assert as check } from '../../../../src/store/raft/types/assert.ts';
+import type { Decision } from '../../../../src/store/raft/types/decision.ts';
+import { NO_LISTENER } from '../../../../src/store/raft/types/decision.ts';
+import { change } from '../group.ts';
+import { appendReply, codeOf, confState, heartbeat, ofType, SingleNode } from '../single-node.ts';
+import { inRole, leader } from '../standing-nodes.ts';
 
 const routes = (messages: readonly Message[]): readonly string[] =>
   messages.map(({ to, type }) => `${to}: ${type}`);

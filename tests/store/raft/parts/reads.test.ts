@@ -1,10 +1,10 @@
 /** @module Tests whom a leader asks to confirm a read, and what it reports about reads. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NONE, raftId } from '../../../../src/store/raft/index.js';
-import { askMore, confirmReads, readIndex, releaseDeferredReads } from '../../../../src/store/raft/reads.js';
-import { heartbeatReply, type NodeOptions } from '../single-node.js';
-import { type Bench, leading } from './bench.js';
+import { NONE, raftId } from '../../../../src/store/raft/index.ts';
+import { askMore, confirmReads, readIndex, releaseDeferredReads } from '../../../../src/store/raft/reads.ts';
+import { heartbeatReply, type NodeOptions } from '../single-node.ts';
+import { type Bench, leading } from './bench.ts';
 
 const BOTH = ['2: Heartbeat', '3: Heartbeat'];
 

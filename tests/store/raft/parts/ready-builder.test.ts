@@ -1,11 +1,11 @@
 /** @module Tests that each kind of pending work makes a Ready by itself, and is handed out once. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APPEND_THREAD, APPLY_THREAD, type Ready, raftId } from '../../../../src/store/raft/index.js';
-import { ReadyBuilder } from '../../../../src/store/raft/ready-builder.js';
-import type { RaftState } from '../../../../src/store/raft/state.js';
-import { confState, entry, heartbeatReply } from '../single-node.js';
-import { Bench, leading } from './bench.js';
+import { APPEND_THREAD, APPLY_THREAD, type Ready, raftId } from '../../../../src/store/raft/index.ts';
+import { ReadyBuilder } from '../../../../src/store/raft/ready-builder.ts';
+import type { RaftState } from '../../../../src/store/raft/state.ts';
+import { confState, entry, heartbeatReply } from '../single-node.ts';
+import { Bench, leading } from './bench.ts';
 
 const NOTHING: Ready = {
   softState: null,

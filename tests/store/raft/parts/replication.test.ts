@@ -1,7 +1,7 @@
 /** @module Tests which entries a leader sends, repeats and resends, and which heartbeats are quiet. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { entryBytes, RaftError, raftId } from '../../../../src/store/raft/index.js';
+import { entryBytes, RaftError, raftId } from '../../../../src/store/raft/index.ts';
 import {
   broadcastCommitted,
   broadcastHeartbeat,
@@ -10,9 +10,9 @@ import {
   resend,
   resendOnRequest,
   sendAppend,
-} from '../../../../src/store/raft/replication.js';
-import { entry, type NodeOptions } from '../single-node.js';
-import { type Bench, leading } from './bench.js';
+} from '../../../../src/store/raft/replication.ts';
+import { entry, type NodeOptions } from '../single-node.ts';
+import { type Bench, leading } from './bench.ts';
 
 const ENTRY_BYTES = entryBytes(entry(2, 1, 'aaa'));
 

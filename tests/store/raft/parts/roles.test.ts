@@ -1,13 +1,13 @@
 /** @module Tests what a change of role or of membership resets, and what it keeps. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ConfChange, encodeConfChange, raftId } from '../../../../src/store/raft/index.js';
-import { applyConfChange, leaveJointIfDue } from '../../../../src/store/raft/membership.js';
-import { proposeAsLeader } from '../../../../src/store/raft/proposal.js';
-import { becomeCandidate, becomeFollower, becomeLeader } from '../../../../src/store/raft/roles.js';
-import { change } from '../group.js';
-import { appendReply, codeOf, entry } from '../single-node.js';
-import { Bench, leading } from './bench.js';
+import { type ConfChange, encodeConfChange, raftId } from '../../../../src/store/raft/index.ts';
+import { applyConfChange, leaveJointIfDue } from '../../../../src/store/raft/membership.ts';
+import { proposeAsLeader } from '../../../../src/store/raft/proposal.ts';
+import { becomeCandidate, becomeFollower, becomeLeader } from '../../../../src/store/raft/roles.ts';
+import { change } from '../group.ts';
+import { appendReply, codeOf, entry } from '../single-node.ts';
+import { Bench, leading } from './bench.ts';
 
 const draftOf = (one: ConfChange) => ({ type: 'conf-change-v2', data: encodeConfChange(one) }) as const;
 

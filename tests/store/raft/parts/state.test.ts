@@ -1,8 +1,8 @@
 /** @module Tests that the check of a core finds each kind of contradiction in its state. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { codeOf, confState, entry } from '../single-node.js';
-import { type Bench, leading } from './bench.js';
+import { codeOf, confState, entry } from '../single-node.ts';
+import { type Bench, leading } from './bench.ts';
 
 /** The log starts after index 2. Entry 3 is applied, entry 4 is committed, and entry 5 is not stored yet. */
 function sound(): Bench {

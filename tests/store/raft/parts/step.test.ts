@@ -8,10 +8,10 @@ import {
   type Message,
   NONE,
   raftId,
-} from '../../../../src/store/raft/index.js';
-import { RaftLog } from '../../../../src/store/raft/log/log.js';
-import { checkOrigin, stepMessage } from '../../../../src/store/raft/step.js';
-import { stub } from '../../../helpers/stubs.js';
+} from '../../../../src/store/raft/index.ts';
+import { RaftLog } from '../../../../src/store/raft/log/log.ts';
+import { checkOrigin, stepMessage } from '../../../../src/store/raft/step.ts';
+import { stub } from '../../../helpers/stubs.ts';
 import {
   appendReply,
   codeOf,
@@ -21,8 +21,8 @@ import {
   snapshotMessage,
   voteReply,
   voteRequest,
-} from '../single-node.js';
-import { Bench, leading } from './bench.js';
+} from '../single-node.ts';
+import { Bench, leading } from './bench.ts';
 
 test('storage messages come only from the own threads, and replies only from members', () => {
   const { state } = new Bench();

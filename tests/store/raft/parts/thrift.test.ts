@@ -1,7 +1,7 @@
 /** @module Tests which members a leader defers, and when their entries leave. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Race } from '../../../../src/store/raft/state.js';
+import type { Race } from '../../../../src/store/raft/state.ts';
 import {
   countInRace,
   endThrift,
@@ -9,10 +9,10 @@ import {
   renewThrift,
   sendDeferred,
   startRaceIfDue,
-} from '../../../../src/store/raft/thrift.js';
-import type { Progress } from '../../../../src/store/raft/tracker/progress.js';
-import type { NodeOptions } from '../single-node.js';
-import { type Bench, leading } from './bench.js';
+} from '../../../../src/store/raft/thrift.ts';
+import type { Progress } from '../../../../src/store/raft/tracker/progress.ts';
+import type { NodeOptions } from '../single-node.ts';
+import { type Bench, leading } from './bench.ts';
 
 function afterCheck(options: NodeOptions = {}): Bench {
   const bench = leading({ voters: [1, 2, 3, 4, 5], thriftyBytes: 10, ...options });

@@ -1,10 +1,10 @@
 /** @module Tests the order of members in the tracker, and its answers about nodes that are no members. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { raftId } from '../../../../src/store/raft/index.js';
-import { restoreMembership } from '../../../../src/store/raft/tracker/changer.js';
-import { Tracker } from '../../../../src/store/raft/tracker/tracker.js';
-import { confState } from '../single-node.js';
+import { raftId } from '../../../../src/store/raft/index.ts';
+import { restoreMembership } from '../../../../src/store/raft/tracker/changer.ts';
+import { Tracker } from '../../../../src/store/raft/tracker/tracker.ts';
+import { confState } from '../single-node.ts';
 
 const CONTEXT = { lastIndex: 0, maxInflightMessages: 1, maxInflightBytes: 1 };
 

@@ -1,9 +1,9 @@
 /** Tests when followers receive a new commit index if `deferCommitNotice` is on. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../../src/store/raft/index.js';
-import { append, appendReply, entry, heartbeatReply, ofType, SingleNode } from '../single-node.js';
-import { leader } from '../standing-nodes.js';
+import { type Message, raftId } from '../../../../src/store/raft/index.ts';
+import { append, appendReply, entry, heartbeatReply, ofType, SingleNode } from '../single-node.ts';
+import { leader } from '../standing-nodes.ts';
 
 const rules = suite('deferred commit notice');
 

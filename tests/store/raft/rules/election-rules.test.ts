@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeConfChange, NONE, raftId } from '../../../../src/store/raft/index.js';
+import { encodeConfChange, NONE, raftId } from '../../../../src/store/raft/index.ts';
 import {
   append,
   DRAWN_TICKS,
@@ -17,7 +17,7 @@ import {
   snapshotMessage,
   voteReply,
   voteRequest,
-} from '../single-node.js';
+} from '../single-node.ts';
 
 const rules = suite('election rules');
 

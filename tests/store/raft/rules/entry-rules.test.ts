@@ -1,8 +1,8 @@
 /** Tests which input a node accepts, which input it forwards, and which settings it refuses. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APPEND_THREAD, APPLY_THREAD, type Message, raftId } from '../../../../src/store/raft/index.js';
-import { codeOf, heartbeat, ofType, SingleNode, voteReply, voteRequest } from '../single-node.js';
+import { APPEND_THREAD, APPLY_THREAD, type Message, raftId } from '../../../../src/store/raft/index.ts';
+import { codeOf, heartbeat, ofType, SingleNode, voteReply, voteRequest } from '../single-node.ts';
 
 const rules = suite('entry rules');
 

@@ -1,9 +1,9 @@
 /** Tests the rules of followers for appends, heartbeats and snapshots. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../../src/store/raft/index.js';
-import { entry, heartbeat, ofType, SingleNode, snapshotMessage, voteReply } from '../single-node.js';
-import { leader } from '../standing-nodes.js';
+import { type Message, raftId } from '../../../../src/store/raft/index.ts';
+import { entry, heartbeat, ofType, SingleNode, snapshotMessage, voteReply } from '../single-node.ts';
+import { leader } from '../standing-nodes.ts';
 
 const rules = suite('follower rules');
 

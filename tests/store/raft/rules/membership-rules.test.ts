@@ -8,7 +8,7 @@ import {
   encodeConfChange,
   LEAVE_JOINT,
   raftId,
-} from '../../../../src/store/raft/index.js';
+} from '../../../../src/store/raft/index.ts';
 import {
   append,
   codeOf,
@@ -19,8 +19,8 @@ import {
   ownResponses,
   SingleNode,
   snapshotMessage,
-} from '../single-node.js';
-import { leader } from '../standing-nodes.js';
+} from '../single-node.ts';
+import { leader } from '../standing-nodes.ts';
 
 const rules = suite('membership rules');
 

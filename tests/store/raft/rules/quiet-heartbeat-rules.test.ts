@@ -1,7 +1,7 @@
 /** Tests quiet heartbeats: when a leader marks a heartbeat as quiet, and the meaning for the follower. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../../src/store/raft/index.js';
+import { type Message, raftId } from '../../../../src/store/raft/index.ts';
 import {
   appendReply,
   heartbeat,
@@ -9,8 +9,8 @@ import {
   type NodeOptions,
   ofType,
   SingleNode,
-} from '../single-node.js';
-import { inRole, leader } from '../standing-nodes.js';
+} from '../single-node.ts';
+import { inRole, leader } from '../standing-nodes.ts';
 
 const rules = suite('quiet heartbeats');
 

@@ -1,10 +1,10 @@
 /** Tests the rules of linearizable reads: when a node may return a read index, and when not. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, type ReadState, raftId } from '../../../../src/store/raft/index.js';
-import { ReadOnly } from '../../../../src/store/raft/read-only.js';
-import { confState, heartbeat, heartbeatReply, ids, ofType, SingleNode } from '../single-node.js';
-import { leader } from '../standing-nodes.js';
+import { type Message, type ReadState, raftId } from '../../../../src/store/raft/index.ts';
+import { ReadOnly } from '../../../../src/store/raft/read-only.ts';
+import { confState, heartbeat, heartbeatReply, ids, ofType, SingleNode } from '../single-node.ts';
+import { leader } from '../standing-nodes.ts';
 
 const rules = suite('read rules');
 

@@ -7,7 +7,7 @@ import {
   raftId,
   type StorageAppend,
   type StorageAppendReply,
-} from '../../../../src/store/raft/index.js';
+} from '../../../../src/store/raft/index.ts';
 import {
   append,
   entry,
@@ -18,7 +18,7 @@ import {
   snapshotMessage,
   voteReply,
   voteRequest,
-} from '../single-node.js';
+} from '../single-node.ts';
 
 const rules = suite('ready rules');
 

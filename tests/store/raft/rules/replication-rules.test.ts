@@ -1,7 +1,7 @@
 /** Tests the rules of replication at the leader: progress, windows, rejections, heartbeats and limits. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { entryBytes, type Message, raftId } from '../../../../src/store/raft/index.js';
+import { entryBytes, type Message, raftId } from '../../../../src/store/raft/index.ts';
 import {
   append,
   codeOf,
@@ -11,8 +11,8 @@ import {
   rejection,
   SingleNode,
   voteReply,
-} from '../single-node.js';
-import { leader, unreachable } from '../standing-nodes.js';
+} from '../single-node.ts';
+import { leader, unreachable } from '../standing-nodes.ts';
 
 const rules = suite('replication rules');
 

@@ -1,9 +1,9 @@
 /** Tests the rules for sending messages again over links that lose messages, if `repeatBytes` is on. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../../src/store/raft/index.js';
-import { appendReply, heartbeatReply, ofType, rejection, type SingleNode } from '../single-node.js';
-import { inRole, leader, unreachable } from '../standing-nodes.js';
+import { type Message, raftId } from '../../../../src/store/raft/index.ts';
+import { appendReply, heartbeatReply, ofType, rejection, type SingleNode } from '../single-node.ts';
+import { inRole, leader, unreachable } from '../standing-nodes.ts';
 
 const rules = suite('sending again');
 

@@ -1,7 +1,7 @@
 /** Tests the rules of snapshots at the leader. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../../src/store/raft/index.js';
+import { type Message, raftId } from '../../../../src/store/raft/index.ts';
 import {
   appendReply,
   heartbeatReply,
@@ -9,8 +9,8 @@ import {
   ofType,
   rejection,
   SingleNode,
-} from '../single-node.js';
-import { leader, unreachable } from '../standing-nodes.js';
+} from '../single-node.ts';
+import { leader, unreachable } from '../standing-nodes.ts';
 
 const rules = suite('snapshot rules');
 

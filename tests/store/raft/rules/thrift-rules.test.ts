@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, raftId } from '../../../../src/store/raft/index.js';
+import { type Message, raftId } from '../../../../src/store/raft/index.ts';
 import {
   ELECTION_TICKS,
   heartbeat,
@@ -14,8 +14,8 @@ import {
   rejection,
   SingleNode,
   voteRequest,
-} from '../single-node.js';
-import { unreachable } from '../standing-nodes.js';
+} from '../single-node.ts';
+import { unreachable } from '../standing-nodes.ts';
 
 const rules = suite('thrifty replication');
 

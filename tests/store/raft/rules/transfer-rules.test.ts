@@ -1,9 +1,9 @@
 /** Tests the rules of leadership transfer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Message, NONE, raftId } from '../../../../src/store/raft/index.js';
-import { codeOf, ELECTION_TICKS, heartbeat, ofType, SingleNode } from '../single-node.js';
-import { leader } from '../standing-nodes.js';
+import { type Message, NONE, raftId } from '../../../../src/store/raft/index.ts';
+import { codeOf, ELECTION_TICKS, heartbeat, ofType, SingleNode } from '../single-node.ts';
+import { leader } from '../standing-nodes.ts';
 
 const rules = suite('transfer rules');
 

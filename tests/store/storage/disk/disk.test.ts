@@ -6,10 +6,10 @@ import {
   type Disk,
   ForwardingFile,
   readWholeFile,
-} from '../../../../src/store/storage/disk/disk.js';
-import { stub } from '../../../helpers/stubs.js';
-import { ascii, putFile, thrownBy } from '../stored-files.js';
-import { diskBroken, TracedDisk } from '../traced-disk.js';
+} from '../../../../src/store/storage/disk/disk.ts';
+import { stub } from '../../../helpers/stubs.ts';
+import { ascii, putFile, thrownBy } from '../stored-files.ts';
+import { diskBroken, TracedDisk } from '../traced-disk.ts';
 
 test('the use of a closed file is a failure of the disk that names the file', () => {
   const { name, code, file, message } = closedError('log');

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join, parse, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDirectory, syncDirectory } from '../../../../src/store/storage/disk/make-directory.js';
-import { Calls } from '../../../helpers/stubs.js';
-import { codeOf } from '../fixture.js';
-import { failing, onPlatform, systemError, withFs } from './pretend.js';
+import { makeDirectory, syncDirectory } from '../../../../src/store/storage/disk/make-directory.ts';
+import { Calls } from '../../../helpers/stubs.ts';
+import { codeOf } from '../fixture.ts';
+import { failing, onPlatform, systemError, withFs } from './pretend.ts';
 
 const test = suite('make directory');
 let root = '';

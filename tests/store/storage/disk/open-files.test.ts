@@ -2,10 +2,10 @@
 import FakeTimers from '@sinonjs/fake-timers';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OpenFile } from '../../../../src/store/storage/disk/open-files.js';
-import { Calls } from '../../../helpers/stubs.js';
-import { codeOf } from '../fixture.js';
-import { failing, onPlatform, systemError } from './pretend.js';
+import { OpenFile } from '../../../../src/store/storage/disk/open-files.ts';
+import { Calls } from '../../../helpers/stubs.ts';
+import { codeOf } from '../fixture.ts';
+import { failing, onPlatform, systemError } from './pretend.ts';
 
 const MIB = 1024 * 1024;
 

@@ -15,12 +15,12 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DiskError, type DiskFile } from '../../../../src/store/storage/disk/disk.js';
-import { RealDisk } from '../../../../src/store/storage/disk/real-disk.js';
-import { Calls } from '../../../helpers/stubs.js';
-import { codeOf } from '../fixture.js';
-import { ascii, thrownBy } from '../stored-files.js';
-import { failing, onPlatform, systemError, withFs } from './pretend.js';
+import { DiskError, type DiskFile } from '../../../../src/store/storage/disk/disk.ts';
+import { RealDisk } from '../../../../src/store/storage/disk/real-disk.ts';
+import { Calls } from '../../../helpers/stubs.ts';
+import { codeOf } from '../fixture.ts';
+import { ascii, thrownBy } from '../stored-files.ts';
+import { failing, onPlatform, systemError, withFs } from './pretend.ts';
 
 const KIB = 1024;
 

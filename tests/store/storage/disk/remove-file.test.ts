@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { finishRemovals, isRemovedFile, removeFile } from '../../../../src/store/storage/disk/remove-file.js';
-import { Calls } from '../../../helpers/stubs.js';
-import { codeOf } from '../fixture.js';
-import { failing, onPlatform } from './pretend.js';
+import { finishRemovals, isRemovedFile, removeFile } from '../../../../src/store/storage/disk/remove-file.ts';
+import { Calls } from '../../../helpers/stubs.ts';
+import { codeOf } from '../fixture.ts';
+import { failing, onPlatform } from './pretend.ts';
 
 const PATH = join('node', 'log');
 

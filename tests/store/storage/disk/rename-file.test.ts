@@ -1,9 +1,9 @@
 /** @module Tests when a failed rename is tried again. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { renameFile } from '../../../../src/store/storage/disk/rename-file.js';
-import { codeOf } from '../fixture.js';
-import { onPlatform, systemError, withMembers } from './pretend.js';
+import { renameFile } from '../../../../src/store/storage/disk/rename-file.ts';
+import { codeOf } from '../fixture.ts';
+import { onPlatform, systemError, withMembers } from './pretend.ts';
 
 /** Renames a file while the first `failures` attempts fail with `code`. */
 function rename(platform: NodeJS.Platform, code: string, failures: number) {

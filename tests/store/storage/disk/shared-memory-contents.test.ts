@@ -1,16 +1,16 @@
 /** @module Tests the buffers of the shared-memory disk: what the owner learns, how they grow, and when they are used again. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type FileUse, readWholeFile } from '../../../../src/store/storage/disk/disk.js';
+import { type FileUse, readWholeFile } from '../../../../src/store/storage/disk/disk.ts';
 import {
   applySharedChange,
   type SharedFileChange,
   SharedMemoryDisk,
-} from '../../../../src/store/storage/disk/shared-memory-disk.js';
-import { needsPosix } from '../../../helpers/needs-posix.js';
-import { Calls } from '../../../helpers/stubs.js';
-import { codeOf } from '../fixture.js';
-import { ascii, putFile } from '../stored-files.js';
+} from '../../../../src/store/storage/disk/shared-memory-disk.ts';
+import { needsPosix } from '../../../helpers/needs-posix.ts';
+import { Calls } from '../../../helpers/stubs.ts';
+import { codeOf } from '../fixture.ts';
+import { ascii, putFile } from '../stored-files.ts';
 
 const KIB = 1024;
 const SIZES = { fileBytesMax: 1024 * KIB };

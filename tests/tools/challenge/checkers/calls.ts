@@ -1,6 +1,6 @@
 /** Creates hand-written histories. Each call follows the previous one unless times are given. */
-import type { NodeCall } from '../../../../tools/challenge/checkers/call.js';
-import type { Json } from '../../../../tools/challenge/protocol/message.js';
+import type { NodeCall } from '../../../../tools/challenge/checkers/call.ts';
+import type { Json } from '../../../../tools/challenge/protocol/message.ts';
 
 let clockNs = 0;
 

@@ -1,21 +1,21 @@
 /** Tests that programs which leave out their task do not pass, and that a stalled machine is not blamed on a program. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeCall } from '../../../../tools/challenge/checkers/call.js';
+import type { NodeCall } from '../../../../tools/challenge/checkers/call.ts';
 import {
   neverAcknowledged,
   thinEvidence,
   type WorkloadCheck,
-} from '../../../../tools/challenge/checkers/check-result.js';
-import { checkKafka } from '../../../../tools/challenge/checkers/kafka.js';
-import { registerFaults } from '../../../../tools/challenge/checkers/lin-kv.js';
-import { checkTransactions } from '../../../../tools/challenge/checkers/transactions/check.js';
-import type { Json } from '../../../../tools/challenge/protocol/message.js';
-import { traceOfLog } from '../../../../tools/challenge/trace-of-log.js';
-import { runWorkload } from '../../../../tools/challenge/workloads/run-workload.js';
-import { isDueToStalls } from '../../../../tools/challenge/workloads/stalls.js';
-import { type Machine, machinePort, rightMachine } from '../machine-port.js';
-import { call, failed, unknown } from './calls.js';
+} from '../../../../tools/challenge/checkers/check-result.ts';
+import { checkKafka } from '../../../../tools/challenge/checkers/kafka.ts';
+import { registerFaults } from '../../../../tools/challenge/checkers/lin-kv.ts';
+import { checkTransactions } from '../../../../tools/challenge/checkers/transactions/check.ts';
+import type { Json } from '../../../../tools/challenge/protocol/message.ts';
+import { traceOfLog } from '../../../../tools/challenge/trace-of-log.ts';
+import { runWorkload } from '../../../../tools/challenge/workloads/run-workload.ts';
+import { isDueToStalls } from '../../../../tools/challenge/workloads/stalls.ts';
+import { type Machine, machinePort, rightMachine } from '../machine-port.ts';
+import { call, failed, unknown } from './calls.ts';
 
 const times = (count: number, make: () => NodeCall): readonly NodeCall[] =>
   Array.from({ length: count }, make);

@@ -1,8 +1,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLinearizable, formatOperation, parseHistory } from '../../../../src/harness/check.js';
-import { checkLinKv, linearHistory } from '../../../../tools/challenge/checkers/lin-kv.js';
-import { call, failed, unknown } from './calls.js';
+import { checkLinearizable, formatOperation, parseHistory } from '../../../../src/harness/check.ts';
+import { checkLinKv, linearHistory } from '../../../../tools/challenge/checkers/lin-kv.ts';
+import { call, failed, unknown } from './calls.ts';
 
 const test = suite('lin-kv');
 

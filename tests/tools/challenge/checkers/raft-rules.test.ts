@@ -1,8 +1,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RaftRules } from '../../../../tools/challenge/checkers/raft-rules.js';
-import { LogTerms } from '../../../../tools/challenge/state/log-terms.js';
-import type { ReportedState } from '../../../../tools/challenge/state/reported-state.js';
+import { RaftRules } from '../../../../tools/challenge/checkers/raft-rules.ts';
+import { LogTerms } from '../../../../tools/challenge/state/log-terms.ts';
+import type { ReportedState } from '../../../../tools/challenge/state/reported-state.ts';
 
 const test = suite('rules of Raft');
 

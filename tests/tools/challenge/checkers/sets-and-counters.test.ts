@@ -1,10 +1,10 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { WorkloadCheck } from '../../../../tools/challenge/checkers/check-result.js';
-import { checkCounter } from '../../../../tools/challenge/checkers/counter.js';
-import { checkKafka } from '../../../../tools/challenge/checkers/kafka.js';
-import { checkSet } from '../../../../tools/challenge/checkers/set.js';
-import { call, failed, final, unknown } from './calls.js';
+import type { WorkloadCheck } from '../../../../tools/challenge/checkers/check-result.ts';
+import { checkCounter } from '../../../../tools/challenge/checkers/counter.ts';
+import { checkKafka } from '../../../../tools/challenge/checkers/kafka.ts';
+import { checkSet } from '../../../../tools/challenge/checkers/set.ts';
+import { call, failed, final, unknown } from './calls.ts';
 
 const test = suite('sets, counters and logs');
 const names = ({ faults }: WorkloadCheck): readonly string[] => faults.map(({ name }) => name);

@@ -1,14 +1,14 @@
 /** Tests one history for each anomaly. The judge must report the anomaly at levels that forbid it, and ignore it at other levels. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeCall } from '../../../../tools/challenge/checkers/call.js';
+import type { NodeCall } from '../../../../tools/challenge/checkers/call.ts';
 import {
   checkTransactions,
   type TransactionKind,
-} from '../../../../tools/challenge/checkers/transactions/check.js';
-import type { LevelName } from '../../../../tools/challenge/checkers/transactions/levels.js';
-import type { Json } from '../../../../tools/challenge/protocol/message.js';
-import { call, failed, together, unknown } from './calls.js';
+} from '../../../../tools/challenge/checkers/transactions/check.ts';
+import type { LevelName } from '../../../../tools/challenge/checkers/transactions/levels.ts';
+import type { Json } from '../../../../tools/challenge/protocol/message.ts';
+import { call, failed, together, unknown } from './calls.ts';
 
 const test = suite('transactions');
 

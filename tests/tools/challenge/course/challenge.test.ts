@@ -13,12 +13,12 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inSearchPath } from '../../../../src/base/system/search-path.js';
-import type { Grade } from '../../../../tools/challenge/grade/grade.js';
-import type { ScenesSummary } from '../../../../tools/challenge/scenes/scenes-report.js';
-import { casesOf, inLongForm } from '../../../helpers/long-form.js';
-import { RAFTKV } from '../../../helpers/serve.js';
-import { canBuildLabs, type Edit, writeFiles, writeLab, writeLibrary } from './lab-folder.js';
+import { inSearchPath } from '../../../../src/base/system/search-path.ts';
+import type { Grade } from '../../../../tools/challenge/grade/grade.ts';
+import type { ScenesSummary } from '../../../../tools/challenge/scenes/scenes-report.ts';
+import { casesOf, inLongForm } from '../../../helpers/long-form.ts';
+import { RAFTKV } from '../../../helpers/serve.ts';
+import { canBuildLabs, type Edit, writeFiles, writeLab, writeLibrary } from './lab-folder.ts';
 
 const test = suite('a Raft of the course (needs go and golang-etcd-server-dev)');
 const run = canBuildLabs ? test : test.skip;

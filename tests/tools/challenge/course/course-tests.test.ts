@@ -13,11 +13,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grade } from '../../../../tools/challenge/grade/grade.js';
-import type { ScenesSummary } from '../../../../tools/challenge/scenes/scenes-report.js';
-import { inLongForm } from '../../../helpers/long-form.js';
-import type { Edit } from './lab-folder.js';
-import { hasGo, processLab, jsonOf as raftkv, raftkvIn, smallLab } from './small-lab.js';
+import type { Grade } from '../../../../tools/challenge/grade/grade.ts';
+import type { ScenesSummary } from '../../../../tools/challenge/scenes/scenes-report.ts';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import type { Edit } from './lab-folder.ts';
+import { hasGo, processLab, jsonOf as raftkv, raftkvIn, smallLab } from './small-lab.ts';
 
 const test = suite('the tests of a lab (needs go)');
 const run = hasGo ? test : test.skip;

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 /** Debian's package golang-etcd-server-dev puts the library and its dependencies here. */
 const DEBIAN = '/usr/share/gocode/src';
 const WRAPPER = fileURLToPath(
-  new URL('../../../../../tests/tools/challenge/course/etcd-wrapper.go', import.meta.url),
+  new URL('../../../../tests/tools/challenge/course/etcd-wrapper.go', import.meta.url),
 );
 
 export const canBuildLabs =

@@ -1,12 +1,12 @@
 /** Tests that scenes do not misread habits of labs: retries of a `Call` after a step-down, entries in parallel lists, and snapshots for all. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readAppends } from '../../../../tools/challenge/scenes/diagnosis/appends.js';
-import { diagnose } from '../../../../tools/challenge/scenes/diagnosis/diagnose.js';
-import { DEAF } from '../../../../tools/challenge/scenes/diagnosis/steps/elections.js';
-import type { Director } from '../../../../tools/challenge/scenes/director.js';
-import { snapshotTest } from '../../../../tools/challenge/scenes/steering/snapshots.js';
-import { kindOf, type PeerMessage } from '../../../../tools/challenge/traffic/traffic.js';
+import { readAppends } from '../../../../tools/challenge/scenes/diagnosis/appends.ts';
+import { diagnose } from '../../../../tools/challenge/scenes/diagnosis/diagnose.ts';
+import { DEAF } from '../../../../tools/challenge/scenes/diagnosis/steps/elections.ts';
+import type { Director } from '../../../../tools/challenge/scenes/director.ts';
+import { snapshotTest } from '../../../../tools/challenge/scenes/steering/snapshots.ts';
+import { kindOf, type PeerMessage } from '../../../../tools/challenge/traffic/traffic.ts';
 
 /** Returns the broken rule if n0 sends its request of term 1 again and again, and n1 refuses it in term 2. */
 function ruleAfterRetries(hasSteppedDown: boolean): string | null {

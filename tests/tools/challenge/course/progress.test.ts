@@ -1,9 +1,9 @@
 /** Tests the lines that tell how far a failed test of the course got. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { progressOf } from '../../../../tools/challenge/course-tests/progress/progress.js';
-import { TestTranscript } from '../../../../tools/challenge/course-tests/test-transcript.js';
-import { FIRST_VALUE } from '../../../../tools/challenge/traffic/values.js';
+import { progressOf } from '../../../../tools/challenge/course-tests/progress/progress.ts';
+import { TestTranscript } from '../../../../tools/challenge/course-tests/test-transcript.ts';
+import { FIRST_VALUE } from '../../../../tools/challenge/traffic/values.ts';
 
 type Fate = 'agreed' | 'refused' | 'lost' | 'open' | 'running';
 

@@ -1,15 +1,15 @@
 /** Tests what the runs of a course's test prove. A scripted runner stands in for Go. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CourseTests } from '../../../../tools/challenge/course-tests/run-tests.js';
-import type { TestRun } from '../../../../tools/challenge/course-tests/test-process.js';
-import type { RunRequest } from '../../../../tools/challenge/course-tests/test-runner.js';
+import { CourseTests } from '../../../../tools/challenge/course-tests/run-tests.ts';
+import type { TestRun } from '../../../../tools/challenge/course-tests/test-process.ts';
+import type { RunRequest } from '../../../../tools/challenge/course-tests/test-runner.ts';
 import {
   type CourseTest,
   type TestSuite,
   testsMatching,
-} from '../../../../tools/challenge/course-tests/test-suite.js';
-import type { TestFailure } from '../../../../tools/challenge/course-tests/test-transcript.js';
+} from '../../../../tools/challenge/course-tests/test-suite.ts';
+import type { TestFailure } from '../../../../tools/challenge/course-tests/test-transcript.ts';
 
 const test = suite('the verdict on a test of the course');
 

@@ -8,12 +8,12 @@ import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import type { ScenesSummary } from '../../../../tools/challenge/scenes/scenes-report.js';
-import { RAFTKV } from '../../../helpers/serve.js';
-import type { Edit } from './lab-folder.js';
+import type { ScenesSummary } from '../../../../tools/challenge/scenes/scenes-report.ts';
+import { RAFTKV } from '../../../helpers/serve.ts';
+import type { Edit } from './lab-folder.ts';
 
 const fixture = (name: string): string =>
-  fileURLToPath(new URL(`../../../../../tests/tools/challenge/course/${name}`, import.meta.url));
+  fileURLToPath(new URL(`../../../../tests/tools/challenge/course/${name}`, import.meta.url));
 
 export const hasGo = spawnSync('go', ['version']).status === 0;
 

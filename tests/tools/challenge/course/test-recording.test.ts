@@ -1,9 +1,9 @@
 /** Tests that the recording of a course's test explains mistakes in the log, as that of a scene does. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { failureOf } from '../../../../tools/challenge/course-tests/test-recording.js';
-import { framesOf } from '../../../../tools/challenge/report/scene-frames.js';
-import { FIRST_VALUE } from '../../../../tools/challenge/traffic/values.js';
+import { failureOf } from '../../../../tools/challenge/course-tests/test-recording.ts';
+import { framesOf } from '../../../../tools/challenge/report/scene-frames.ts';
+import { FIRST_VALUE } from '../../../../tools/challenge/traffic/values.ts';
 
 type Entry = readonly [term: number, command: number];
 

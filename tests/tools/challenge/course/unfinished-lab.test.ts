@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { deriveSeed, Random } from '../../../../src/base/random.js';
-import { isLong } from '../../../helpers/long-form.js';
-import type { Edit } from './lab-folder.js';
-import { hasGo, raftkvIn, smallLab } from './small-lab.js';
+import { deriveSeed, Random } from '../../../../src/base/random.ts';
+import { isLong } from '../../../helpers/long-form.ts';
+import type { Edit } from './lab-folder.ts';
+import { hasGo, raftkvIn, smallLab } from './small-lab.ts';
 
 const test = suite('an unfinished lab (needs go)');
 const run = hasGo ? test : test.skip;

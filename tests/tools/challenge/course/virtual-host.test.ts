@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Watchdog } from '../../../../src/base/system/watchdog.js';
-import { openObserved } from '../../../../tools/challenge/course-hosts/observed-host.js';
-import { VirtualHost } from '../../../../tools/challenge/course-hosts/virtual-host.js';
-import type { Program } from '../../../../tools/challenge/program/program.js';
-import type { HostOptions, NodeHost } from '../../../../tools/challenge/scenes/node-host.js';
-import { runOnPosix } from '../../../helpers/needs-posix.js';
+import { Watchdog } from '../../../../src/base/system/watchdog.ts';
+import { openObserved } from '../../../../tools/challenge/course-hosts/observed-host.ts';
+import { VirtualHost } from '../../../../tools/challenge/course-hosts/virtual-host.ts';
+import type { Program } from '../../../../tools/challenge/program/program.ts';
+import type { HostOptions, NodeHost } from '../../../../tools/challenge/scenes/node-host.ts';
+import { runOnPosix } from '../../../helpers/needs-posix.ts';
 
 const test = suite('virtual time');
 const scratch = mkdtempSync(join(tmpdir(), 'raftkv-steps-'));

@@ -1,15 +1,15 @@
 /** Tests how the results of scenes become findings and verdicts. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { scenesOf } from '../../../../tools/challenge/commands/scene-options.js';
-import { scenesPage } from '../../../../tools/challenge/report/scenes-page.js';
-import { challengeResultOf, type SceneResult } from '../../../../tools/challenge/scenes/challenge-result.js';
-import type { Diagnosis } from '../../../../tools/challenge/scenes/diagnosis/diagnose.js';
-import type { SceneRecording } from '../../../../tools/challenge/scenes/diagnosis/recording.js';
-import { RULES } from '../../../../tools/challenge/scenes/diagnosis/rules.js';
-import { scenesSummary, scenesText } from '../../../../tools/challenge/scenes/scenes-report.js';
-import { StateChecks } from '../../../../tools/challenge/scenes/state-checks.js';
-import { CHAPTERS } from '../../../../tools/lab/essay/chapters.js';
+import { scenesOf } from '../../../../tools/challenge/commands/scene-options.ts';
+import { scenesPage } from '../../../../tools/challenge/report/scenes-page.ts';
+import { challengeResultOf, type SceneResult } from '../../../../tools/challenge/scenes/challenge-result.ts';
+import type { Diagnosis } from '../../../../tools/challenge/scenes/diagnosis/diagnose.ts';
+import type { SceneRecording } from '../../../../tools/challenge/scenes/diagnosis/recording.ts';
+import { RULES } from '../../../../tools/challenge/scenes/diagnosis/rules.ts';
+import { scenesSummary, scenesText } from '../../../../tools/challenge/scenes/scenes-report.ts';
+import { StateChecks } from '../../../../tools/challenge/scenes/state-checks.ts';
+import { CHAPTERS } from '../../../../tools/lab/essay/chapters.ts';
 
 const passed = (name: string, changes: Partial<SceneResult> = {}): SceneResult => ({
   ...{ name, level: 'network', tests: 'one-vote', status: 'passed', isApplicable: true, isPlayed: true },

@@ -1,14 +1,14 @@
 /** Classic mistakes as changes of a correct Raft, each with the scene that must find it and the rule that it breaks. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { RuleId } from '../../../../tools/challenge/scenes/diagnosis/rules.js';
-import { COMMITS_OLD_TERMS, RAFT_MUTANTS, type RaftMutant } from '../raft-mutants.js';
+import type { RuleId } from '../../../../tools/challenge/scenes/diagnosis/rules.ts';
+import { COMMITS_OLD_TERMS, RAFT_MUTANTS, type RaftMutant } from '../raft-mutants.ts';
 
 export type Changes = RaftMutant['changes'];
 
 const changesOf = (name: string): Changes => RAFT_MUTANTS.find(mutant => mutant.name === name)?.changes ?? [];
 
-const fileOf = (path: string): string => resolve(import.meta.dirname, '../../../../..', path);
+const fileOf = (path: string): string => resolve(import.meta.dirname, '../../../..', path);
 export const RAFT_PY = fileOf('examples/nodes/raft.py');
 
 /** Section 6 of the paper: a node refuses vote requests while it believes in a leader. */

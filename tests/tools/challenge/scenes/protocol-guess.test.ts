@@ -1,10 +1,10 @@
 /** Tests what the scenes infer from messages whose names they do not know. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Json } from '../../../../tools/challenge/protocol/message.js';
-import { replicatorOf } from '../../../../tools/challenge/traffic/leader-reader.js';
-import { guessProtocol } from '../../../../tools/challenge/traffic/protocol-guess.js';
-import { arePrompt, kindOf, type PeerMessage } from '../../../../tools/challenge/traffic/traffic.js';
+import type { Json } from '../../../../tools/challenge/protocol/message.ts';
+import { replicatorOf } from '../../../../tools/challenge/traffic/leader-reader.ts';
+import { guessProtocol } from '../../../../tools/challenge/traffic/protocol-guess.ts';
+import { arePrompt, kindOf, type PeerMessage } from '../../../../tools/challenge/traffic/traffic.ts';
 
 const VALUE = 731_900_007;
 

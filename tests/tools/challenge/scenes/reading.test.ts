@@ -1,12 +1,12 @@
 /** Tests how the diagnosis reads values, fields and replies in formats that it does not know. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Json } from '../../../../tools/challenge/protocol/message.js';
-import { readAppends } from '../../../../tools/challenge/scenes/diagnosis/appends.js';
-import { deliveriesOf, pairsOf } from '../../../../tools/challenge/scenes/diagnosis/exchanges.js';
-import { flatFieldsOf, termOf } from '../../../../tools/challenge/traffic/fields.js';
-import { answerOf, kindOf, type PeerMessage } from '../../../../tools/challenge/traffic/traffic.js';
-import { valuesIn } from '../../../../tools/challenge/traffic/values.js';
+import type { Json } from '../../../../tools/challenge/protocol/message.ts';
+import { readAppends } from '../../../../tools/challenge/scenes/diagnosis/appends.ts';
+import { deliveriesOf, pairsOf } from '../../../../tools/challenge/scenes/diagnosis/exchanges.ts';
+import { flatFieldsOf, termOf } from '../../../../tools/challenge/traffic/fields.ts';
+import { answerOf, kindOf, type PeerMessage } from '../../../../tools/challenge/traffic/traffic.ts';
+import { valuesIn } from '../../../../tools/challenge/traffic/values.ts';
 
 const VALUE = 731_900_007;
 

@@ -4,18 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sideBySide } from '../../../../tools/challenge/challenge/side-by-side.js';
-import { challengeResultOf, type SceneResult } from '../../../../tools/challenge/scenes/challenge-result.js';
-import { diagnose } from '../../../../tools/challenge/scenes/diagnosis/diagnose.js';
-import type { Play, Scene } from '../../../../tools/challenge/scenes/scene.js';
-import { SceneEnd } from '../../../../tools/challenge/scenes/scene-end.js';
-import { SCENES } from '../../../../tools/challenge/scenes/scenes.js';
-import { sceneLine, scenesText } from '../../../../tools/challenge/scenes/scenes-report.js';
-import { campaign } from '../../../../tools/challenge/scenes/steering/election.js';
-import { deliverAgain } from '../../../../tools/challenge/scenes/steering/late-messages.js';
-import { carries } from '../../../../tools/challenge/traffic/traffic.js';
-import { casesOf } from '../../../helpers/long-form.js';
-import { hasProgram } from '../../../helpers/serve.js';
+import { sideBySide } from '../../../../tools/challenge/challenge/side-by-side.ts';
+import { challengeResultOf, type SceneResult } from '../../../../tools/challenge/scenes/challenge-result.ts';
+import { diagnose } from '../../../../tools/challenge/scenes/diagnosis/diagnose.ts';
+import type { Play, Scene } from '../../../../tools/challenge/scenes/scene.ts';
+import { SceneEnd } from '../../../../tools/challenge/scenes/scene-end.ts';
+import { SCENES } from '../../../../tools/challenge/scenes/scenes.ts';
+import { sceneLine, scenesText } from '../../../../tools/challenge/scenes/scenes-report.ts';
+import { campaign } from '../../../../tools/challenge/scenes/steering/election.ts';
+import { deliverAgain } from '../../../../tools/challenge/scenes/steering/late-messages.ts';
+import { carries } from '../../../../tools/challenge/traffic/traffic.ts';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { hasProgram } from '../../../helpers/serve.ts';
 import {
   type Changes,
   CORRECT_RAFTS,
@@ -24,8 +24,8 @@ import {
   plant,
   plantedBug,
   writeRaft,
-} from './planted-bugs.js';
-import { playVirtually } from './virtual-host.js';
+} from './planted-bugs.ts';
+import { playVirtually } from './virtual-host.ts';
 
 const test = suite('scenes of Raft');
 const run = hasProgram('python3') ? test : test.skip;

@@ -5,12 +5,12 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { SceneResult } from '../../../../tools/challenge/scenes/challenge-result.js';
-import type { HostOptions, MachineLoad, NodeHost } from '../../../../tools/challenge/scenes/node-host.js';
-import { playScenes } from '../../../../tools/challenge/scenes/play-scenes.js';
-import type { Scene } from '../../../../tools/challenge/scenes/scene.js';
+import type { SceneResult } from '../../../../tools/challenge/scenes/challenge-result.ts';
+import type { HostOptions, MachineLoad, NodeHost } from '../../../../tools/challenge/scenes/node-host.ts';
+import { playScenes } from '../../../../tools/challenge/scenes/play-scenes.ts';
+import type { Scene } from '../../../../tools/challenge/scenes/scene.ts';
 
-const DRIVER = resolve(import.meta.dirname, '../../../../../tests/tools/challenge/scenes/virtual-nodes.py');
+const DRIVER = resolve(import.meta.dirname, '../../../../tests/tools/challenge/scenes/virtual-nodes.py');
 
 let executable: string | undefined;
 

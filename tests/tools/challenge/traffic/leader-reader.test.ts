@@ -1,9 +1,9 @@
 /** Tests the roles and terms that are inferred from the messages of unknown programs. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Json } from '../../../../tools/challenge/protocol/message.js';
-import { LeaderReader } from '../../../../tools/challenge/traffic/leader-reader.js';
-import { kindOf } from '../../../../tools/challenge/traffic/traffic.js';
+import type { Json } from '../../../../tools/challenge/protocol/message.ts';
+import { LeaderReader } from '../../../../tools/challenge/traffic/leader-reader.ts';
+import { kindOf } from '../../../../tools/challenge/traffic/traffic.ts';
 
 const ALL = ['n0', 'n1', 'n2'];
 

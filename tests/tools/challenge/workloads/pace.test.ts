@@ -1,8 +1,8 @@
 /** Tests that the load adapts to the speed of a program. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { AdaptivePace } from '../../../../tools/challenge/workloads/pace.js';
-import { call, unknown } from '../checkers/calls.js';
+import { AdaptivePace } from '../../../../tools/challenge/workloads/pace.ts';
+import { call, unknown } from '../checkers/calls.ts';
 
 const CLIENTS = 6;
 

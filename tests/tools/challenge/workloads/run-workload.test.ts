@@ -3,12 +3,12 @@ import * as assert from 'uvu/assert';
 import {
   type NodeWorkloadName,
   WORKLOAD_NAMES,
-} from '../../../../src/harness/workloads/node-workload-names.js';
-import type { ClientPort } from '../../../../tools/challenge/protocol/client-port.js';
-import type { Json, RpcBody } from '../../../../tools/challenge/protocol/message.js';
-import { runWorkload, type WorkloadResult } from '../../../../tools/challenge/workloads/run-workload.js';
-import { untilEnoughCalls } from '../enough-calls.js';
-import { type Machine, machinePort, rightMachine } from '../machine-port.js';
+} from '../../../../src/harness/workloads/node-workload-names.ts';
+import type { ClientPort } from '../../../../tools/challenge/protocol/client-port.ts';
+import type { Json, RpcBody } from '../../../../tools/challenge/protocol/message.ts';
+import { runWorkload, type WorkloadResult } from '../../../../tools/challenge/workloads/run-workload.ts';
+import { untilEnoughCalls } from '../enough-calls.ts';
+import { type Machine, machinePort, rightMachine } from '../machine-port.ts';
 
 const test = suite('workloads');
 

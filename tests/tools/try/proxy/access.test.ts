@@ -6,13 +6,13 @@
 import { createHash } from 'node:crypto';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import type { ProxyOptions } from '../../../../tools/try/proxy/proxy-server.js';
-import { lockFor } from '../../../../tools/try/proxy/store-lock.js';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { freePort, openProxy } from './redis-setup.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import type { ProxyOptions } from '../../../../tools/try/proxy/proxy-server.ts';
+import { lockFor } from '../../../../tools/try/proxy/store-lock.ts';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { freePort, openProxy } from './redis-setup.ts';
 
 const test = suite('access to the gateway in front of a server');
 const withRedis = isRedisInstalled() ? test : test.skip;

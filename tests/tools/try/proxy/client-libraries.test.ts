@@ -9,14 +9,14 @@ import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startTarget } from '../../../../tools/try/proxy/start-target.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { casesOf } from '../../../helpers/long-form.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { freePort, openProxy } from './redis-setup.js';
+import { startTarget } from '../../../../tools/try/proxy/start-target.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { freePort, openProxy } from './redis-setup.ts';
 
 const test = suite('client libraries through the gateway');
-const PROGRAMS = resolve(import.meta.dirname, '../../../../../tests/e2e/programs');
+const PROGRAMS = resolve(import.meta.dirname, '../../../../tests/e2e/programs');
 /** Debian's Python has redis-py 4.3. CI installs a second one with redis-py 7, which also speaks RESP3. */
 const PYTHONS = ['/usr/bin/python3', 'python3', 'python-redis7'];
 

@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { isRedisInstalled } from '../../../store/kv/redis-process.js';
-import { freePort } from './redis-setup.js';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { isRedisInstalled } from '../../../store/kv/redis-process.ts';
+import { freePort } from './redis-setup.ts';
 
 const GO_LIBRARIES = '/usr/share/gocode';
 const REDIGO = 'github.com/gomodule/redigo/redis';
@@ -50,7 +50,7 @@ if (isInstalled) {
     const built = spawnSync('go', ['test', '-c', '-o', program, REDIGO], { env, encoding: 'utf8' });
     assert.is(built.status, 0, built.stderr);
     const gateway = join(folder, 'redis-server');
-    const words = [process.execPath, join(import.meta.dirname, 'server-behind-gateway.js')];
+    const words = [process.execPath, join(import.meta.dirname, 'server-behind-gateway.ts')];
     writeFileSync(gateway, `#!/bin/sh\nexec ${words.map(word => `'${word}'`).join(' ')} "$@"\n`);
     chmodSync(gateway, 0o755);
     const expected = await resultsWith(program, 'redis-server');

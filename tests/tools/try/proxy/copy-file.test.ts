@@ -7,9 +7,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { copiesFolder, isInUse, thisProcess } from '../../../../tools/try/proxy/shared/copy-file.js';
-import type { RedisProcess } from '../../../store/kv/redis-process.js';
-import { restoreFrom, withSharedRedis } from './shared-redis.js';
+import { copiesFolder, isInUse, thisProcess } from '../../../../tools/try/proxy/shared/copy-file.ts';
+import type { RedisProcess } from '../../../store/kv/redis-process.ts';
+import { restoreFrom, withSharedRedis } from './shared-redis.ts';
 
 const HEADER = { raftkvCopies: 1, url: '', runId: '', owner: null } as const;
 

@@ -4,8 +4,8 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import type { RedisProcess } from '../../../store/kv/redis-process.js';
-import { BEFORE, dataIn, library, send, withSharedRedis } from './shared-redis.js';
+import type { RedisProcess } from '../../../store/kv/redis-process.ts';
+import { BEFORE, dataIn, library, send, withSharedRedis } from './shared-redis.ts';
 
 const FILL = ['eval', 'for i = 1, 50002 do redis.call("set", i, i) end', '0'];
 

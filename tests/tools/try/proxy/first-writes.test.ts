@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import * as assert from 'uvu/assert';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { send, withSharedRedis } from './shared-redis.js';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { send, withSharedRedis } from './shared-redis.ts';
 
 interface Link {
   readonly port: number;

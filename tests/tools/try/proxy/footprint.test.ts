@@ -5,15 +5,15 @@
  */
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
-import { FaultList } from '../../../../src/cluster/control/clients/fault-list.js';
-import { finishRestore } from '../../../../tools/try/proxy/shared/finish-restore.js';
-import { ServerData } from '../../../../tools/try/proxy/shared/server-data.js';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { hasProgram } from '../../../helpers/serve.js';
-import { RedisProcess } from '../../../store/kv/redis-process.js';
-import { buildModule } from './index-module.js';
-import { freePort } from './redis-setup.js';
-import { BEFORE, dataIn, library, send, withSharedRedis } from './shared-redis.js';
+import { FaultList } from '../../../../src/cluster/control/clients/fault-list.ts';
+import { finishRestore } from '../../../../tools/try/proxy/shared/finish-restore.ts';
+import { ServerData } from '../../../../tools/try/proxy/shared/server-data.ts';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { hasProgram } from '../../../helpers/serve.ts';
+import { RedisProcess } from '../../../store/kv/redis-process.ts';
+import { buildModule } from './index-module.ts';
+import { freePort } from './redis-setup.ts';
+import { BEFORE, dataIn, library, send, withSharedRedis } from './shared-redis.ts';
 
 withSharedRedis('what clients write is taken back', ({ test, version, told, inFront }) => {
   test('changed, deleted, renamed and new keys, in several databases', async ({ redis, port }) => {

@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ReplyFrames } from '../../../../src/base/client/reply-frames.js';
-import { replyText } from '../../../../src/contract/calls/reply-text.js';
-import { BROKEN, RequestFrames } from '../../../../tools/try/proxy/frames/request-frames.js';
-import { requestOf, wordsOf } from '../../../../tools/try/proxy/frames/request-words.js';
-import { SHOWN_BYTES, shownReply } from '../../../../tools/try/proxy/frames/shown-reply.js';
+import { ReplyFrames } from '../../../../src/base/client/reply-frames.ts';
+import { replyText } from '../../../../src/contract/calls/reply-text.ts';
+import { BROKEN, RequestFrames } from '../../../../tools/try/proxy/frames/request-frames.ts';
+import { requestOf, wordsOf } from '../../../../tools/try/proxy/frames/request-words.ts';
+import { SHOWN_BYTES, shownReply } from '../../../../tools/try/proxy/frames/shown-reply.ts';
 
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 

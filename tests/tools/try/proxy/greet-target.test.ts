@@ -11,12 +11,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClientTls } from '../../../../src/base/client/connection.js';
-import { greetTarget } from '../../../../tools/try/proxy/greet-target.js';
-import { hasProgram } from '../../../helpers/serve.js';
-import { Authority } from '../../../helpers/servers/certificates.js';
-import { isRedisInstalled } from '../../../store/kv/redis-process.js';
-import { freePort } from './redis-setup.js';
+import type { ClientTls } from '../../../../src/base/client/connection.ts';
+import { greetTarget } from '../../../../tools/try/proxy/greet-target.ts';
+import { hasProgram } from '../../../helpers/serve.ts';
+import { Authority } from '../../../helpers/servers/certificates.ts';
+import { isRedisInstalled } from '../../../store/kv/redis-process.ts';
+import { freePort } from './redis-setup.ts';
 
 const test = suite('greeting a server');
 const withRedis = isRedisInstalled(7) ? test : test.skip;

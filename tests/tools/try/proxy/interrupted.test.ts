@@ -9,14 +9,14 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect } from '../../../../src/base/client/index.js';
-import { readCopyFile } from '../../../../tools/try/proxy/shared/copy-file.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { RAFTKV } from '../../../helpers/serve.js';
-import { tryOut } from '../../../helpers/try-out.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { keepCopiesApart } from './copies-folder.js';
-import { freePort } from './redis-setup.js';
+import { connect } from '../../../../src/base/client/index.ts';
+import { readCopyFile } from '../../../../tools/try/proxy/shared/copy-file.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { RAFTKV } from '../../../helpers/serve.ts';
+import { tryOut } from '../../../helpers/try-out.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { keepCopiesApart } from './copies-folder.ts';
+import { freePort } from './redis-setup.ts';
 
 const test = suite('try ends early');
 const withRedis = isRedisInstalled() ? test : test.skip;
@@ -120,7 +120,7 @@ withRedis('startRedis says what the server has, and restores it without a call o
   try {
     await redis.call(['mset', 'a', 'old', 'b', 'old']);
     const program = `require('raftkv-tui/test').startRedis({ target: 'redis://127.0.0.1:${port}' }).then(server => server.execute('put a new'))`;
-    const cwd = new URL('../../../../../', import.meta.url);
+    const cwd = new URL('../../../../', import.meta.url);
     const { stderr } = spawnSync(process.execPath, ['-e', program], { cwd, encoding: 'utf8' });
     assert.is(
       stderr,

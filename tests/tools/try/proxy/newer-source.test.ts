@@ -4,14 +4,14 @@ import { type AddressInfo, connect as connectSocket, createServer } from 'node:n
 import { startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { streamTexts } from '../../../../src/ops/migrate/stream-parts.js';
-import { isDump, withoutFoot } from '../../../../src/store/kv/rdb/restore.js';
-import { KIND } from '../../../../src/store/kv/rdb/value-kinds.js';
-import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.js';
-import { readSource } from '../../../../tools/try/proxy/source/read-source.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { dumpOfVersion } from '../../../store/kv/rdb/newer-dump.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { streamTexts } from '../../../../src/ops/migrate/stream-parts.ts';
+import { isDump, withoutFoot } from '../../../../src/store/kv/rdb/restore.ts';
+import { KIND } from '../../../../src/store/kv/rdb/value-kinds.ts';
+import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.ts';
+import { readSource } from '../../../../tools/try/proxy/source/read-source.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { dumpOfVersion } from '../../../store/kv/rdb/newer-dump.ts';
 
 const test = suite('a source of a newer version');
 const at = (port: number) => ({ host: '127.0.0.1', port });

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startTarget } from '../../../../tools/try/proxy/start-target.js';
-import { lockFor } from '../../../../tools/try/proxy/store-lock.js';
-import { freePorts } from '../../../helpers/free-ports.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { RAFTKV, startServer, workspace } from '../../../helpers/serve.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
+import { startTarget } from '../../../../tools/try/proxy/start-target.ts';
+import { lockFor } from '../../../../tools/try/proxy/store-lock.ts';
+import { freePorts } from '../../../helpers/free-ports.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { RAFTKV, startServer, workspace } from '../../../helpers/serve.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 
 const test = suite('stores with the data of a protected server');
 const withRedis = isRedisInstalled() ? test : test.skip;

@@ -4,10 +4,10 @@
  * @module
  */
 import { createServer } from 'node:net';
-import { DEFAULT_GATEWAY_LIMITS } from '../../../../src/cluster/gateway/config/options.js';
-import { type ProxyOptions, ProxyServer } from '../../../../tools/try/proxy/proxy-server.js';
-import { replaceGateway, type TestGateway } from '../../../cluster/gateway/helpers.js';
-import { RedisProcess } from '../../../store/kv/redis-process.js';
+import { DEFAULT_GATEWAY_LIMITS } from '../../../../src/cluster/gateway/config/options.ts';
+import { type ProxyOptions, ProxyServer } from '../../../../tools/try/proxy/proxy-server.ts';
+import { replaceGateway, type TestGateway } from '../../../cluster/gateway/helpers.ts';
+import { RedisProcess } from '../../../store/kv/redis-process.ts';
 
 const DATABASES = 16;
 

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type RunningTarget, startTarget } from '../../../../tools/try/proxy/start-target.js';
-import { isRedisInstalled } from '../../../store/kv/redis-process.js';
-import { freePort } from './redis-setup.js';
+import { type RunningTarget, startTarget } from '../../../../tools/try/proxy/start-target.ts';
+import { isRedisInstalled } from '../../../store/kv/redis-process.ts';
+import { freePort } from './redis-setup.ts';
 
 const test = suite('a server with a restart command');
 
@@ -30,7 +30,7 @@ if (isRedisInstalled()) {
   test('it is killed and revived; a command that fails is reported', async () => {
     const port = await freePort();
     const start = `redis-server --port ${port} --save '' --dir ${directory} --pidfile ${directory}/pid --daemonize yes`;
-    const { runRestart } = await import('../../../../tools/try/proxy/target-runtime.js');
+    const { runRestart } = await import('../../../../tools/try/proxy/target-runtime.ts');
     await runRestart(start);
     const target = { host: '127.0.0.1', port };
     for (let up = false; !up;)

@@ -8,19 +8,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { SILENT } from '../../../../src/base/console/progress-line.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { MigrationCheckpoint } from '../../../../src/ops/migrate/checkpoint.js';
-import { migrate } from '../../../../src/ops/migrate/migration.js';
-import { openRedis } from '../../../../src/ops/migrate/redis-end.js';
-import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.js';
-import { readSource } from '../../../../tools/try/proxy/source/read-source.js';
-import { freePorts } from '../../../helpers/free-ports.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { casesOf } from '../../../helpers/long-form.js';
-import { eventually } from '../../../helpers/serve.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { SILENT } from '../../../../src/base/console/progress-line.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { MigrationCheckpoint } from '../../../../src/ops/migrate/checkpoint.ts';
+import { migrate } from '../../../../src/ops/migrate/migration.ts';
+import { openRedis } from '../../../../src/ops/migrate/redis-end.ts';
+import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.ts';
+import { readSource } from '../../../../tools/try/proxy/source/read-source.ts';
+import { freePorts } from '../../../helpers/free-ports.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { eventually } from '../../../helpers/serve.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 
 const test = suite('rights at a source');
 const HOST = '127.0.0.1';
@@ -28,7 +28,7 @@ const USER = { username: 'reader', password: 'reader' };
 
 /** Returns the rights that a page of the manual lists. */
 function rightsIn(page: string): readonly string[] {
-  const text = readFileSync(new URL(`../../../../../docs/${page}`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8');
   return /`(~\* \+@read[^`]*)`/.exec(text)?.[1]?.split(' ') ?? assert.unreachable(page) ?? [];
 }
 

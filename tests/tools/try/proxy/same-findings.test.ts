@@ -13,15 +13,15 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf, isLong } from '../../../helpers/long-form.js';
-import { tryResult } from '../../../helpers/try-result.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { freePort } from './redis-setup.js';
+import { casesOf, isLong } from '../../../helpers/long-form.ts';
+import { tryResult } from '../../../helpers/try-result.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { freePort } from './redis-setup.ts';
 
 /** Library, program, its fault, and for Python the module that the program needs. */
 type Found = readonly [name: string, file: string, fault: string, module?: string];
 
-const EXAMPLES = resolve(import.meta.dirname, '../../../../../examples');
+const EXAMPLES = resolve(import.meta.dirname, '../../../../examples');
 const { FOUND, interpreterFor } = (await import(
   pathToFileURL(join(EXAMPLES, 'found/programs.mjs')).href
 )) as {

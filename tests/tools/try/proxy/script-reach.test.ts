@@ -7,9 +7,9 @@ import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
-import { ScriptReaches } from '../../../../tools/try/proxy/shared/script-reach.js';
-import { WriteEffects } from '../../../../tools/try/proxy/shared/write-effect.js';
+import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.ts';
+import { ScriptReaches } from '../../../../tools/try/proxy/shared/script-reach.ts';
+import { WriteEffects } from '../../../../tools/try/proxy/shared/write-effect.ts';
 
 const test = suite('the reach of a script');
 const reaches = new ScriptReaches(new WriteEffects(COMMAND_TABLE));

@@ -10,7 +10,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { freePort, openProxy } from './redis-setup.js';
+import { freePort, openProxy } from './redis-setup.ts';
 
 const args = process.argv.slice(2);
 const place = args.indexOf('--port') + 1;

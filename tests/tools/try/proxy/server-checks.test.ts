@@ -8,14 +8,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Transform } from 'node:stream';
 import * as assert from 'uvu/assert';
-import type { Footprint } from '../../../../tools/try/proxy/shared/footprint.js';
-import { moduleTypeOf } from '../../../../tools/try/proxy/shared/key-state.js';
-import { checkCopy } from '../../../../tools/try/proxy/shared/preflight.js';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { eventually } from '../../../helpers/serve.js';
-import { tryOut } from '../../../helpers/try-out.js';
-import { RedisProcess } from '../../../store/kv/redis-process.js';
-import { freePort } from './redis-setup.js';
+import type { Footprint } from '../../../../tools/try/proxy/shared/footprint.ts';
+import { moduleTypeOf } from '../../../../tools/try/proxy/shared/key-state.ts';
+import { checkCopy } from '../../../../tools/try/proxy/shared/preflight.ts';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { eventually } from '../../../helpers/serve.ts';
+import { tryOut } from '../../../helpers/try-out.ts';
+import { RedisProcess } from '../../../store/kv/redis-process.ts';
+import { freePort } from './redis-setup.ts';
 import {
   BEFORE,
   dataIn,
@@ -25,7 +25,7 @@ import {
   restoreFrom,
   send,
   withSharedRedis,
-} from './shared-redis.js';
+} from './shared-redis.ts';
 
 const WAYS_OUT = /--from.*--spawn.*--flush/;
 const resultOf = (footprint: Footprint): Promise<string> => footprint.reset().then(() => 'whole', String);

@@ -7,17 +7,17 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type NetConnectOpts, type Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { type Callback, suite, type Test } from 'uvu';
-import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
-import { greetTarget } from '../../../../tools/try/proxy/greet-target.js';
-import type { ProxyServer } from '../../../../tools/try/proxy/proxy-server.js';
-import { type Finished, finishRestore } from '../../../../tools/try/proxy/shared/finish-restore.js';
-import { Footprint } from '../../../../tools/try/proxy/shared/footprint.js';
-import { ServerData } from '../../../../tools/try/proxy/shared/server-data.js';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { keepCopiesApart } from './copies-folder.js';
-import { freePort, openProxy } from './redis-setup.js';
+import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.ts';
+import { greetTarget } from '../../../../tools/try/proxy/greet-target.ts';
+import type { ProxyServer } from '../../../../tools/try/proxy/proxy-server.ts';
+import { type Finished, finishRestore } from '../../../../tools/try/proxy/shared/finish-restore.ts';
+import { Footprint } from '../../../../tools/try/proxy/shared/footprint.ts';
+import { ServerData } from '../../../../tools/try/proxy/shared/server-data.ts';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { keepCopiesApart } from './copies-folder.ts';
+import { freePort, openProxy } from './redis-setup.ts';
 
 interface Context {
   redis: RedisProcess;

@@ -6,21 +6,21 @@ import { join } from 'node:path';
 import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { ProgramMissing, runProgram } from '../../../../tools/try/program.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { ProgramMissing, runProgram } from '../../../../tools/try/program.ts';
 import {
   createFence,
   fenceSupport,
   hexOfAddress,
   isFenceSystem,
-} from '../../../../tools/try/proxy/source/source-fence.js';
-import type { SourceGuard } from '../../../../tools/try/proxy/source/source-guard.js';
-import { createWatch } from '../../../../tools/try/proxy/source/source-watch.js';
-import { MAY_HAVE_USED_SOURCE } from '../../../../tools/try/session/start-problems.js';
-import { freePorts } from '../../../helpers/free-ports.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { eventually, hasProgram, RAFTKV } from '../../../helpers/serve.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
+} from '../../../../tools/try/proxy/source/source-fence.ts';
+import type { SourceGuard } from '../../../../tools/try/proxy/source/source-guard.ts';
+import { createWatch } from '../../../../tools/try/proxy/source/source-watch.ts';
+import { MAY_HAVE_USED_SOURCE } from '../../../../tools/try/session/start-problems.ts';
+import { freePorts } from '../../../helpers/free-ports.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { eventually, hasProgram, RAFTKV } from '../../../helpers/serve.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 
 const test = suite('the guard of --from');
 const support = await fenceSupport();

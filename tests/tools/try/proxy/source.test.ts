@@ -5,18 +5,18 @@
  */
 import { type RedisOptions, startRedis } from 'raftkv-tui/test';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.js';
-import { readSource } from '../../../../tools/try/proxy/source/read-source.js';
-import type { SourceData, SourceOptions } from '../../../../tools/try/proxy/source/source-data.js';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { casesOf } from '../../../helpers/long-form.js';
-import { eventually } from '../../../helpers/serve.js';
-import { tryOut } from '../../../helpers/try-out.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { freePort } from './redis-setup.js';
-import { BEFORE, dataIn, fillCache, infoOf, library, send, withSharedRedis } from './shared-redis.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.ts';
+import { readSource } from '../../../../tools/try/proxy/source/read-source.ts';
+import type { SourceData, SourceOptions } from '../../../../tools/try/proxy/source/source-data.ts';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { eventually } from '../../../helpers/serve.ts';
+import { tryOut } from '../../../helpers/try-out.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { freePort } from './redis-setup.ts';
+import { BEFORE, dataIn, fillCache, infoOf, library, send, withSharedRedis } from './shared-redis.ts';
 
 const at = (port: number) => ({ host: '127.0.0.1', port });
 const read = (port: number, options: Partial<SourceOptions> = {}): Promise<SourceData> =>

@@ -8,16 +8,16 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { tryOut } from '../../../helpers/try-out.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { keepCopiesApart } from './copies-folder.js';
-import { freePort } from './redis-setup.js';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { tryOut } from '../../../helpers/try-out.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { keepCopiesApart } from './copies-folder.ts';
+import { freePort } from './redis-setup.ts';
 
 const test = suite('try in front of a real Redis');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-target-'));
 const script = join(folder, 'fault.chaos');
-const PROGRAMS = resolve(import.meta.dirname, '../../../../../examples/programs');
+const PROGRAMS = resolve(import.meta.dirname, '../../../../examples/programs');
 keepCopiesApart(test);
 test.after(() => rmSync(folder, { recursive: true }));
 

@@ -6,12 +6,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../../src/base/random.js';
-import { FaultList } from '../../../../src/cluster/control/clients/fault-list.js';
-import type { ProxyServer } from '../../../../tools/try/proxy/proxy-server.js';
-import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { freePort, openProxy } from './redis-setup.js';
+import { Random } from '../../../../src/base/random.ts';
+import { FaultList } from '../../../../src/cluster/control/clients/fault-list.ts';
+import type { ProxyServer } from '../../../../tools/try/proxy/proxy-server.ts';
+import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { freePort, openProxy } from './redis-setup.ts';
 
 const suiteName = 'bytes in front of a real Redis';
 const long = 'x'.repeat(200_000);

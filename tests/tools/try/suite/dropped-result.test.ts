@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../../src/base/config/load-config.js';
+import { shippedFile } from '../../../../src/base/config/load-config.ts';
 
 const { isResultDropped } = createRequire(import.meta.url)(shippedFile('tools/try/hooks/dropped-result.cjs'));
 

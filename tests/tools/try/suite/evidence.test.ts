@@ -6,7 +6,7 @@
 import { transformSync } from 'esbuild';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inProject } from './project.js';
+import { inProject } from './project.ts';
 
 const QUEUE = `interface Client {
   rpush(key: string, value: string): Promise<number>;

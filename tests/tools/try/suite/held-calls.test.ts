@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inProject } from './project.js';
+import { inProject } from './project.ts';
 
 const HEARTBEAT = `const redis = new (require('ioredis').Redis)(process.env.REDIS_URL).on('error', () => {});
 (async () => {

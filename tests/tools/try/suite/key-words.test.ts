@@ -5,11 +5,11 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../../src/base/random.js';
-import { callsIn } from '../../../../tools/try/search/calls.js';
-import { Sites, widePattern } from '../../../../tools/try/search/sites.js';
-import { keyFormOf } from '../../../../tools/try/verdict/findings/text-form.js';
-import { Recording } from '../verdict/findings/recording.js';
+import { Random } from '../../../../src/base/random.ts';
+import { callsIn } from '../../../../tools/try/search/calls.ts';
+import { Sites, widePattern } from '../../../../tools/try/search/sites.ts';
+import { keyFormOf } from '../../../../tools/try/verdict/findings/text-form.ts';
+import { Recording } from '../verdict/findings/recording.ts';
 
 /** Returns a GET of each key, all from one line. A key that begins with `+` is in the pipeline of the call before it. */
 function getsOf(...keys: readonly string[]) {

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isLong } from '../../../helpers/long-form.js';
-import { inProject } from './project.js';
+import { isLong } from '../../../helpers/long-form.ts';
+import { inProject } from './project.ts';
 
 const TAKE_AT_ONCE = "(await redis.set('door', token, 'PX', 60000, 'NX')) !== null";
 const TAKE_AFTER_GET =

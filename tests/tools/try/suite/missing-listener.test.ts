@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { hasRunners } from '../../../helpers/packed-project.js';
-import { inProject } from './project.js';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { hasRunners } from '../../../helpers/packed-project.ts';
+import { inProject } from './project.ts';
 
 const FILES = {
   'queue.cjs': `exports.open = async () => {

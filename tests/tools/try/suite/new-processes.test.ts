@@ -6,9 +6,9 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TryResult } from '../../../../tools/try/session/try-result.js';
-import { casesOf, inLongForm } from '../../../helpers/long-form.js';
-import { inProject } from './project.js';
+import type { TryResult } from '../../../../tools/try/session/try-result.ts';
+import { casesOf, inLongForm } from '../../../helpers/long-form.ts';
+import { inProject } from './project.ts';
 
 const test = suite('processes and waits of a suite');
 const REPLIES = '--nodes 1 --faults reply';

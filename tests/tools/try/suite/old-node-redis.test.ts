@@ -6,8 +6,8 @@
 import { createRequire } from 'node:module';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../../src/base/config/load-config.js';
-import type { CallNote } from '../../../../tools/try/hook-notes.js';
+import { shippedFile } from '../../../../src/base/config/load-config.ts';
+import type { CallNote } from '../../../../tools/try/hook-notes.ts';
 
 type Sent = readonly [name: string, args: unknown[], callback?: (reply: string) => void];
 

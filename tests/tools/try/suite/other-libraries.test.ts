@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inProject } from './project.js';
+import { inProject } from './project.ts';
 
 const COUNTER = "exports.count = redis => redis.incr('views').catch(() => {});";
 const BODY = `async () => {

@@ -7,12 +7,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shellCommand } from '../../../../src/base/text/shell.js';
-import { SourceLines } from '../../../../tools/try/source-lines.js';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { programFile } from '../../../helpers/packed-project.js';
-import { freePort } from '../proxy/redis-setup.js';
-import { inProject } from './project.js';
+import { shellCommand } from '../../../../src/base/text/shell.ts';
+import { SourceLines } from '../../../../tools/try/source-lines.ts';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { programFile } from '../../../helpers/packed-project.ts';
+import { freePort } from '../proxy/redis-setup.ts';
+import { inProject } from './project.ts';
 
 const PYTHON = '/usr/bin/python3';
 const withPytest = spawnSync(PYTHON, ['-c', 'import pytest, redis']).status === 0 ? test : test.skip;

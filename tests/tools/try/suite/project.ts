@@ -17,10 +17,10 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { shippedFile } from '../../../../src/base/config/load-config.js';
-import type { TryResult } from '../../../../tools/try/session/try-result.js';
-import { programFile } from '../../../helpers/packed-project.js';
-import { RAFTKV } from '../../../helpers/serve.js';
+import { shippedFile } from '../../../../src/base/config/load-config.ts';
+import type { TryResult } from '../../../../tools/try/session/try-result.ts';
+import { programFile } from '../../../helpers/packed-project.ts';
+import { RAFTKV } from '../../../helpers/serve.ts';
 
 const PACKAGES = ['ava', 'ioredis', 'redis', 'uvu', 'vitest'];
 

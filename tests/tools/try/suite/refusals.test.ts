@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasRunners } from '../../../helpers/packed-project.js';
-import { inProject } from './project.js';
+import { hasRunners } from '../../../helpers/packed-project.ts';
+import { inProject } from './project.ts';
 
 const LIBRARY = `exports.throws = redis => redis.sadd('throws', 'ann');
 exports.hides = redis => redis.sadd('hides', 'ann').catch(() => {});

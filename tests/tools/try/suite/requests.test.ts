@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inProject } from './project.js';
+import { inProject } from './project.ts';
 
 const test = suite('requests as actors');
 const ORDERS = '--nodes 1 --faults order --runs 6 --bail';

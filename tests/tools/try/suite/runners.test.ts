@@ -6,10 +6,10 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TryResult } from '../../../../tools/try/session/try-result.js';
-import { casesOf, inLongForm } from '../../../helpers/long-form.js';
-import { hasRunners, programFile } from '../../../helpers/packed-project.js';
-import { inProject } from './project.js';
+import type { TryResult } from '../../../../tools/try/session/try-result.ts';
+import { casesOf, inLongForm } from '../../../helpers/long-form.ts';
+import { hasRunners, programFile } from '../../../helpers/packed-project.ts';
+import { inProject } from './project.ts';
 
 const test = suite('tests as units');
 const PYTHON = '/usr/bin/python3';

@@ -7,9 +7,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf } from '../../../helpers/long-form.js';
-import { programFile } from '../../../helpers/packed-project.js';
-import { inProject } from './project.js';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { programFile } from '../../../helpers/packed-project.ts';
+import { inProject } from './project.ts';
 
 const CLIENT = `const redis = new (require('ioredis').Redis)(process.env.REDIS_URL).on('error', () => {});
 const assert = require('node:assert'), { use } = require('./quota.js');

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TryResult } from '../../../../tools/try/session/try-result.js';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { hasRunners, programFile } from '../../../helpers/packed-project.js';
-import { inProject } from './project.js';
+import type { TryResult } from '../../../../tools/try/session/try-result.ts';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { hasRunners, programFile } from '../../../helpers/packed-project.ts';
+import { inProject } from './project.ts';
 
 const test = suite('single tests');
 const REPLIES = '--nodes 1 --faults reply';

@@ -7,9 +7,9 @@
 import { startRedis } from 'raftkv-tui/test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, plain } from '../../../../src/base/client/index.js';
-import { restoreSnapshot, takeSnapshot } from '../../../../tools/try/suite/store-snapshot.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
+import { connect, plain } from '../../../../src/base/client/index.ts';
+import { restoreSnapshot, takeSnapshot } from '../../../../tools/try/suite/store-snapshot.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
 
 test('a restore undoes changed, deleted and added keys, and a changed TTL', async () => {
   const server = await startRedis();

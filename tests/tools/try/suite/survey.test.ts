@@ -11,9 +11,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RunnerMessage } from '../../../../tools/try/suite/protocol.js';
-import { survey } from '../../../../tools/try/suite/survey.js';
-import { runOnPosix } from '../../../helpers/needs-posix.js';
+import type { RunnerMessage } from '../../../../tools/try/suite/protocol.ts';
+import { survey } from '../../../../tools/try/suite/survey.ts';
+import { runOnPosix } from '../../../helpers/needs-posix.ts';
 
 const test = suite('survey of a suite');
 

@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../../../src/base/random.js';
-import { callsIn } from '../../../../tools/try/search/calls.js';
-import { hasIdlePauses, inOrderOfCost, lacksCalls } from '../../../../tools/try/suite/test-order.js';
-import { Recording } from '../verdict/findings/recording.js';
+import { Random } from '../../../../src/base/random.ts';
+import { callsIn } from '../../../../tools/try/search/calls.ts';
+import { hasIdlePauses, inOrderOfCost, lacksCalls } from '../../../../tools/try/suite/test-order.ts';
+import { Recording } from '../verdict/findings/recording.ts';
 
 /** @param calls those that begin with `+` come over a second connection, and those with `!` from a fixture */
 function surveyed(name: string, elapsedMs: number, ...calls: readonly string[]) {

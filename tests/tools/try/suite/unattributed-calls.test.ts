@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf } from '../../../helpers/long-form.js';
-import { inProject } from './project.js';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { inProject } from './project.ts';
 
 const CLIENT = `const redis = new (require('ioredis').Redis)(process.env.REDIS_URL).on('error', () => {});
 const shop = require('./shop.js');`;

@@ -6,8 +6,8 @@
 import { spawnSync } from 'node:child_process';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { inProject } from './project.js';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { inProject } from './project.ts';
 
 const PYTHON = '/usr/bin/python3';
 const hasPytest = spawnSync(PYTHON, ['-c', 'import pytest, redis']).status === 0;

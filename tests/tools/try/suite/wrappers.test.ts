@@ -6,8 +6,8 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inLongForm } from '../../../helpers/long-form.js';
-import { inProject } from './project.js';
+import { inLongForm } from '../../../helpers/long-form.ts';
+import { inProject } from './project.ts';
 
 const BOTH = {
   'shop.js': `const run = (redis, script) => redis.eval(script, 0);

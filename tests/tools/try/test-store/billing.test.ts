@@ -8,8 +8,8 @@ import { Redis } from 'ioredis';
 import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { triesOf } from '../../../helpers/long-form.js';
-import { manualFiles } from '../../../helpers/packed-project.js';
+import { triesOf } from '../../../helpers/long-form.ts';
+import { manualFiles } from '../../../helpers/packed-project.ts';
 
 interface Job {
   readonly id: string;

@@ -7,9 +7,9 @@ import { Redis } from 'ioredis';
 import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
-import { keepCopiesApart } from '../proxy/copies-folder.js';
-import { freePort } from '../proxy/redis-setup.js';
+import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
+import { keepCopiesApart } from '../proxy/copies-folder.ts';
+import { freePort } from '../proxy/redis-setup.ts';
 
 const test = suite('a test in front of a running Redis');
 const withRedis = isRedisInstalled() ? test : test.skip;

@@ -6,8 +6,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf, inLongForm } from '../../../helpers/long-form.js';
-import { hasRunners, PackedProject, programFile } from '../../../helpers/packed-project.js';
+import { casesOf, inLongForm } from '../../../helpers/long-form.ts';
+import { hasRunners, PackedProject, programFile } from '../../../helpers/packed-project.ts';
 
 const test = suite('module kinds');
 const project = hasRunners() ? new PackedProject() : null;

@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connect, type PlainReply, plain } from '../../../../src/base/client/index.js';
-import { HANG_MS } from '../../../helpers/hang-limit.js';
-import { isRedisInstalled } from '../../../store/kv/redis-process.js';
+import { connect, type PlainReply, plain } from '../../../../src/base/client/index.ts';
+import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { isRedisInstalled } from '../../../store/kv/redis-process.ts';
 
 const test = suite('a test with a private real server');
 const withRedis = isRedisInstalled() ? test : test.skip;

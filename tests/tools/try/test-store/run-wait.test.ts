@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RunWait } from '../../../../tools/try/test-store/store/run-wait.js';
+import { RunWait } from '../../../../tools/try/test-store/store/run-wait.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -7,8 +7,8 @@
 import { copyFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { casesOf } from '../../../helpers/long-form.js';
-import { hasRunners, PackedProject, programFile } from '../../../helpers/packed-project.js';
+import { casesOf } from '../../../helpers/long-form.ts';
+import { hasRunners, PackedProject, programFile } from '../../../helpers/packed-project.ts';
 
 const test = suite('test runners');
 const project = hasRunners() ? new PackedProject() : null;

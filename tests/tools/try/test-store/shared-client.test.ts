@@ -10,7 +10,7 @@ import { startRedis } from 'raftkv-tui/test';
 import { createClientPool } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shippedFile } from '../../../../src/base/config/load-config.js';
+import { shippedFile } from '../../../../src/base/config/load-config.ts';
 
 const test = suite('explore with a shared client');
 

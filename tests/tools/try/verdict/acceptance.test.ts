@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Finding } from '../../../../src/contract/calls/finding.js';
+import type { Finding } from '../../../../src/contract/calls/finding.ts';
 import {
   acceptanceFor,
   acceptanceOf,
   acceptanceText,
   accepts as isAccepted,
-} from '../../../../tools/try/verdict/acceptance.js';
+} from '../../../../tools/try/verdict/acceptance.ts';
 
 const finding = (names: readonly string[], ...keys: readonly string[]): Finding => ({
   kind: 'sent-twice',

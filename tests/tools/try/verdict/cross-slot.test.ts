@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { crossSlotCalls } from '../../../../tools/try/verdict/cross-slot.js';
-import { Recording } from './findings/recording.js';
-import { observe } from './programs.js';
+import { crossSlotCalls } from '../../../../tools/try/verdict/cross-slot.ts';
+import { Recording } from './findings/recording.ts';
+import { observe } from './programs.ts';
 
 function risksIn(...lines: readonly string[]): readonly string[] {
   const recording = new Recording();

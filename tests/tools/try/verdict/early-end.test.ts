@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HookReport } from '../../../../tools/try/hook-report.js';
-import { Recording } from './findings/recording.js';
-import { judged, ONE, type Program, type Ran } from './programs.js';
+import type { HookReport } from '../../../../tools/try/hook-report.ts';
+import { Recording } from './findings/recording.ts';
+import { judged, ONE, type Program, type Ran } from './programs.ts';
 
 const FAULT = 'break before command of next sadd';
 const NAMES = ['ann', 'bob', 'eve'];

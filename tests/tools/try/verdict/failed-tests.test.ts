@@ -5,15 +5,15 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HookReport } from '../../../../tools/try/hook-report.js';
-import { scheduleOf } from '../../../../tools/try/schedule.js';
-import type { PlannedFault } from '../../../../tools/try/search/planned-fault.js';
-import type { Acceptance } from '../../../../tools/try/verdict/acceptance.js';
-import { Judge, type JudgeOptions } from '../../../../tools/try/verdict/judge.js';
-import { reportedLevelOf } from '../../../../tools/try/verdict/rules.js';
-import { fc } from '../../../helpers/properties.js';
-import { Recording } from './findings/recording.js';
-import { execute, FAILED, HUNG, judged, ONE, observe, type Program } from './programs.js';
+import type { HookReport } from '../../../../tools/try/hook-report.ts';
+import { scheduleOf } from '../../../../tools/try/schedule.ts';
+import type { PlannedFault } from '../../../../tools/try/search/planned-fault.ts';
+import type { Acceptance } from '../../../../tools/try/verdict/acceptance.ts';
+import { Judge, type JudgeOptions } from '../../../../tools/try/verdict/judge.ts';
+import { reportedLevelOf } from '../../../../tools/try/verdict/rules.ts';
+import { fc } from '../../../helpers/properties.ts';
+import { Recording } from './findings/recording.ts';
+import { execute, FAILED, HUNG, judged, ONE, observe, type Program } from './programs.ts';
 
 const LOST_SET = 'clients break before reply of next set';
 const ORIGIN = { process: '1', id: '1.1', after: [], joinsBatch: false };

@@ -6,13 +6,13 @@
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RecordedCall } from '../../../../src/contract/calls/recorded-call.js';
-import type { HookReport } from '../../../../tools/try/hook-report.js';
-import { linesOf, scheduleOf } from '../../../../tools/try/schedule.js';
-import { type Acceptance, acceptanceOf } from '../../../../tools/try/verdict/acceptance.js';
-import { Judge, type Plan } from '../../../../tools/try/verdict/judge.js';
-import type { RunEnd } from '../../../../tools/try/verdict/run.js';
-import { BEGAN_AT_MS, Recording } from './findings/recording.js';
+import type { RecordedCall } from '../../../../src/contract/calls/recorded-call.ts';
+import type { HookReport } from '../../../../tools/try/hook-report.ts';
+import { linesOf, scheduleOf } from '../../../../tools/try/schedule.ts';
+import { type Acceptance, acceptanceOf } from '../../../../tools/try/verdict/acceptance.ts';
+import { Judge, type Plan } from '../../../../tools/try/verdict/judge.ts';
+import type { RunEnd } from '../../../../tools/try/verdict/run.ts';
+import { BEGAN_AT_MS, Recording } from './findings/recording.ts';
 import {
   execute,
   FAILED,
@@ -24,7 +24,7 @@ import {
   planOf,
   type Ran,
   readsClock,
-} from './programs.js';
+} from './programs.ts';
 
 const accepted = (...texts: readonly string[]): { accepted: Acceptance[] } => ({
   accepted: texts.flatMap(text => acceptanceOf(text) ?? []),

@@ -5,14 +5,14 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RecordedCall } from '../../../../src/contract/calls/recorded-call.js';
-import type { HookReport } from '../../../../tools/try/hook-report.js';
-import { isTestCommand } from '../../../../tools/try/session/test-command.js';
-import { patternsIn } from '../../../../tools/try/verdict/check-runs.js';
-import { racesIn } from '../../../../tools/try/verdict/findings/find.js';
-import { isProofOrRisk, type Ruling } from '../../../../tools/try/verdict/rules.js';
-import { Recording } from './findings/recording.js';
-import { FAILED, ONE, observe, type Ran } from './programs.js';
+import type { RecordedCall } from '../../../../src/contract/calls/recorded-call.ts';
+import type { HookReport } from '../../../../tools/try/hook-report.ts';
+import { isTestCommand } from '../../../../tools/try/session/test-command.ts';
+import { patternsIn } from '../../../../tools/try/verdict/check-runs.ts';
+import { racesIn } from '../../../../tools/try/verdict/findings/find.ts';
+import { isProofOrRisk, type Ruling } from '../../../../tools/try/verdict/rules.ts';
+import { Recording } from './findings/recording.ts';
+import { FAILED, ONE, observe, type Ran } from './programs.ts';
 
 const NOTHING_SEEN: HookReport = { rejected: [], unsettled: [], failedWith: null, uncaught: [] };
 const REFUSED = { outcome: 'refused', fault: 7, told: '(error) READONLY replica' } as const;

@@ -11,8 +11,8 @@ import {
   endsAsUsual,
   outcomeOf,
   type RunResult,
-} from '../../../../tools/try/verdict/outcome.js';
-import { Recording } from './findings/recording.js';
+} from '../../../../tools/try/verdict/outcome.ts';
+import { Recording } from './findings/recording.ts';
 
 function ended(output: string, ...commands: readonly string[]): RunResult {
   const { events } = commands.reduce(

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { parse } from '../../../../src/cluster/chaos/language/parse.js';
-import { linesOf } from '../../../../tools/try/schedule.js';
-import { Judge, type JudgeOptions, type Plan } from '../../../../tools/try/verdict/judge.js';
-import type { ObservedRun, RunEnd, Runs } from '../../../../tools/try/verdict/run.js';
-import { BEGAN_AT_MS, type Recording } from './findings/recording.js';
+import { parse } from '../../../../src/cluster/chaos/language/parse.ts';
+import { linesOf } from '../../../../tools/try/schedule.ts';
+import { Judge, type JudgeOptions, type Plan } from '../../../../tools/try/verdict/judge.ts';
+import type { ObservedRun, RunEnd, Runs } from '../../../../tools/try/verdict/run.ts';
+import { BEGAN_AT_MS, type Recording } from './findings/recording.ts';
 
 export type Ran = readonly [
   record: Recording,

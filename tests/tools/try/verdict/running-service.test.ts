@@ -6,14 +6,14 @@
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NotedTimer } from '../../../../tools/try/hook-notes.js';
-import { linesOf } from '../../../../tools/try/schedule.js';
-import { dutiesOf, lapsesIn } from '../../../../tools/try/verdict/duties.js';
-import { FailedRun } from '../../../../tools/try/verdict/failed-calls.js';
-import { Judge } from '../../../../tools/try/verdict/judge.js';
-import type { ObservedRun, RunOn } from '../../../../tools/try/verdict/run.js';
-import { BEGAN_AT_MS, Recording } from './findings/recording.js';
-import { observe, planOf } from './programs.js';
+import type { NotedTimer } from '../../../../tools/try/hook-notes.ts';
+import { linesOf } from '../../../../tools/try/schedule.ts';
+import { dutiesOf, lapsesIn } from '../../../../tools/try/verdict/duties.ts';
+import { FailedRun } from '../../../../tools/try/verdict/failed-calls.ts';
+import { Judge } from '../../../../tools/try/verdict/judge.ts';
+import type { ObservedRun, RunOn } from '../../../../tools/try/verdict/run.ts';
+import { BEGAN_AT_MS, Recording } from './findings/recording.ts';
+import { observe, planOf } from './programs.ts';
 
 type Service = (hasFault: boolean, forMs: number) => Recording;
 

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { isOk, type NodeCall, sentence } from '../call.js';
-import { faultOf, type RuleViolation, result, unavailable, type WorkloadCheck } from '../check-result.js';
-import { type Cycle, findCycles } from './cycles.js';
-import type { DependencyGraph } from './graph.js';
-import { withInitialState } from './initial-state.js';
-import { LEVELS, type Level, type LevelName } from './levels.js';
-import { evidenceOfAppends } from './list-append.js';
-import { neverRead } from './never-read.js';
-import { evidenceOfRegisters } from './rw-register.js';
-import { type Transaction, transactionsOf } from './transaction.js';
+import { isOk, type NodeCall, sentence } from '../call.ts';
+import { faultOf, type RuleViolation, result, unavailable, type WorkloadCheck } from '../check-result.ts';
+import { type Cycle, findCycles } from './cycles.ts';
+import type { DependencyGraph } from './graph.ts';
+import { withInitialState } from './initial-state.ts';
+import { LEVELS, type Level, type LevelName } from './levels.ts';
+import { evidenceOfAppends } from './list-append.ts';
+import { neverRead } from './never-read.ts';
+import { evidenceOfRegisters } from './rw-register.ts';
+import { type Transaction, transactionsOf } from './transaction.ts';
 
 export type TransactionKind = 'list-append' | 'rw-register';
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { DependencyGraph, Edge } from './graph.js';
-import type { CycleName } from './levels.js';
+import type { DependencyGraph, Edge } from './graph.ts';
+import type { CycleName } from './levels.ts';
 
 export interface Cycle {
   readonly name: CycleName;

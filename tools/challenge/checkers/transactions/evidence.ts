@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isOk } from '../call.js';
-import { faultOf, type RuleViolation } from '../check-result.js';
-import type { DependencyGraph } from './graph.js';
-import { externalOf, type MicroOperation, type Transaction } from './transaction.js';
+import { isOk } from '../call.ts';
+import { faultOf, type RuleViolation } from '../check-result.ts';
+import type { DependencyGraph } from './graph.ts';
+import { externalOf, type MicroOperation, type Transaction } from './transaction.ts';
 
 /** Facts derived from a history. */
 export interface Evidence {

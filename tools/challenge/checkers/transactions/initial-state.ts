@@ -7,9 +7,9 @@
  *
  * @module
  */
-import { isOk } from '../call.js';
-import { Writes } from './evidence.js';
-import type { Transaction } from './transaction.js';
+import { isOk } from '../call.ts';
+import { Writes } from './evidence.ts';
+import type { Transaction } from './transaction.ts';
 
 interface Key {
   /** Time at which the first acknowledged write ended. */

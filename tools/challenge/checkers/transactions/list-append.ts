@@ -5,11 +5,11 @@
  *
  * @module
  */
-import { isOk, type NodeCall } from '../call.js';
-import { faultOf, type RuleViolation } from '../check-result.js';
-import { type Evidence, lostUpdateIn, type Observation, readFaults, Writes } from './evidence.js';
-import { DependencyGraph } from './graph.js';
-import { externalOf, type Transaction } from './transaction.js';
+import { isOk, type NodeCall } from '../call.ts';
+import { faultOf, type RuleViolation } from '../check-result.ts';
+import { type Evidence, lostUpdateIn, type Observation, readFaults, Writes } from './evidence.ts';
+import { DependencyGraph } from './graph.ts';
+import { externalOf, type Transaction } from './transaction.ts';
 
 interface ListRead {
   readonly reader: Transaction;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { isOk, type NodeCall } from '../call.js';
-import { faultOf, type RuleViolation } from '../check-result.js';
-import { externalOf, type Transaction } from './transaction.js';
+import { isOk, type NodeCall } from '../call.ts';
+import { faultOf, type RuleViolation } from '../check-result.ts';
+import { externalOf, type Transaction } from './transaction.ts';
 
 /** Number of reads that must all miss an earlier write at the same node. */
 const MIN_READS = 20;

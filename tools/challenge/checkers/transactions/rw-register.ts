@@ -7,11 +7,11 @@
  *
  * @module
  */
-import { isOk } from '../call.js';
-import { faultOf, type RuleViolation } from '../check-result.js';
-import { type Evidence, lostUpdateIn, readFaults, type Write, Writes } from './evidence.js';
-import { DependencyGraph } from './graph.js';
-import { externalOf, type Transaction } from './transaction.js';
+import { isOk } from '../call.ts';
+import { faultOf, type RuleViolation } from '../check-result.ts';
+import { type Evidence, lostUpdateIn, readFaults, type Write, Writes } from './evidence.ts';
+import { DependencyGraph } from './graph.ts';
+import { externalOf, type Transaction } from './transaction.ts';
 
 interface Version {
   readonly value: string | null;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Json } from '../../protocol/message.js';
-import { canonical, isOk, type NodeCall } from '../call.js';
+import type { Json } from '../../protocol/message.ts';
+import { canonical, isOk, type NodeCall } from '../call.ts';
 
 export interface MicroOperation {
   readonly f: 'r' | 'w' | 'append';

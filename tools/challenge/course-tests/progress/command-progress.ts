@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { count } from '../../../../src/base/text/count.js';
-import { idOf } from '../../protocol/message.js';
-import { listed, without } from '../../scenes/node-names.js';
-import { valuesIn } from '../../traffic/values.js';
-import type { Rpc, StartCall } from '../test-events.js';
-import { electionProgress } from './election-progress.js';
-import { highestTerm, type RecordedRun } from './recorded-run.js';
+import { count } from '../../../../src/base/text/count.ts';
+import { idOf } from '../../protocol/message.ts';
+import { listed, without } from '../../scenes/node-names.ts';
+import { valuesIn } from '../../traffic/values.ts';
+import type { Rpc, StartCall } from '../test-events.ts';
+import { electionProgress } from './election-progress.ts';
+import { highestTerm, type RecordedRun } from './recorded-run.ts';
 
 /** The tester tries a command for 10 s, and waits 2 s after its last `Start`. It may have used the same command before. */
 const ATTEMPTS_MS = 12_500;

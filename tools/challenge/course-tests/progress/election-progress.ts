@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { count } from '../../../../src/base/text/count.js';
-import { idOf } from '../../protocol/message.js';
-import { listed, without } from '../../scenes/node-names.js';
-import type { Rpc } from '../test-events.js';
-import { highestTerm, type RecordedRun } from './recorded-run.js';
+import { count } from '../../../../src/base/text/count.ts';
+import { idOf } from '../../protocol/message.ts';
+import { listed, without } from '../../scenes/node-names.ts';
+import type { Rpc } from '../test-events.ts';
+import { highestTerm, type RecordedRun } from './recorded-run.ts';
 
 /** The course's tests look for a leader for about this long. */
 const WINDOW_S = 5;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { eventsIn } from '../test-events.js';
-import { commandProgress } from './command-progress.js';
-import { electionProgress } from './election-progress.js';
-import { recordedRunOf } from './recorded-run.js';
+import { eventsIn } from '../test-events.ts';
+import { commandProgress } from './command-progress.ts';
+import { electionProgress } from './election-progress.ts';
+import { recordedRunOf } from './recorded-run.ts';
 
 const NO_AGREEMENT = /\bone\((.+?)…?\) failed to reach agreement/;
 const NO_LEADER = /expected one leader/;

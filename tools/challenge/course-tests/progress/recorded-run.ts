@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { idOf } from '../../protocol/message.js';
-import { type Rpc, rpcsIn, type TestEvent } from '../test-events.js';
+import { idOf } from '../../protocol/message.ts';
+import { type Rpc, rpcsIn, type TestEvent } from '../test-events.ts';
 
 export interface RecordedRun {
   readonly events: readonly TestEvent[];

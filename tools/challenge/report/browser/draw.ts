@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { element } from '../../../../src/harness/report/browser/dom.js';
-import { MAX_SHOWN, type Message, type Stretch, seconds } from './stretch.js';
+import { element } from '../../../../src/harness/report/browser/dom.ts';
+import { MAX_SHOWN, type Message, type Stretch, seconds } from './stretch.ts';
 
 const HEIGHT = 520;
 

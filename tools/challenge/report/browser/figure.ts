@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import { Logs } from '../../../../src/explain/page/viewer/logs.js';
-import { Ring } from '../../../../src/explain/page/viewer/ring.js';
-import type { Frame } from '../figure-frames.js';
+import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { Logs } from '../../../../src/explain/page/viewer/logs.ts';
+import { Ring } from '../../../../src/explain/page/viewer/ring.ts';
+import type { Frame } from '../figure-frames.ts';
 
 /** Time for which a frame stays while the figure plays. */
 const STAY_MS = { least: 1_400, perLetter: 30 } as const;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { all, byId, element } from '../../../../src/harness/report/browser/dom.js';
-import { drawArrows, fillTable, messageText } from './draw.js';
-import { MAX_SHOWN, type Message, type Run, type Stretch, seconds, stretchOf } from './stretch.js';
+import { all, byId, element } from '../../../../src/harness/report/browser/dom.ts';
+import { drawArrows, fillTable, messageText } from './draw.ts';
+import { MAX_SHOWN, type Message, type Run, type Stretch, seconds, stretchOf } from './stretch.ts';
 
 /** The first view shows at most this many messages between nodes, if a stretch is short enough for that. */
 const FIRST_MESSAGES = 60;

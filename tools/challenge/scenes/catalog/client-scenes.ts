@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { isOk } from '../../checkers/call.js';
-import { isAnswered } from '../../checkers/check-result.js';
-import { carries, type PeerMessage } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { without } from '../node-names.js';
-import type { Scene, Variation } from '../scene.js';
-import { hasReply } from '../scene-clients.js';
-import { SceneEnd } from '../scene-end.js';
-import { elect, MUTED } from '../steering/election.js';
-import { writeName } from '../wording.js';
-import { restartAfterAck } from './log-scenes.js';
+import { isOk } from '../../checkers/call.ts';
+import { isAnswered } from '../../checkers/check-result.ts';
+import { carries, type PeerMessage } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { without } from '../node-names.ts';
+import type { Scene, Variation } from '../scene.ts';
+import { hasReply } from '../scene-clients.ts';
+import { SceneEnd } from '../scene-end.ts';
+import { elect, MUTED } from '../steering/election.ts';
+import { writeName } from '../wording.ts';
+import { restartAfterAck } from './log-scenes.ts';
 
 /** The director numbers its keys from 1. */
 const UNUSED_KEY = 0;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Director } from '../director.js';
-import type { Play, Scene, Variation } from '../scene.js';
+import type { Director } from '../director.ts';
+import type { Play, Scene, Variation } from '../scene.ts';
 
 /** More than many programs keep in their log before they take a snapshot. */
 export const MANY_WRITES = 60;

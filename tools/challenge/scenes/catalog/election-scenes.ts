@@ -4,14 +4,14 @@
  * @module
  */
 
-import { isDelivered, type PeerMessage } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { listed, without } from '../node-names.js';
-import type { Scene } from '../scene.js';
-import { hasReply } from '../scene-clients.js';
-import { SceneEnd } from '../scene-end.js';
-import { campaign, needMessageKinds } from '../steering/election.js';
-import { askForVotes, holdRivals, type Rivals } from '../steering/rivals.js';
+import { isDelivered, type PeerMessage } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { listed, without } from '../node-names.ts';
+import type { Scene } from '../scene.ts';
+import { hasReply } from '../scene-clients.ts';
+import { SceneEnd } from '../scene-end.ts';
+import { campaign, needMessageKinds } from '../steering/election.ts';
+import { askForVotes, holdRivals, type Rivals } from '../steering/rivals.ts';
 
 export const newTerm: Scene = {
   name: 'new-term',

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { isOk } from '../../checkers/call.js';
-import { carries, isDelivered, type PeerMessage, valuesOf } from '../../traffic/traffic.js';
-import { DEAF } from '../diagnosis/steps/elections.js';
-import type { Director, Write } from '../director.js';
-import { listed, without } from '../node-names.js';
-import type { Scene, Variation } from '../scene.js';
-import { hasReply } from '../scene-clients.js';
-import { SceneEnd } from '../scene-end.js';
-import { campaign, elect, MUTED, needMessageKinds } from '../steering/election.js';
-import { deliverAgain, deliverAndWait, probeLogs } from '../steering/late-messages.js';
-import { writeName } from '../wording.js';
-import { MANY_WRITES } from './combined.js';
+import { isOk } from '../../checkers/call.ts';
+import { carries, isDelivered, type PeerMessage, valuesOf } from '../../traffic/traffic.ts';
+import { DEAF } from '../diagnosis/steps/elections.ts';
+import type { Director, Write } from '../director.ts';
+import { listed, without } from '../node-names.ts';
+import type { Scene, Variation } from '../scene.ts';
+import { hasReply } from '../scene-clients.ts';
+import { SceneEnd } from '../scene-end.ts';
+import { campaign, elect, MUTED, needMessageKinds } from '../steering/election.ts';
+import { deliverAgain, deliverAndWait, probeLogs } from '../steering/late-messages.ts';
+import { writeName } from '../wording.ts';
+import { MANY_WRITES } from './combined.ts';
 
 /** The forms of figure 8 differ in what tempts the leader to commit the old entry. */
 type Figure8Form =

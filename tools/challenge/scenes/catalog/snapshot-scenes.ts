@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { PeerMessage } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { without } from '../node-names.js';
-import type { Scene } from '../scene.js';
-import { SceneEnd } from '../scene-end.js';
-import { campaign, elect } from '../steering/election.js';
-import { deliverAgain, probeLogs } from '../steering/late-messages.js';
-import { leaveBehind, sendSnapshot, snapshotTest } from '../steering/snapshots.js';
-import { forwardAgain, forwardAndOverwrite, forwardedTwice } from './client-scenes.js';
-import { restartAfterAck } from './log-scenes.js';
+import type { PeerMessage } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { without } from '../node-names.ts';
+import type { Scene } from '../scene.ts';
+import { SceneEnd } from '../scene-end.ts';
+import { campaign, elect } from '../steering/election.ts';
+import { deliverAgain, probeLogs } from '../steering/late-messages.ts';
+import { leaveBehind, sendSnapshot, snapshotTest } from '../steering/snapshots.ts';
+import { forwardAgain, forwardAndOverwrite, forwardedTwice } from './client-scenes.ts';
+import { restartAfterAck } from './log-scenes.ts';
 
 /** Reads all keys at a follower of the leader. Clients see the state of a node only while it leads. */
 async function readAsLeader(director: Director, node: string, leader: string): Promise<void> {

@@ -19,10 +19,10 @@
  *
  * @module
  */
-import type { Json } from '../../protocol/message.js';
-import { type FlatFields, flatFieldsOf, isFields, isTermField, termOf } from '../../traffic/fields.js';
-import { bodyOf, type PeerMessage, valuesOf } from '../../traffic/traffic.js';
-import { FIRST_SMALL_VALUE, valuesIn } from '../../traffic/values.js';
+import type { Json } from '../../protocol/message.ts';
+import { type FlatFields, flatFieldsOf, isFields, isTermField, termOf } from '../../traffic/fields.ts';
+import { bodyOf, type PeerMessage, valuesOf } from '../../traffic/traffic.ts';
+import { FIRST_SMALL_VALUE, valuesIn } from '../../traffic/values.ts';
 
 export interface Entry {
   readonly term: number | null;

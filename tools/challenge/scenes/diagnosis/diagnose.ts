@@ -5,18 +5,18 @@
  *
  * @module
  */
-import { contradictionIn, proofOf } from './proof.js';
-import { Reading } from './reading.js';
-import type { Harm, SceneRecording } from './recording.js';
-import { requestProgress } from './request-progress.js';
-import type { RuleId } from './rules.js';
-import { type ShownMessage, shownMessage } from './shown-message.js';
-import type { Detector, Step } from './step.js';
-import { earlyCommits } from './steps/commits.js';
-import { deafLeaders, leadersWithoutVotes, oldTerms, secondVotes } from './steps/elections.js';
-import { changedLogs, retractedEntries, uncheckedAppends, votesForIncompleteLogs } from './steps/logs.js';
-import { uncommittedReads, wrongReplies } from './steps/replies.js';
-import { stalls } from './steps/stalls.js';
+import { contradictionIn, proofOf } from './proof.ts';
+import { Reading } from './reading.ts';
+import type { Harm, SceneRecording } from './recording.ts';
+import { requestProgress } from './request-progress.ts';
+import type { RuleId } from './rules.ts';
+import { type ShownMessage, shownMessage } from './shown-message.ts';
+import type { Detector, Step } from './step.ts';
+import { earlyCommits } from './steps/commits.ts';
+import { deafLeaders, leadersWithoutVotes, oldTerms, secondVotes } from './steps/elections.ts';
+import { changedLogs, retractedEntries, uncheckedAppends, votesForIncompleteLogs } from './steps/logs.ts';
+import { uncommittedReads, wrongReplies } from './steps/replies.ts';
+import { stalls } from './steps/stalls.ts';
 
 export interface Diagnosis {
   /** The rule whose forbidden step was seen, or null. */

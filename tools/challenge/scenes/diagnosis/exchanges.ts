@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { isFields } from '../../traffic/fields.js';
-import { bodyOf, type Moment, type PeerMessage } from '../../traffic/traffic.js';
+import { isFields } from '../../traffic/fields.ts';
+import { bodyOf, type Moment, type PeerMessage } from '../../traffic/traffic.ts';
 
 /** The moment is that of arrival. */
 export interface Delivery extends Moment {

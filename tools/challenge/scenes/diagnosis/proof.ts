@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { brief, isOk } from '../../checkers/call.js';
-import type { SceneCall } from '../scene-clients.js';
-import { writeText } from '../wording.js';
-import { writtenValue } from './reading.js';
-import type { Harm, SceneRecording } from './recording.js';
+import { brief, isOk } from '../../checkers/call.ts';
+import type { SceneCall } from '../scene-clients.ts';
+import { writeText } from '../wording.ts';
+import { writtenValue } from './reading.ts';
+import type { Harm, SceneRecording } from './recording.ts';
 
 /** A reply that contradicts what clients had been told. */
 export interface Contradiction {

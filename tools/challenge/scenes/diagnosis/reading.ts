@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { isOk } from '../../checkers/call.js';
-import { type AnswerField, agrees, answerFieldOf, flatFieldsOf } from '../../traffic/fields.js';
-import { bodyOf, type Moment, type PeerMessage, valuesOf } from '../../traffic/traffic.js';
-import type { SceneCall } from '../scene-clients.js';
-import { type Append, endOf, readAppends } from './appends.js';
-import { type Delivery, deliveriesOf, type Pair, pairsOf } from './exchanges.js';
-import type { SceneRecording } from './recording.js';
+import { isOk } from '../../checkers/call.ts';
+import { type AnswerField, agrees, answerFieldOf, flatFieldsOf } from '../../traffic/fields.ts';
+import { bodyOf, type Moment, type PeerMessage, valuesOf } from '../../traffic/traffic.ts';
+import type { SceneCall } from '../scene-clients.ts';
+import { type Append, endOf, readAppends } from './appends.ts';
+import { type Delivery, deliveriesOf, type Pair, pairsOf } from './exchanges.ts';
+import type { SceneRecording } from './recording.ts';
 
 export type Role =
   'vote-request' | 'pre-vote' | 'vote-reply' | 'append' | 'snapshot' | 'confirmation' | 'other';

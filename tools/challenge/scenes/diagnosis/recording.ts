@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ProtocolGuess } from '../../traffic/protocol-guess.js';
-import type { Moment, PeerMessage } from '../../traffic/traffic.js';
-import type { SceneCall } from '../scene-clients.js';
-import type { RuleId } from './rules.js';
+import type { ProtocolGuess } from '../../traffic/protocol-guess.ts';
+import type { Moment, PeerMessage } from '../../traffic/traffic.ts';
+import type { SceneCall } from '../scene-clients.ts';
+import type { RuleId } from './rules.ts';
 
 export interface NodeEvent extends Moment {
   readonly node: string;

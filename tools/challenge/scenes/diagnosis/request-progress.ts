@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { flatFieldsOf } from '../../traffic/fields.js';
-import { answerOf, bodyOf, carries, type PeerMessage } from '../../traffic/traffic.js';
-import { listed, without } from '../node-names.js';
-import type { SceneCall } from '../scene-clients.js';
-import { type Reading, writtenValue } from './reading.js';
+import { flatFieldsOf } from '../../traffic/fields.ts';
+import { answerOf, bodyOf, carries, type PeerMessage } from '../../traffic/traffic.ts';
+import { listed, without } from '../node-names.ts';
+import type { SceneCall } from '../scene-clients.ts';
+import { type Reading, writtenValue } from './reading.ts';
 
 const receiversIn = (messages: readonly PeerMessage[]): readonly string[] =>
   [...new Set(messages.map(({ to }) => to))].toSorted();

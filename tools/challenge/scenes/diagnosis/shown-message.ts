@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { printableLine } from '../../../../src/base/text/printable.js';
-import type { Json } from '../../protocol/message.js';
-import { isFields } from '../../traffic/fields.js';
-import type { Moment, PeerMessage } from '../../traffic/traffic.js';
-import type { SceneCall } from '../scene-clients.js';
-import { writeText } from '../wording.js';
-import { writtenValue } from './reading.js';
+import { printableLine } from '../../../../src/base/text/printable.ts';
+import type { Json } from '../../protocol/message.ts';
+import { isFields } from '../../traffic/fields.ts';
+import type { Moment, PeerMessage } from '../../traffic/traffic.ts';
+import type { SceneCall } from '../scene-clients.ts';
+import { writeText } from '../wording.ts';
+import { writtenValue } from './reading.ts';
 
 /** The moment is that of its last arrival, or of its sending if it never arrived. */
 export interface ShownMessage extends Moment {

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { PeerMessage } from '../../traffic/traffic.js';
-import type { SceneCall } from '../scene-clients.js';
-import type { Reading } from './reading.js';
-import type { RuleId } from './rules.js';
+import type { PeerMessage } from '../../traffic/traffic.ts';
+import type { SceneCall } from '../scene-clients.ts';
+import type { Reading } from './reading.ts';
+import type { RuleId } from './rules.ts';
 
 export interface Step {
   /** Order of the message or the delivery with which the node took the step. */

@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { isOk } from '../../checkers/call.js';
-import { answerOf, type PeerMessage } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { listed } from '../node-names.js';
-import { SceneEnd, Stalled } from '../scene-end.js';
+import { isOk } from '../../checkers/call.ts';
+import { answerOf, type PeerMessage } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { listed } from '../node-names.ts';
+import { SceneEnd, Stalled } from '../scene-end.ts';
 
 export interface ElectionOptions {
   /** Decides whether a message is delivered that the candidate sends after it has won. Default: all are. */

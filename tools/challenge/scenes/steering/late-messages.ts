@@ -4,9 +4,9 @@
  * @module
  */
 
-import { isDelivered, type PeerMessage, valuesOf } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { SceneEnd } from '../scene-end.js';
+import { isDelivered, type PeerMessage, valuesOf } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { SceneEnd } from '../scene-end.ts';
 
 /** Delivers messages, and waits a short time for replies. @returns the first reply of each receiver that has replied */
 export async function deliverAndWait(

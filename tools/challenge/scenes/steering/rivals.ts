@@ -4,11 +4,11 @@
  * @module
  */
 
-import { answerOf, type PeerMessage } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { listed, without } from '../node-names.js';
-import { SceneEnd } from '../scene-end.js';
-import { needMessageKinds } from './election.js';
+import { answerOf, type PeerMessage } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { listed, without } from '../node-names.ts';
+import { SceneEnd } from '../scene-end.ts';
+import { needMessageKinds } from './election.ts';
 
 /** A voter times out once before it is paused, and may do so again when it resumes. The candidates must still be ahead then. */
 const TIMEOUTS = 3;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { type PeerMessage, valuesOf } from '../../traffic/traffic.js';
-import type { Director } from '../director.js';
-import { without } from '../node-names.js';
-import { SceneEnd, Stalled } from '../scene-end.js';
+import { type PeerMessage, valuesOf } from '../../traffic/traffic.ts';
+import type { Director } from '../director.ts';
+import { without } from '../node-names.ts';
+import { SceneEnd, Stalled } from '../scene-end.ts';
 
 /** Numbers of writes that a follower misses. Programs commonly take a snapshot every 10 to 1,000 entries. */
 const MISSED_WRITES = [60, 250, 1_100];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
 
 type Child = Node | string;
 

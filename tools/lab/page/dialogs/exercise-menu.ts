@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import { EXERCISES } from '../../exercises/exercises.js';
-import { exerciseLink } from '../../experiment/named-link.js';
-import { solvedMark } from '../solved-exercises.js';
-import { Window } from './dialog.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import { EXERCISES } from '../../exercises/exercises.ts';
+import { exerciseLink } from '../../experiment/named-link.ts';
+import { solvedMark } from '../solved-exercises.ts';
+import { Window } from './dialog.ts';
 
 const window = new Window('Exercises', 'exercises');
 

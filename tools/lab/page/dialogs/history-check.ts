@@ -5,15 +5,15 @@
  * @module
  */
 
-import { plainCount } from '../../../../src/base/text/count.js';
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import type { Operation } from '../../../../src/harness/check.js';
-import { intervalsOf, operationText } from '../../../../src/harness/history/picture.js';
-import type { Checked, CheckedKey } from '../../session/check-text.js';
-import type { StageReply } from '../../session/stage.js';
-import { historyFigure, idOf } from '../panel/history-figure.js';
-import { startThread } from '../thread.js';
-import { Window } from './dialog.js';
+import { plainCount } from '../../../../src/base/text/count.ts';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { Operation } from '../../../../src/harness/check.ts';
+import { intervalsOf, operationText } from '../../../../src/harness/history/picture.ts';
+import type { Checked, CheckedKey } from '../../session/check-text.ts';
+import type { StageReply } from '../../session/stage.ts';
+import { historyFigure, idOf } from '../panel/history-figure.ts';
+import { startThread } from '../thread.ts';
+import { Window } from './dialog.ts';
 
 const SAMPLE = `{"client":1,"op":"put","key":"x","value":"old","ok":true,"call_ns":0,"return_ns":20}
 {"client":1,"op":"put","key":"x","value":"new","ok":true,"call_ns":30,"return_ns":50}

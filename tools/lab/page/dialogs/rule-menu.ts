@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import { CHAPTERS, chapterNamed } from '../../essay/chapters.js';
-import { plainText } from '../../essay/prose.js';
-import { RULES, type Rule, ruleNamed } from '../../rules/rules.js';
-import type { OtherRule } from '../../session/stage.js';
-import { Window } from './dialog.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import { CHAPTERS, chapterNamed } from '../../essay/chapters.ts';
+import { plainText } from '../../essay/prose.ts';
+import { RULES, type Rule, ruleNamed } from '../../rules/rules.ts';
+import type { OtherRule } from '../../session/stage.ts';
+import { Window } from './dialog.ts';
 
 const window = new Window('Turn off a rule', 'rules');
 

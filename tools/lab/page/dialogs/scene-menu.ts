@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import type { SceneTitle } from '../../session/stage.js';
-import { Draft } from '../draft.js';
-import { Window } from './dialog.js';
+import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { SceneTitle } from '../../session/stage.ts';
+import { Draft } from '../draft.ts';
+import { Window } from './dialog.ts';
 
 interface Example {
   readonly name: string;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import type { Chapter } from '../../essay/chapter.js';
-import type { Exercise } from '../../exercises/exercises.js';
-import { asScript, whyNoScript } from '../../experiment/as-script.js';
-import type { Act } from '../../experiment/experiment.js';
-import { codeOf, type LinkTarget } from '../../experiment/link.js';
-import { chapterLink, exerciseLink } from '../../experiment/named-link.js';
-import { setAddress } from '../visits.js';
-import { Window } from './dialog.js';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { Chapter } from '../../essay/chapter.ts';
+import type { Exercise } from '../../exercises/exercises.ts';
+import { asScript, whyNoScript } from '../../experiment/as-script.ts';
+import type { Act } from '../../experiment/experiment.ts';
+import { codeOf, type LinkTarget } from '../../experiment/link.ts';
+import { chapterLink, exerciseLink } from '../../experiment/named-link.ts';
+import { setAddress } from '../visits.ts';
+import { Window } from './dialog.ts';
 
 const window = new Window('Share', 'share');
 

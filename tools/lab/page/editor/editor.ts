@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import { TASKS, type Task } from '../../editor/tasks.js';
-import { CUT_MS, LOAD_MS, NODES, type TrialResult } from '../../editor/trial-facts.js';
-import { Window } from '../dialogs/dialog.js';
-import { Draft } from '../draft.js';
-import { store, stored } from '../stored.js';
-import { CodeField } from './code-field.js';
-import { Links } from './links.js';
-import type { TrialAnswer, TrialRequest } from './thread.js';
+import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { TASKS, type Task } from '../../editor/tasks.ts';
+import { CUT_MS, LOAD_MS, NODES, type TrialResult } from '../../editor/trial-facts.ts';
+import { Window } from '../dialogs/dialog.ts';
+import { Draft } from '../draft.ts';
+import { store, stored } from '../stored.ts';
+import { CodeField } from './code-field.ts';
+import { Links } from './links.ts';
+import type { TrialAnswer, TrialRequest } from './thread.ts';
 
 /** Pause after the last key before the program runs. */
 const TYPING_MS = 700;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { html, svg } from '../../../../src/explain/page/viewer/elements.js';
-import { placeOf, radiusOf, wayOf } from '../../../../src/explain/page/viewer/geometry.js';
+import { html, svg } from '../../../../src/explain/page/viewer/elements.ts';
+import { placeOf, radiusOf, wayOf } from '../../../../src/explain/page/viewer/geometry.ts';
 
 type Pair = readonly [number, number];
 

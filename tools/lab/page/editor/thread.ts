@@ -3,14 +3,14 @@
  *
  * @module
  */
-import '../../browser/process.js';
-import '../../browser/buffer.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { type Prepared, prepareProgram } from '../../editor/prepare-program.js';
-import { StillRunning } from '../../editor/still-running.js';
-import { currentNode, type StartNode } from '../../editor/tab-node.js';
-import { Trial, type TrialOptions } from '../../editor/trial.js';
-import type { TrialResult } from '../../editor/trial-facts.js';
+import '../../browser/process.ts';
+import '../../browser/buffer.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { type Prepared, prepareProgram } from '../../editor/prepare-program.ts';
+import { StillRunning } from '../../editor/still-running.ts';
+import { currentNode, type StartNode } from '../../editor/tab-node.ts';
+import { Trial, type TrialOptions } from '../../editor/trial.ts';
+import type { TrialResult } from '../../editor/trial-facts.ts';
 
 export interface TrialRequest extends Pick<TrialOptions, 'workload' | 'rate' | 'cuts'> {
   readonly text: string;

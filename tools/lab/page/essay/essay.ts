@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { byId, html } from '../../../../src/explain/page/viewer/elements.js';
-import { OPENING } from '../../essay/basic-chapters.js';
-import { type Chapter, type ChapterRule, type EssayPart, PAPER } from '../../essay/chapter.js';
-import { ALL_CHAPTERS, ESSAY } from '../../essay/chapters.js';
-import { CLOSING, INTRODUCTION, LEAD, NOTES, TITLE } from '../../essay/frame-texts.js';
-import { EXERCISES } from '../../exercises/exercises.js';
-import { chapterLink, exerciseLink } from '../../experiment/named-link.js';
-import type { Request, StageReply } from '../../session/stage.js';
-import { exerciseList } from '../dialogs/exercise-menu.js';
-import { shareChapter } from '../dialogs/share.js';
-import { startThread } from '../thread.js';
-import { Figure } from './figure.js';
-import { inline, paragraphs } from './prose.js';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { byId, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { OPENING } from '../../essay/basic-chapters.ts';
+import { type Chapter, type ChapterRule, type EssayPart, PAPER } from '../../essay/chapter.ts';
+import { ALL_CHAPTERS, ESSAY } from '../../essay/chapters.ts';
+import { CLOSING, INTRODUCTION, LEAD, NOTES, TITLE } from '../../essay/frame-texts.ts';
+import { EXERCISES } from '../../exercises/exercises.ts';
+import { chapterLink, exerciseLink } from '../../experiment/named-link.ts';
+import type { Request, StageReply } from '../../session/stage.ts';
+import { exerciseList } from '../dialogs/exercise-menu.ts';
+import { shareChapter } from '../dialogs/share.ts';
+import { startThread } from '../thread.ts';
+import { Figure } from './figure.ts';
+import { inline, paragraphs } from './prose.ts';
 
 const LAB_TITLE = document.title;
 /** A figure without a switch plays by itself while this share of it is in view. */

@@ -5,14 +5,14 @@
  *
  * @module
  */
-import { isUp } from '../../../../src/explain/page/recording/view.js';
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import { nameWithSign } from '../../../../src/explain/page/viewer/logs.js';
-import { termIn } from '../../../../src/explain/view/log-columns.js';
-import type { Part } from '../../essay/prose.js';
-import type { LiveNode, LiveView } from '../../session/lab-view.js';
-import { entryText } from '../picture/commands.js';
-import { markedCell } from '../picture/log-cell.js';
+import { isUp } from '../../../../src/explain/page/recording/view.ts';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { nameWithSign } from '../../../../src/explain/page/viewer/logs.ts';
+import { termIn } from '../../../../src/explain/view/log-columns.ts';
+import type { Part } from '../../essay/prose.ts';
+import type { LiveNode, LiveView } from '../../session/lab-view.ts';
+import { entryText } from '../picture/commands.ts';
+import { markedCell } from '../picture/log-cell.ts';
 
 /** Widths in em, including the gap. */
 const NAME_EM = 2.9;

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import type { Chapter } from '../../essay/chapter.js';
-import { partsKnownIn } from '../../essay/chapters.js';
-import type { Part } from '../../essay/prose.js';
-import type { LiveView } from '../../session/lab-view.js';
-import { isQuiet, type LoggedFlight } from '../../session/logs/flight-log.js';
-import type { Playback } from '../../session/playback.js';
-import { replyText, stateOf } from '../picture/clients.js';
-import { MessageLayer } from '../picture/message-layer.js';
-import { LiveRing } from '../picture/ring.js';
-import { FigureLogs } from './figure-logs.js';
-import { legendOf } from './prose.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { Chapter } from '../../essay/chapter.ts';
+import { partsKnownIn } from '../../essay/chapters.ts';
+import type { Part } from '../../essay/prose.ts';
+import type { LiveView } from '../../session/lab-view.ts';
+import { isQuiet, type LoggedFlight } from '../../session/logs/flight-log.ts';
+import type { Playback } from '../../session/playback.ts';
+import { replyText, stateOf } from '../picture/clients.ts';
+import { MessageLayer } from '../picture/message-layer.ts';
+import { LiveRing } from '../picture/ring.ts';
+import { FigureLogs } from './figure-logs.ts';
+import { legendOf } from './prose.ts';
 
 /** The messages that the paper has. Snapshots travel in chunks here, and Propose is a forwarded command. */
 const OF_THE_PAPER = /^(?:(?:AppendEntries|RequestVote|Heartbeat)(?:Reply)?|SnapshotChunk|Propose)$/;

@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import type { Chapter } from '../../essay/chapter.js';
-import { chapterLink } from '../../experiment/named-link.js';
-import type { LiveView } from '../../session/lab-view.js';
-import type { Playback } from '../../session/playback.js';
-import { FigurePicture } from './figure-picture.js';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { Chapter } from '../../essay/chapter.ts';
+import { chapterLink } from '../../experiment/named-link.ts';
+import type { LiveView } from '../../session/lab-view.ts';
+import type { Playback } from '../../session/playback.ts';
+import { FigurePicture } from './figure-picture.ts';
 
 /** Virtual milliseconds per real millisecond. A message then travels for two thirds of a second, and faster while the reader waits for a timer. */
 const SPEED = 0.03;

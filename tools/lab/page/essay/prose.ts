@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import { PARTS, type Part, type Span, spansOf } from '../../essay/prose.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import { PARTS, type Part, type Span, spansOf } from '../../essay/prose.ts';
 
 function elementOf(span: Span): HTMLElement | string {
   switch (span.kind) {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import { eventItem } from '../../../../src/explain/page/viewer/event-list.js';
-import type { Line } from '../../session/lab-view.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import { eventItem } from '../../../../src/explain/page/viewer/event-list.ts';
+import type { Line } from '../../session/lab-view.ts';
 
 const MAX_LINES = 400;
 

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import { chapterNamed } from '../../essay/chapters.js';
-import { EXERCISES, type Exercise, exerciseOf } from '../../exercises/exercises.js';
-import type { Act, Experiment } from '../../experiment/experiment.js';
-import { chapterLink, exerciseLink } from '../../experiment/named-link.js';
-import type { LabView } from '../../session/lab-view.js';
-import type { ExerciseState } from '../../session/story/referee.js';
-import { say } from '../announcer.js';
-import { rememberSolved } from '../solved-exercises.js';
-import { setAddress } from '../visits.js';
+import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { chapterNamed } from '../../essay/chapters.ts';
+import { EXERCISES, type Exercise, exerciseOf } from '../../exercises/exercises.ts';
+import type { Act, Experiment } from '../../experiment/experiment.ts';
+import { chapterLink, exerciseLink } from '../../experiment/named-link.ts';
+import type { LabView } from '../../session/lab-view.ts';
+import type { ExerciseState } from '../../session/story/referee.ts';
+import { say } from '../announcer.ts';
+import { rememberSolved } from '../solved-exercises.ts';
+import { setAddress } from '../visits.ts';
 
 export interface ExerciseEvents {
   /** Opens the exercise with these moves, at this time. */

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import type { Operation } from '../../../../src/harness/check.js';
-import { intervalsOf, operationText } from '../../../../src/harness/history/picture.js';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { Operation } from '../../../../src/harness/check.ts';
+import { intervalsOf, operationText } from '../../../../src/harness/history/picture.ts';
 
 const MAX_ROWS = 40;
 

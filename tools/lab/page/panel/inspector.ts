@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import type { LiveNode, LiveView } from '../../session/lab-view.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { LiveNode, LiveView } from '../../session/lab-view.ts';
 
 export interface InspectorEvents {
   /** Executes lines of the command language in order. */

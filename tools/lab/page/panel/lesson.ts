@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { byId, html } from '../../../../src/explain/page/viewer/elements.js';
-import { chapterNamed } from '../../essay/chapters.js';
-import { plainText } from '../../essay/prose.js';
-import { chapterLink } from '../../experiment/named-link.js';
-import { type Rule, ruleNamed } from '../../rules/rules.js';
-import type { OtherRule } from '../../session/stage.js';
+import { byId, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { chapterNamed } from '../../essay/chapters.ts';
+import { plainText } from '../../essay/prose.ts';
+import { chapterLink } from '../../experiment/named-link.ts';
+import { type Rule, ruleNamed } from '../../rules/rules.ts';
+import type { OtherRule } from '../../session/stage.ts';
 
 const line = (head: string, text: string | undefined): readonly HTMLElement[] =>
   text === undefined ? [] : [html('p', {}, html('b', {}, `${head}: `), text)];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
+import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
 
 export function showNotice(text: string, choice?: { readonly name: string; readonly run: () => void }): void {
   const card = html('div', { class: 'card notice', role: 'alert' }, html('p', {}, foreignText(text)));

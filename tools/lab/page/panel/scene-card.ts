@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { html } from '../../../../src/explain/page/viewer/elements.js';
-import type { SceneCard } from '../../session/scene-play.js';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { SceneCard } from '../../session/scene-play.ts';
 
 export interface SceneEvents {
   /** Lets time pass until the step is over. */

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
-import type { ViolationKind } from '../../../../src/sim/checks/violation.js';
-import type { Stop } from '../../session/lab-view.js';
-import { historyFigure } from './history-figure.js';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import type { ViolationKind } from '../../../../src/sim/checks/violation.ts';
+import type { Stop } from '../../session/lab-view.ts';
+import { historyFigure } from './history-figure.ts';
 
 /** Of a longer proof, the card first shows only the calls that its sentence names. */
 const MAX_CALLS = 4;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { svg } from '../../../../src/explain/page/viewer/elements.js';
-import { placeOf, radiusOf } from '../../../../src/explain/page/viewer/geometry.js';
-import type { LiveView, ShownCall } from '../../session/lab-view.js';
-import { loadClientName } from '../../session/logs/client-names.js';
-import type { LoadCall } from '../../session/logs/load-log.js';
+import { svg } from '../../../../src/explain/page/viewer/elements.ts';
+import { placeOf, radiusOf } from '../../../../src/explain/page/viewer/geometry.ts';
+import type { LiveView, ShownCall } from '../../session/lab-view.ts';
+import { loadClientName } from '../../session/logs/client-names.ts';
+import type { LoadCall } from '../../session/logs/load-log.ts';
 
 /** Room that a client needs beside its node. */
 export const CLIENT_ROOM = 192;

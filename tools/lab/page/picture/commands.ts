@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ConfChangeKind } from '../../../../src/store/raft/types/conf-change.js';
-import type { LiveNode, LiveView } from '../../session/lab-view.js';
+import type { ConfChangeKind } from '../../../../src/store/raft/types/conf-change.ts';
+import type { LiveNode, LiveView } from '../../session/lab-view.ts';
 
 export type Command = readonly string[];
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { logCell } from '../../../../src/explain/page/viewer/logs.js';
-import { termIn } from '../../../../src/explain/view/log-columns.js';
-import type { LiveNode, LiveView } from '../../session/lab-view.js';
-import { commandsAt, isGuilty, isOwn } from './commands.js';
+import { logCell } from '../../../../src/explain/page/viewer/logs.ts';
+import { termIn } from '../../../../src/explain/view/log-columns.ts';
+import type { LiveNode, LiveView } from '../../session/lab-view.ts';
+import { commandsAt, isGuilty, isOwn } from './commands.ts';
 
 export const isGuiltyAt = (node: LiveNode, index: number, view: LiveView): boolean =>
   view.guilty.some(entry => entry.index === index && entry.term === termIn(node, index)) ||

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.js';
+import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
 import {
   CELL_EM,
   FOLD_EM,
   type LogDetails,
   Logs,
   type TableColumn,
-} from '../../../../src/explain/page/viewer/logs.js';
-import { logColumns, termIn } from '../../../../src/explain/view/log-columns.js';
-import type { LiveView } from '../../session/lab-view.js';
-import { commandsAt, entryText, isOwn } from './commands.js';
-import { isGuiltyAt, markedCell } from './log-cell.js';
+} from '../../../../src/explain/page/viewer/logs.ts';
+import { logColumns, termIn } from '../../../../src/explain/view/log-columns.ts';
+import type { LiveView } from '../../session/lab-view.ts';
+import { commandsAt, entryText, isOwn } from './commands.ts';
+import { isGuiltyAt, markedCell } from './log-cell.ts';
 
 /** Width of a cell with its command, including the gap, in em. It matches `picture.css`. */
 const WIDE_EM = 5.9;

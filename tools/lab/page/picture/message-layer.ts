@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { svg } from '../../../../src/explain/page/viewer/elements.js';
-import { between, placeOf, radiusOf, type Way, wayOf } from '../../../../src/explain/page/viewer/geometry.js';
-import { toneOf } from '../../../../src/explain/page/viewer/node-element.js';
-import type { LiveView } from '../../session/lab-view.js';
-import type { LoggedFlight } from '../../session/logs/flight-log.js';
-import { type Look, type MessageText, textOfMessage } from './message-text.js';
+import { svg } from '../../../../src/explain/page/viewer/elements.ts';
+import { between, placeOf, radiusOf, type Way, wayOf } from '../../../../src/explain/page/viewer/geometry.ts';
+import { toneOf } from '../../../../src/explain/page/viewer/node-element.ts';
+import type { LiveView } from '../../session/lab-view.ts';
+import type { LoggedFlight } from '../../session/logs/flight-log.ts';
+import { type Look, type MessageText, textOfMessage } from './message-text.ts';
 
 /** Maximum number of dots. A viewer could not distinguish more. */
 const MAX_MESSAGES = 160;

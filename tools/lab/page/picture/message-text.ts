@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { termIn } from '../../../../src/explain/view/log-columns.js';
-import type { LiveView } from '../../session/lab-view.js';
-import { isQuiet, type LoggedFlight } from '../../session/logs/flight-log.js';
-import { commandsAt, entryText, isOwn, shortText } from './commands.js';
+import { termIn } from '../../../../src/explain/view/log-columns.ts';
+import type { LiveView } from '../../session/lab-view.ts';
+import { isQuiet, type LoggedFlight } from '../../session/logs/flight-log.ts';
+import { commandsAt, entryText, isOwn, shortText } from './commands.ts';
 
 export type Look = 'entries' | 'vote' | 'yes' | 'no' | 'other' | 'beat';
 

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { partsOf } from '../../../../src/explain/page/recording/split.js';
-import { votesText } from '../../../../src/explain/page/recording/view.js';
-import { type ClusterEvents, ClusterPicture } from '../../../../src/explain/page/viewer/cluster.js';
-import { islandShades } from '../../../../src/explain/page/viewer/islands.js';
-import { type Layout, ringLayout } from '../../../../src/explain/page/viewer/layout.js';
-import type { LiveNode, LiveView } from '../../session/lab-view.js';
-import { CLIENT_ROOM, Clients } from './clients.js';
-import type { MessageLayers } from './message-layer.js';
+import { partsOf } from '../../../../src/explain/page/recording/split.ts';
+import { votesText } from '../../../../src/explain/page/recording/view.ts';
+import { type ClusterEvents, ClusterPicture } from '../../../../src/explain/page/viewer/cluster.ts';
+import { islandShades } from '../../../../src/explain/page/viewer/islands.ts';
+import { type Layout, ringLayout } from '../../../../src/explain/page/viewer/layout.ts';
+import type { LiveNode, LiveView } from '../../session/lab-view.ts';
+import { CLIENT_ROOM, Clients } from './clients.ts';
+import type { MessageLayers } from './message-layer.ts';
 
 /** A narrow screen has no room for the commands of clients beside the ring. */
 const NARROW = matchMedia('(max-width: 700px)');

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { Violation, type ViolationKind } from '../../../../src/sim/checks/violation.js';
-import type { Machine } from '../../../../src/sim/machine/machine.js';
-import { nodeOf } from '../../../../src/store/node/peer-id.js';
-import { entryHash, type TraceEvent } from '../../../../src/store/node/trace/trace.js';
-import { NONE, type RaftId } from '../../../../src/store/raft/types/ids.js';
-import type { NodeStorage } from '../../../../src/store/storage/node-storage.js';
-import { EMPTY_PREFIX, LogView } from './log-view.js';
+import { Violation, type ViolationKind } from '../../../../src/sim/checks/violation.ts';
+import type { Machine } from '../../../../src/sim/machine/machine.ts';
+import { nodeOf } from '../../../../src/store/node/peer-id.ts';
+import { entryHash, type TraceEvent } from '../../../../src/store/node/trace/trace.ts';
+import { NONE, type RaftId } from '../../../../src/store/raft/types/ids.ts';
+import type { NodeStorage } from '../../../../src/store/storage/node-storage.ts';
+import { EMPTY_PREFIX, LogView } from './log-view.ts';
 
 /** A log entry that a node found when it recovered. */
 export interface FoundEntry {

@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { ClientReply } from '../../../../src/base/client/reply.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
-import { ownClientName } from './client-names.js';
+import type { ClientReply } from '../../../../src/base/client/reply.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import { ownClientName } from './client-names.ts';
 
 export interface ClientCall {
   readonly node: number;

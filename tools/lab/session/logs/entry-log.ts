@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { EntryId } from '../../../../src/sim/checks/violation.js';
-import type { Machine } from '../../../../src/sim/machine/machine.js';
-import type { SimulatedNode } from '../../../../src/sim/machine/simulated-node.js';
-import { BATCH_HEADER_BYTES, readHeader } from '../../../../src/store/kv/batch/batch.js';
-import { describeBatch } from '../../../../src/store/kv/describe-batch.js';
-import type { NodeDriver } from '../../../../src/store/node/driver.js';
-import { nodeOf } from '../../../../src/store/node/peer-id.js';
-import type { TraceEvent } from '../../../../src/store/node/trace/trace.js';
-import { type ConfChangeKind, decodeConfChange } from '../../../../src/store/raft/types/conf-change.js';
-import type { Entry } from '../../../../src/store/raft/types/entry.js';
-import { utf8Of } from './call-log.js';
+import type { EntryId } from '../../../../src/sim/checks/violation.ts';
+import type { Machine } from '../../../../src/sim/machine/machine.ts';
+import type { SimulatedNode } from '../../../../src/sim/machine/simulated-node.ts';
+import { BATCH_HEADER_BYTES, readHeader } from '../../../../src/store/kv/batch/batch.ts';
+import { describeBatch } from '../../../../src/store/kv/describe-batch.ts';
+import type { NodeDriver } from '../../../../src/store/node/driver.ts';
+import { nodeOf } from '../../../../src/store/node/peer-id.ts';
+import type { TraceEvent } from '../../../../src/store/node/trace/trace.ts';
+import { type ConfChangeKind, decodeConfChange } from '../../../../src/store/raft/types/conf-change.ts';
+import type { Entry } from '../../../../src/store/raft/types/entry.ts';
+import { utf8Of } from './call-log.ts';
 
 export interface EntryText {
   readonly index: number;

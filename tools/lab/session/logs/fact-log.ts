@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { History, joinFacts } from '../../../../src/cluster/common/history/history.js';
-import type { Fact } from '../../../../src/cluster/common/reasons/fact.js';
-import type { RaftReport } from '../../../../src/store/node/trace/reporter.js';
+import { History, joinFacts } from '../../../../src/cluster/common/history/history.ts';
+import type { Fact } from '../../../../src/cluster/common/reasons/fact.ts';
+import type { RaftReport } from '../../../../src/store/node/trace/reporter.ts';
 
 export interface TimedFact {
   readonly atMs: number;

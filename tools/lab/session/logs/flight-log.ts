@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { DeliveredMessage } from '../../../../src/cluster/common/actions/action.js';
-import { messageAt, packFrame } from '../../../../src/cluster/router/frame-pack.js';
-import { fieldsOfMessage, type MessageFields } from '../../../../src/cluster/router/message-language.js';
-import { isPerfect } from '../../../../src/contract/link-faults.js';
-import type { Machine } from '../../../../src/sim/machine/machine.js';
-import type { Flight } from '../../../../src/sim/machine/network.js';
-import { decodeMessage } from '../../../../src/store/node/wire/codec.js';
-import type { Frame } from '../../../../src/store/node/wire/frame.js';
-import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
+import type { DeliveredMessage } from '../../../../src/cluster/common/actions/action.ts';
+import { messageAt, packFrame } from '../../../../src/cluster/router/frame-pack.ts';
+import { fieldsOfMessage, type MessageFields } from '../../../../src/cluster/router/message-language.ts';
+import { isPerfect } from '../../../../src/contract/link-faults.ts';
+import type { Machine } from '../../../../src/sim/machine/machine.ts';
+import type { Flight } from '../../../../src/sim/machine/network.ts';
+import { decodeMessage } from '../../../../src/store/node/wire/codec.ts';
+import type { Frame } from '../../../../src/store/node/wire/frame.ts';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.ts';
 
 export interface LoggedFlight {
   /** Sequence number among all messages of the run. */

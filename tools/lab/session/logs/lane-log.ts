@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { PageRole, RoleChange } from '../../../../src/explain/page/recording/recording.js';
-import type { SimulatedNode } from '../../../../src/sim/machine/simulated-node.js';
+import type { PageRole, RoleChange } from '../../../../src/explain/page/recording/recording.ts';
+import type { SimulatedNode } from '../../../../src/sim/machine/simulated-node.ts';
 
 export function roleOf({ life, driver }: SimulatedNode): PageRole {
   if (life === 'up') return driver?.role ?? 'starting';

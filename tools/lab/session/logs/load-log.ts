@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Operation } from '../../../../src/harness/check.js';
-import type { EntryId } from '../../../../src/sim/checks/violation.js';
-import type { Machine } from '../../../../src/sim/machine/machine.js';
-import type { CallListener, Invocation } from '../../../../src/sim/planned-load.js';
-import { loadClientName } from './client-names.js';
-import type { EntryLog } from './entry-log.js';
+import type { Operation } from '../../../../src/harness/check.ts';
+import type { EntryId } from '../../../../src/sim/checks/violation.ts';
+import type { Machine } from '../../../../src/sim/machine/machine.ts';
+import type { CallListener, Invocation } from '../../../../src/sim/planned-load.ts';
+import { loadClientName } from './client-names.ts';
+import type { EntryLog } from './entry-log.ts';
 
 export interface LoadCall {
   readonly client: number;

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { EventQueue } from '../../../../src/sim/event-queue.js';
-import { captionOf, type Direction, type Facts, type Story } from '../../essay/story.js';
+import type { EventQueue } from '../../../../src/sim/event-queue.ts';
+import { captionOf, type Direction, type Facts, type Story } from '../../essay/story.ts';
 
 /** Interval at which a condition is tested. Each step also begins with this pause, so that its caption appears before its first action. */
 const POLL_MS = 1;

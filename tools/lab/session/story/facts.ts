@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Machine } from '../../../../src/sim/machine/machine.js';
-import type { Facts } from '../../essay/story.js';
-import type { CallLog } from '../logs/call-log.js';
-import { type FlightLog, isQuiet, type LoggedFlight } from '../logs/flight-log.js';
-import type { LiveChecker } from '../verdict/live-checker.js';
+import type { Machine } from '../../../../src/sim/machine/machine.ts';
+import type { Facts } from '../../essay/story.ts';
+import type { CallLog } from '../logs/call-log.ts';
+import { type FlightLog, isQuiet, type LoggedFlight } from '../logs/flight-log.ts';
+import type { LiveChecker } from '../verdict/live-checker.ts';
 
 export interface FactSources {
   readonly isRuleOn: boolean;

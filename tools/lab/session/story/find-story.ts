@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { InvalidValue } from '../../../../src/base/text/invalid-value.js';
-import { ESSAY_MUTANTS } from '../../../../src/sim/mutants/essay-mutants.js';
-import type { Mutant } from '../../../../src/sim/mutants/mutant.js';
-import { mutantNamed } from '../../../../src/sim/mutants/mutants.js';
-import { chapterNamed } from '../../essay/chapters.js';
-import type { Story } from '../../essay/story.js';
-import { exerciseNamed } from '../../exercises/exercises.js';
-import type { Experiment } from '../../experiment/experiment.js';
+import { InvalidValue } from '../../../../src/base/text/invalid-value.ts';
+import { ESSAY_MUTANTS } from '../../../../src/sim/mutants/essay-mutants.ts';
+import type { Mutant } from '../../../../src/sim/mutants/mutant.ts';
+import { mutantNamed } from '../../../../src/sim/mutants/mutants.ts';
+import { chapterNamed } from '../../essay/chapters.ts';
+import type { Story } from '../../essay/story.ts';
+import { exerciseNamed } from '../../exercises/exercises.ts';
+import type { Experiment } from '../../experiment/experiment.ts';
 
 /** @throws RangeError */
 export function storyOf({ plan }: Experiment): Story | null {

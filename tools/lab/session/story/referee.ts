@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { PlainAction } from '../../../../src/cluster/chaos/language/command-table.js';
-import { parseQuietly } from '../../../../src/cluster/chaos/local-files.js';
-import type { EventQueue } from '../../../../src/sim/event-queue.js';
-import type { Facts } from '../../essay/story.js';
-import { EXERCISE_BEGIN_MS, type Exercise } from '../../exercises/exercises.js';
-import type { Act } from '../../experiment/experiment.js';
-import { actionOf } from '../act-kinds.js';
-import { redisLineOf } from '../redis-line.js';
-import { isPlainCall } from '../verdict/command-effect.js';
+import type { PlainAction } from '../../../../src/cluster/chaos/language/command-table.ts';
+import { parseQuietly } from '../../../../src/cluster/chaos/local-files.ts';
+import type { EventQueue } from '../../../../src/sim/event-queue.ts';
+import type { Facts } from '../../essay/story.ts';
+import { EXERCISE_BEGIN_MS, type Exercise } from '../../exercises/exercises.ts';
+import type { Act } from '../../experiment/experiment.ts';
+import { actionOf } from '../act-kinds.ts';
+import { redisLineOf } from '../redis-line.ts';
+import { isPlainCall } from '../verdict/command-effect.ts';
 
 /** Shorter than a message, so that no state that a message causes can pass unseen. */
 const POLL_MS = 10;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Operation } from '../../../../src/harness/check.js';
-import { operationText } from '../../../../src/harness/history/picture.js';
-import { contradictionIn } from '../../../../src/harness/linearizability/explain.js';
+import type { Operation } from '../../../../src/harness/check.ts';
+import { operationText } from '../../../../src/harness/history/picture.ts';
+import { contradictionIn } from '../../../../src/harness/linearizability/explain.ts';
 
 export interface Blame {
   readonly sentence: string;

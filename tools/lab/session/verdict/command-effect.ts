@@ -5,8 +5,8 @@
  * @module
  */
 
-import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
-import { type CommandFamily, keysOf } from '../../../../src/store/kv/execution/command.js';
+import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.ts';
+import { type CommandFamily, keysOf } from '../../../../src/store/kv/execution/command.ts';
 
 export type KeySet = readonly string[] | 'all';
 

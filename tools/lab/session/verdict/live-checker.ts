@@ -12,10 +12,10 @@ import {
   ModelError,
   type Operation,
   type Violation,
-} from '../../../../src/harness/check.js';
-import type { Invocation } from '../../../../src/sim/planned-load.js';
-import { type Blame, blameOf } from './blame.js';
-import type { KeySet } from './command-effect.js';
+} from '../../../../src/harness/check.ts';
+import type { Invocation } from '../../../../src/sim/planned-load.ts';
+import { type Blame, blameOf } from './blame.ts';
+import type { KeySet } from './command-effect.ts';
 
 /** Limits for one check. If a key is too hard to check, it stays undecided for now, and the next reply may make the check easier. */
 const LIMITS = { maxSteps: 50_000, maxMemo: 50_000, explainMs: 1_000 };

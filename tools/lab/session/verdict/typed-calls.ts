@@ -3,17 +3,17 @@
  *
  * @module
  */
-import type { ClientReply } from '../../../../src/base/client/reply.js';
-import { type PlainAction, rowOf } from '../../../../src/cluster/chaos/language/command-table.js';
-import { wholeReply } from '../../../../src/contract/calls/recorded-reply.js';
-import type { ScriptCall } from '../../../../src/contract/calls/script-call.js';
-import { storeReplyOf } from '../../../../src/contract/calls/store-reply.js';
-import type { Operation } from '../../../../src/harness/check.js';
-import { modelledCall } from '../../../../src/harness/script-calls/call-model.js';
-import { nanosecondsOf } from '../logs/call-log.js';
-import { ownClientName } from '../logs/client-names.js';
-import { effectOf, isPlainCall, type KeySet } from './command-effect.js';
-import type { LiveChecker } from './live-checker.js';
+import type { ClientReply } from '../../../../src/base/client/reply.ts';
+import { type PlainAction, rowOf } from '../../../../src/cluster/chaos/language/command-table.ts';
+import { wholeReply } from '../../../../src/contract/calls/recorded-reply.ts';
+import type { ScriptCall } from '../../../../src/contract/calls/script-call.ts';
+import { storeReplyOf } from '../../../../src/contract/calls/store-reply.ts';
+import type { Operation } from '../../../../src/harness/check.ts';
+import { modelledCall } from '../../../../src/harness/script-calls/call-model.ts';
+import { nanosecondsOf } from '../logs/call-log.ts';
+import { ownClientName } from '../logs/client-names.ts';
+import { effectOf, isPlainCall, type KeySet } from './command-effect.ts';
+import type { LiveChecker } from './live-checker.ts';
 
 export class TypedCalls {
   readonly #checker: LiveChecker;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { decodeReply } from '../../../../src/base/client/decode-reply.js';
-import { encodeRequest } from '../../../../src/base/client/request.js';
-import { splitInline } from '../../../../src/cluster/gateway/resp/inline.js';
-import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.js';
+import { decodeReply } from '../../../../src/base/client/decode-reply.ts';
+import { encodeRequest } from '../../../../src/base/client/request.ts';
+import { splitInline } from '../../../../src/cluster/gateway/resp/inline.ts';
+import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.ts';
 
 const ASTERISK = 42;
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type DecodeOptions, decodeReply } from '../../../../src/base/client/decode-reply.js';
-import { QUEUED, type Reply } from '../../../../src/store/kv/replies/reply.js';
+import { type DecodeOptions, decodeReply } from '../../../../src/base/client/decode-reply.ts';
+import { QUEUED, type Reply } from '../../../../src/store/kv/replies/reply.ts';
 
 /** Bytes of a reply that are kept for `shownReply`. */
 export const SHOWN_BYTES = 64 * 1024;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
 
 const FILLS_LIST = /^(?:[lr]push|b?lmove|b?rpoplpush|rename|renamenx|copy|move|restore|sort)$/i;
 const BLOCKS = /^(?:blmove|brpoplpush)$/i;

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import { count } from '../../../../src/base/text/count.js';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import type { TargetServer } from '../open-server.js';
-import { BlockedMoves } from './blocked-moves.js';
-import type { CopyFile } from './copy-file.js';
-import type { StartKeys } from './final-check.js';
-import { type Fingerprint, fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.js';
-import { isLasting, isUsed, Ledger, type LedgerEntry, needsCopy } from './ledger.js';
-import { Monitor } from './monitor.js';
-import { Unprovable } from './preflight.js';
-import { batchesOf, type ServerData } from './server-data.js';
-import { FUNCTIONS, type Place, placesOf, type WriteEffect, type WriteEffects } from './write-effect.js';
+import { count } from '../../../../src/base/text/count.ts';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import type { TargetServer } from '../open-server.ts';
+import { BlockedMoves } from './blocked-moves.ts';
+import type { CopyFile } from './copy-file.ts';
+import type { StartKeys } from './final-check.ts';
+import { type Fingerprint, fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.ts';
+import { isLasting, isUsed, Ledger, type LedgerEntry, needsCopy } from './ledger.ts';
+import { Monitor } from './monitor.ts';
+import { Unprovable } from './preflight.ts';
+import { batchesOf, type ServerData } from './server-data.ts';
+import { FUNCTIONS, type Place, placesOf, type WriteEffect, type WriteEffects } from './write-effect.ts';
 
 /** A command that needs a copy of more than this is refused. */
 const MAX_KEYS = 50_000;

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { evictsText } from '../../../../src/base/client/server-memory.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import type { Copier } from './copier.js';
-import type { CopyFile } from './copy-file.js';
-import type { Evictions } from './evictions.js';
-import type { StartKeys } from './final-check.js';
-import { type LedgerEntry, needsCopy } from './ledger.js';
+import { evictsText } from '../../../../src/base/client/server-memory.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import type { Copier } from './copier.ts';
+import type { CopyFile } from './copy-file.ts';
+import type { Evictions } from './evictions.ts';
+import type { StartKeys } from './final-check.ts';
+import { type LedgerEntry, needsCopy } from './ledger.ts';
 import {
   checkCopy,
   checkFlushAll,
@@ -20,12 +20,12 @@ import {
   checkRights,
   checkSetting,
   Unprovable,
-} from './preflight.js';
-import { placeText } from './restore-texts.js';
-import { type ScriptReach, ScriptReaches } from './script-reach.js';
-import { listOf, type ServerData } from './server-data.js';
-import { readServerState, type ServerState } from './server-state.js';
-import { type Place, placesOf, riskySetting, type WriteEffect, type WriteEffects } from './write-effect.js';
+} from './preflight.ts';
+import { placeText } from './restore-texts.ts';
+import { type ScriptReach, ScriptReaches } from './script-reach.ts';
+import { listOf, type ServerData } from './server-data.ts';
+import { readServerState, type ServerState } from './server-state.ts';
+import { type Place, placesOf, riskySetting, type WriteEffect, type WriteEffects } from './write-effect.ts';
 
 /** A command that can change data. */
 export interface Write {

@@ -4,9 +4,9 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { ServerData } from './server-data.js';
-import { readServerState, type ServerState } from './server-state.js';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { ServerData } from './server-data.ts';
+import { readServerState, type ServerState } from './server-state.ts';
 
 const LOOK_EVERY_MS = 20;
 const SAVE_LIMIT_MS = 600_000;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { type EvictionPolicy, SAFE_SHARE } from '../../../../src/base/client/server-memory.js';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import type { ServerData } from './server-data.js';
-import { readMemory, type ServerState } from './server-state.js';
+import { type EvictionPolicy, SAFE_SHARE } from '../../../../src/base/client/server-memory.ts';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import type { ServerData } from './server-data.ts';
+import { readMemory, type ServerState } from './server-state.ts';
 
 /** Upper limit of what the server adds to each word that it stores. */
 const BYTES_PER_WORD = 128;

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { fingerprintOf, hasExpiringFields, isUnchanged, MISSING } from './key-state.js';
-import { isLasting, isUsed, type Ledger, type LedgerEntry } from './ledger.js';
-import { batchesOf, type ServerData } from './server-data.js';
-import type { ServerState } from './server-state.js';
-import type { Place } from './write-effect.js';
+import { fingerprintOf, hasExpiringFields, isUnchanged, MISSING } from './key-state.ts';
+import { isLasting, isUsed, type Ledger, type LedgerEntry } from './ledger.ts';
+import { batchesOf, type ServerData } from './server-data.ts';
+import type { ServerState } from './server-state.ts';
+import type { Place } from './write-effect.ts';
 
 /** Of a larger server, only the number of keys is compared. */
 const MAX_LISTED = 200_000;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Copier } from './copier.js';
+import type { Copier } from './copier.ts';
 
 /** While the program goes on writing, a pause follows each pass. It is this many times as long as the pass, within the two limits. */
 const PAUSE_FACTOR = 20;

@@ -5,17 +5,17 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HostPort } from '../../../../src/base/addresses/host-port.js';
-import { count } from '../../../../src/base/text/count.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import { CopyFile, copiesFolder, isInUse, namePrefixOf, readCopyFile } from './copy-file.js';
-import { saveSnapshot, waitForAppendSync } from './durability.js';
-import { hadValue, isLasting, type LedgerEntry } from './ledger.js';
-import { addCreatedKeys, mayBeWritten, restoreKeys } from './restore-keys.js';
-import { failedText, finishText, forceText, keptTexts, notDurableText } from './restore-texts.js';
-import type { ServerData } from './server-data.js';
-import { readServerState } from './server-state.js';
+import type { HostPort } from '../../../../src/base/addresses/host-port.ts';
+import { count } from '../../../../src/base/text/count.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import { CopyFile, copiesFolder, isInUse, namePrefixOf, readCopyFile } from './copy-file.ts';
+import { saveSnapshot, waitForAppendSync } from './durability.ts';
+import { hadValue, isLasting, type LedgerEntry } from './ledger.ts';
+import { addCreatedKeys, mayBeWritten, restoreKeys } from './restore-keys.ts';
+import { failedText, finishText, forceText, keptTexts, notDurableText } from './restore-texts.ts';
+import type { ServerData } from './server-data.ts';
+import { readServerState } from './server-state.ts';
 
 export interface Finished {
   readonly isComplete: boolean;

@@ -9,27 +9,27 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { printHostPort } from '../../../../src/base/addresses/host-port.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { printableLine } from '../../../../src/base/text/printable.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { CommandTable } from '../../../../src/cluster/gateway/gateway-command.js';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import type { TargetFacts } from '../greet-target.js';
-import type { TargetServer } from '../open-server.js';
-import { Copier } from './copier.js';
-import { CopyFile, newCopyPath, thisProcess } from './copy-file.js';
-import { CopyCoverage, type Write } from './coverage.js';
-import { Evictions } from './evictions.js';
-import { StartKeys } from './final-check.js';
-import { FingerprintSchedule } from './fingerprint-schedule.js';
-import { finishEarlier } from './finish-restore.js';
-import { isUsed, type LedgerEntry } from './ledger.js';
-import { checkRestart, Unprovable } from './preflight.js';
-import { NO_SCRIPT_TEXT, planText, WAYS_OUT } from './restore-texts.js';
-import { ServerData } from './server-data.js';
-import { Undo } from './undo.js';
-import { WriteEffects } from './write-effect.js';
+import { printHostPort } from '../../../../src/base/addresses/host-port.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { printableLine } from '../../../../src/base/text/printable.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { CommandTable } from '../../../../src/cluster/gateway/gateway-command.ts';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import type { TargetFacts } from '../greet-target.ts';
+import type { TargetServer } from '../open-server.ts';
+import { Copier } from './copier.ts';
+import { CopyFile, newCopyPath, thisProcess } from './copy-file.ts';
+import { CopyCoverage, type Write } from './coverage.ts';
+import { Evictions } from './evictions.ts';
+import { StartKeys } from './final-check.ts';
+import { FingerprintSchedule } from './fingerprint-schedule.ts';
+import { finishEarlier } from './finish-restore.ts';
+import { isUsed, type LedgerEntry } from './ledger.ts';
+import { checkRestart, Unprovable } from './preflight.ts';
+import { NO_SCRIPT_TEXT, planText, WAYS_OUT } from './restore-texts.ts';
+import { ServerData } from './server-data.ts';
+import { Undo } from './undo.ts';
+import { WriteEffects } from './write-effect.ts';
 
 /** A command that the server has not answered yet. */
 export interface Unanswered {

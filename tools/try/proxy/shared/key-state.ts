@@ -4,8 +4,8 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { RdbReader } from '../../../../src/store/kv/rdb/rdb-reader.js';
-import { KIND } from '../../../../src/store/kv/rdb/value-kinds.js';
+import { RdbReader } from '../../../../src/store/kv/rdb/rdb-reader.ts';
+import { KIND } from '../../../../src/store/kv/rdb/value-kinds.ts';
 
 export interface KeyState {
   /** Reply of DUMP, or null if the key does not exist. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Fingerprint, type KeyState, MISSING } from './key-state.js';
-import type { Place } from './write-effect.js';
+import { type Fingerprint, type KeyState, MISSING } from './key-state.ts';
+import type { Place } from './write-effect.ts';
 
 export interface LedgerEntry extends Place {
   /** The key before the program wrote it. Null if there is no copy. */

@@ -9,11 +9,11 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import { requestOf } from '../frames/request-words.js';
-import { openOperator } from '../greet-target.js';
-import { greetingOf, openServer, type TargetServer } from '../open-server.js';
-import type { ServerData } from './server-data.js';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { requestOf } from '../frames/request-words.ts';
+import { openOperator } from '../greet-target.ts';
+import { greetingOf, openServer, type TargetServer } from '../open-server.ts';
+import type { ServerData } from './server-data.ts';
 
 /** `+1798139968.355591 [0 lua] "set" "key" "value"`, with the database and the client or `lua`. */
 const LINE = /^\+\d+\.\d+ \[(\d+) (.*?)\] (?=")/;

@@ -4,15 +4,15 @@
  * @module
  */
 import { randomUUID } from 'node:crypto';
-import { evictionRisk, freeBytesOf } from '../../../../src/base/client/server-memory.js';
-import { count } from '../../../../src/base/text/count.js';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import { moduleTypeOf } from './key-state.js';
-import type { LedgerEntry } from './ledger.js';
-import { placeText } from './restore-texts.js';
-import type { ServerData } from './server-data.js';
-import type { ServerState } from './server-state.js';
-import { riskySetting } from './write-effect.js';
+import { evictionRisk, freeBytesOf } from '../../../../src/base/client/server-memory.ts';
+import { count } from '../../../../src/base/text/count.ts';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { moduleTypeOf } from './key-state.ts';
+import type { LedgerEntry } from './ledger.ts';
+import { placeText } from './restore-texts.ts';
+import type { ServerData } from './server-data.ts';
+import type { ServerState } from './server-state.ts';
+import { riskySetting } from './write-effect.ts';
 
 /** Thrown instead of a write whose undo cannot be proved. The message continues "refused SET, because". */
 export class Unprovable extends Error {}

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Copier } from './copier.js';
-import type { Evictions } from './evictions.js';
-import type { LedgerEntry } from './ledger.js';
-import { type RestoreResult, restoreKeys } from './restore-keys.js';
-import type { ServerData } from './server-data.js';
-import { readServerState } from './server-state.js';
+import type { Copier } from './copier.ts';
+import type { Evictions } from './evictions.ts';
+import type { LedgerEntry } from './ledger.ts';
+import { type RestoreResult, restoreKeys } from './restore-keys.ts';
+import type { ServerData } from './server-data.ts';
+import { readServerState } from './server-state.ts';
 
 /** A server at its limit also evicts while the proxy restores. Keys that are gone after this many passes keep their copies on disk. */
 const PASSES = 3;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type ClientArgument, plain } from '../../../../src/base/client/index.js';
-import { codeOf, messageOf } from '../../../../src/base/text/errors.js';
-import { fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.js';
-import { isUsed, type Ledger, type LedgerEntry } from './ledger.js';
-import { batchesOf, type Library, type ServerData } from './server-data.js';
-import { FUNCTIONS } from './write-effect.js';
+import { type ClientArgument, plain } from '../../../../src/base/client/index.ts';
+import { codeOf, messageOf } from '../../../../src/base/text/errors.ts';
+import { fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.ts';
+import { isUsed, type Ledger, type LedgerEntry } from './ledger.ts';
+import { batchesOf, type Library, type ServerData } from './server-data.ts';
+import { FUNCTIONS } from './write-effect.ts';
 
 /**
  * Why a key keeps its present value. `changed`: another client wrote it, too. `unsure`: nobody knows who wrote it. `no-copy`: the program

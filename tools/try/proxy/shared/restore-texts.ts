@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { count, grouped } from '../../../../src/base/text/count.js';
-import { printableLine } from '../../../../src/base/text/printable.js';
-import { shellCommand } from '../../../../src/base/text/shell.js';
-import type { KeptReason, RestoreResult } from './restore-keys.js';
-import { FUNCTIONS, type Place } from './write-effect.js';
+import { count, grouped } from '../../../../src/base/text/count.ts';
+import { printableLine } from '../../../../src/base/text/printable.ts';
+import { shellCommand } from '../../../../src/base/text/shell.ts';
+import type { KeptReason, RestoreResult } from './restore-keys.ts';
+import { FUNCTIONS, type Place } from './write-effect.ts';
 
 /** A message names at most this many keys. `raftkv restore-keys` names all that are in the file. */
 const MAX_NAMED = 100;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { isMultiple, parse } from '../../../../src/store/lua/parser.js';
+import { isMultiple, parse } from '../../../../src/store/lua/parser.ts';
 import type {
   Block,
   CallExpression,
@@ -12,7 +12,7 @@ import type {
   FunctionBody,
   Statement,
   Variable,
-} from '../../../../src/store/lua/syntax.js';
+} from '../../../../src/store/lua/syntax.ts';
 
 /** The name of a command, or the `n` of the `ARGV[n]` that contains it. */
 export type CommandSource = string | number;

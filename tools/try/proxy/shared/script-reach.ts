@@ -4,9 +4,9 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import { type CommandSource, commandsIn } from './script-commands.js';
-import type { WriteEffects } from './write-effect.js';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { type CommandSource, commandsIn } from './script-commands.ts';
+import type { WriteEffects } from './write-effect.ts';
 
 /** `unseen`: the proxy has not seen the source. */
 export type ScriptReach = 'named-keys' | 'database' | 'server' | 'unseen';

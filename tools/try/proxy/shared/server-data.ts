@@ -5,14 +5,14 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CommandOutcome } from '../../../../src/base/client/connection.js';
+import type { CommandOutcome } from '../../../../src/base/client/connection.ts';
 import {
   type ClientArgument,
   type ClientConnection,
   type ClientError,
   type PlainReply,
   plain,
-} from '../../../../src/base/client/index.js';
+} from '../../../../src/base/client/index.ts';
 import {
   ask,
   type Library,
@@ -20,12 +20,12 @@ import {
   librariesIn,
   listOf,
   ServerSurvey,
-} from '../../../../src/base/client/server-survey.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import { openOperator } from '../greet-target.js';
-import type { TargetServer } from '../open-server.js';
-import { type KeyState, MISSING } from './key-state.js';
-import { FUNCTIONS, type Place, type ServerCommand } from './write-effect.js';
+} from '../../../../src/base/client/server-survey.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import { openOperator } from '../greet-target.ts';
+import type { TargetServer } from '../open-server.ts';
+import { type KeyState, MISSING } from './key-state.ts';
+import { FUNCTIONS, type Place, type ServerCommand } from './write-effect.ts';
 
 /** A server may stall for a slow command of another client, and a large key takes time. */
 const REPLY_LIMIT_MS = 30_000;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { fieldIn, memoryIn, type ServerMemory } from '../../../../src/base/client/server-memory.js';
-import { type DatabaseSize, sizesIn } from '../../../../src/base/client/server-survey.js';
-import { listOf, type ServerData } from './server-data.js';
+import { fieldIn, memoryIn, type ServerMemory } from '../../../../src/base/client/server-memory.ts';
+import { type DatabaseSize, sizesIn } from '../../../../src/base/client/server-survey.ts';
+import { listOf, type ServerData } from './server-data.ts';
 
 export interface ServerState extends ServerMemory {
   /** Changes when the server starts again. Empty if it is not known. */

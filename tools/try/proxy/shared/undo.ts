@@ -5,16 +5,16 @@
  *
  * @module
  */
-import { noteBug } from '../../../../src/base/text/bug-log.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import type { Copier } from './copier.js';
-import type { CopyFile } from './copy-file.js';
-import { isSnapshotStale, saveSnapshot, waitForAppendSync } from './durability.js';
-import type { Evictions } from './evictions.js';
-import { changedUnseen, type StartKeys } from './final-check.js';
-import { hadValue, type LedgerEntry } from './ledger.js';
-import { restoreWithEvicted } from './restore-evicted.js';
-import type { RestoreResult } from './restore-keys.js';
+import { noteBug } from '../../../../src/base/text/bug-log.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import type { Copier } from './copier.ts';
+import type { CopyFile } from './copy-file.ts';
+import { isSnapshotStale, saveSnapshot, waitForAppendSync } from './durability.ts';
+import type { Evictions } from './evictions.ts';
+import { changedUnseen, type StartKeys } from './final-check.ts';
+import { hadValue, type LedgerEntry } from './ledger.ts';
+import { restoreWithEvicted } from './restore-evicted.ts';
+import type { RestoreResult } from './restore-keys.ts';
 import {
   evictedText,
   failedText,
@@ -23,10 +23,10 @@ import {
   noCopyText,
   notDurableText,
   unnamedText,
-} from './restore-texts.js';
-import type { ServerData } from './server-data.js';
-import { readServerState, type ServerState } from './server-state.js';
-import type { Place } from './write-effect.js';
+} from './restore-texts.ts';
+import type { ServerData } from './server-data.ts';
+import { readServerState, type ServerState } from './server-state.ts';
+import type { Place } from './write-effect.ts';
 
 interface UndoParts {
   readonly data: ServerData;

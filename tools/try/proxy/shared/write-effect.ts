@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { CommandTable } from '../../../../src/cluster/gateway/gateway-command.js';
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import { type Command, keysOf } from '../../../../src/store/kv/execution/command.js';
-import { isBlocking } from '../proxied-outcome.js';
+import type { CommandTable } from '../../../../src/cluster/gateway/gateway-command.ts';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { type Command, keysOf } from '../../../../src/store/kv/execution/command.ts';
+import { isBlocking } from '../proxied-outcome.ts';
 
 export interface Place {
   readonly database: number;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import type { Write } from './coverage.js';
-import { type Footprint, SourceNeeded, type Unanswered } from './footprint.js';
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import type { Write } from './coverage.ts';
+import { type Footprint, SourceNeeded, type Unanswered } from './footprint.ts';
 
 /** The parts of a connection's state that decide what a command writes. */
 interface WriterState {

@@ -3,18 +3,18 @@
  *
  * @module
  */
-import type { ClientArgument } from '../../../../src/base/client/index.js';
-import { count } from '../../../../src/base/text/count.js';
-import { printableLine } from '../../../../src/base/text/printable.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import { dump } from '../../../../src/store/kv/rdb/dump.js';
-import { isDump, restore } from '../../../../src/store/kv/rdb/restore.js';
-import { type ErrorReply, isErrorReply } from '../../../../src/store/kv/replies/reply.js';
-import type { Value } from '../../../../src/store/kv/values/value-types.js';
-import type { TargetServer } from '../open-server.js';
-import { placeText } from '../shared/restore-texts.js';
-import { ServerData } from '../shared/server-data.js';
-import type { SourceData, SourceKey } from './source-data.js';
+import type { ClientArgument } from '../../../../src/base/client/index.ts';
+import { count } from '../../../../src/base/text/count.ts';
+import { printableLine } from '../../../../src/base/text/printable.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import { dump } from '../../../../src/store/kv/rdb/dump.ts';
+import { isDump, restore } from '../../../../src/store/kv/rdb/restore.ts';
+import { type ErrorReply, isErrorReply } from '../../../../src/store/kv/replies/reply.ts';
+import type { Value } from '../../../../src/store/kv/values/value-types.ts';
+import type { TargetServer } from '../open-server.ts';
+import { placeText } from '../shared/restore-texts.ts';
+import { ServerData } from '../shared/server-data.ts';
+import type { SourceData, SourceKey } from './source-data.ts';
 
 const CORE_TYPES = /^(?:string|list|set|zset|hash|stream)$/;
 /** Size of one pipeline. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ServerSurvey } from '../../../../src/base/client/server-survey.js';
-import { listOf, type ServerData } from '../shared/server-data.js';
+import type { ServerSurvey } from '../../../../src/base/client/server-survey.ts';
+import { listOf, type ServerData } from '../shared/server-data.ts';
 
 type Commands = string[][];
 

@@ -8,25 +8,25 @@
  * @module
  */
 
-import { printHostPort } from '../../../../src/base/addresses/host-port.js';
-import { plain } from '../../../../src/base/client/index.js';
-import { freeBytesOf } from '../../../../src/base/client/server-memory.js';
-import type { ServerSurvey } from '../../../../src/base/client/server-survey.js';
-import { DataMissing } from '../../../../src/base/console/missing-data.js';
-import { bytesOfText } from '../../../../src/base/stored-text.js';
-import { count, grouped } from '../../../../src/base/text/count.js';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { printableLine } from '../../../../src/base/text/printable.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import { hasKnownKind, isDump, isRefused, restore } from '../../../../src/store/kv/rdb/restore.js';
-import { KIND } from '../../../../src/store/kv/rdb/value-kinds.js';
-import { greetTarget } from '../greet-target.js';
-import { placeText } from '../shared/restore-texts.js';
-import { listOf, ServerData } from '../shared/server-data.js';
-import { readMemory, readServerState, type ServerState } from '../shared/server-state.js';
-import { lockFor } from '../store-lock.js';
-import { hasParts, readInParts } from './read-in-parts.js';
-import type { SourceData, SourceKey, SourceOptions } from './source-data.js';
+import { printHostPort } from '../../../../src/base/addresses/host-port.ts';
+import { plain } from '../../../../src/base/client/index.ts';
+import { freeBytesOf } from '../../../../src/base/client/server-memory.ts';
+import type { ServerSurvey } from '../../../../src/base/client/server-survey.ts';
+import { DataMissing } from '../../../../src/base/console/missing-data.ts';
+import { bytesOfText } from '../../../../src/base/stored-text.ts';
+import { count, grouped } from '../../../../src/base/text/count.ts';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { printableLine } from '../../../../src/base/text/printable.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import { hasKnownKind, isDump, isRefused, restore } from '../../../../src/store/kv/rdb/restore.ts';
+import { KIND } from '../../../../src/store/kv/rdb/value-kinds.ts';
+import { greetTarget } from '../greet-target.ts';
+import { placeText } from '../shared/restore-texts.ts';
+import { listOf, ServerData } from '../shared/server-data.ts';
+import { readMemory, readServerState, type ServerState } from '../shared/server-state.ts';
+import { lockFor } from '../store-lock.ts';
+import { hasParts, readInParts } from './read-in-parts.ts';
+import type { SourceData, SourceKey, SourceOptions } from './source-data.ts';
 
 /** Every run writes the copy again, so a larger one is refused. */
 const MAX_KEYS = 200_000;

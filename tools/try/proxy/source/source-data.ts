@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { TargetServer } from '../open-server.js';
-import type { StoreLock } from '../store-lock.js';
+import type { TargetServer } from '../open-server.ts';
+import type { StoreLock } from '../store-lock.ts';
 
 export interface SourceOptions {
   readonly server: TargetServer;

@@ -7,16 +7,16 @@ import { existsSync } from 'node:fs';
 import { isIP, isIPv4 } from 'node:net';
 import { release } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
-import { printHostPort } from '../../../../src/base/addresses/host-port.js';
-import { listenAddresses } from '../../../../src/base/addresses/listen-addresses.js';
-import { shippedFile } from '../../../../src/base/config/load-config.js';
-import { OperationFailed } from '../../../../src/base/console/cli-error.js';
-import { Child, childExitText } from '../../../../src/base/system/child.js';
-import { printableLine } from '../../../../src/base/text/printable.js';
-import type { TargetServer } from '../open-server.js';
-import { ServerData } from '../shared/server-data.js';
-import { readSetting } from '../shared/server-state.js';
-import { isThisMachine, ownAddresses, READ_THE_URL, type SourceGuard } from './source-guard.js';
+import { printHostPort } from '../../../../src/base/addresses/host-port.ts';
+import { listenAddresses } from '../../../../src/base/addresses/listen-addresses.ts';
+import { shippedFile } from '../../../../src/base/config/load-config.ts';
+import { OperationFailed } from '../../../../src/base/console/cli-error.ts';
+import { Child, childExitText } from '../../../../src/base/system/child.ts';
+import { printableLine } from '../../../../src/base/text/printable.ts';
+import type { TargetServer } from '../open-server.ts';
+import { ServerData } from '../shared/server-data.ts';
+import { readSetting } from '../shared/server-state.ts';
+import { isThisMachine, ownAddresses, READ_THE_URL, type SourceGuard } from './source-guard.ts';
 
 const IPV4_IN_IPV6 = `${'0'.repeat(20)}ffff`;
 /** 127.0.0.0/8. */

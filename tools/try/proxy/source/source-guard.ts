@@ -10,8 +10,8 @@
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HostPort } from '../../../../src/base/addresses/host-port.js';
-import { isLoopback, isWildcard, listenAddresses } from '../../../../src/base/addresses/listen-addresses.js';
+import type { HostPort } from '../../../../src/base/addresses/host-port.ts';
+import { isLoopback, isWildcard, listenAddresses } from '../../../../src/base/addresses/listen-addresses.ts';
 
 /** Default port of Redis clients. */
 export const REDIS_PORT = 6379;

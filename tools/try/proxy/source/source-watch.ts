@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { printHostPort } from '../../../../src/base/addresses/host-port.js';
-import { fieldIn } from '../../../../src/base/client/server-memory.js';
-import { OperationFailed } from '../../../../src/base/console/cli-error.js';
-import { count } from '../../../../src/base/text/count.js';
-import type { TargetServer } from '../open-server.js';
-import { ServerData } from '../shared/server-data.js';
-import { readInfo } from '../shared/server-state.js';
-import { READ_THE_URL, type SourceGuard } from './source-guard.js';
+import { printHostPort } from '../../../../src/base/addresses/host-port.ts';
+import { fieldIn } from '../../../../src/base/client/server-memory.ts';
+import { OperationFailed } from '../../../../src/base/console/cli-error.ts';
+import { count } from '../../../../src/base/text/count.ts';
+import type { TargetServer } from '../open-server.ts';
+import { ServerData } from '../shared/server-data.ts';
+import { readInfo } from '../shared/server-state.ts';
+import { READ_THE_URL, type SourceGuard } from './source-guard.ts';
 
 interface Counters {
   readonly connections: number;

@@ -5,8 +5,8 @@
  */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import type { HookHold, HookNote } from '../../hook-notes.js';
-import { entryFile } from './store-thread.js';
+import type { HookHold, HookNote } from '../../hook-notes.ts';
+import { entryFile } from './store-thread.ts';
 
 export interface ClientHooks {
   /** Ends the holds of the last run, and sets those of the next. */

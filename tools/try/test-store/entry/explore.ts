@@ -4,13 +4,13 @@
  * @module
  */
 
-import { bugText } from '../../../../src/base/text/bug-text.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { FaultKind } from '../../search/fault-kinds.js';
-import type { Symptom } from '../../verdict/status.js';
-import { watchClients } from './client-hooks.js';
-import type { BodyEnd, ExploreCoverage, ExploreFailure } from './protocol.js';
-import type { StoreThread } from './store-thread.js';
+import { bugText } from '../../../../src/base/text/bug-text.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { FaultKind } from '../../search/fault-kinds.ts';
+import type { Symptom } from '../../verdict/status.ts';
+import { watchClients } from './client-hooks.ts';
+import type { BodyEnd, ExploreCoverage, ExploreFailure } from './protocol.ts';
+import type { StoreThread } from './store-thread.ts';
 
 export interface ExploreOptions {
   /** Kinds of fault; default `reply`, `connect`, `order`, `noscript`, `expire`, and a `delay` that lasts only as long as the function runs. */

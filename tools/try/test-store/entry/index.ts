@@ -15,9 +15,9 @@
  * @module
  */
 
-export { ControlError, type ControlErrorCode } from '../../../../src/cluster/common/rpc/control-error.js';
-export type { Finding, FindingCall, FindingKind } from '../../../../src/contract/calls/finding.js';
-export { ExploreError, type ExploreOptions } from './explore.js';
-export type { ExploreCoverage } from './protocol.js';
-export { type FaultOptions, type HoldOptions, RedisServer, type RefusalOptions } from './redis-server.js';
-export { type RedisOptions, startRedis } from './start-redis.js';
+export { ControlError, type ControlErrorCode } from '../../../../src/cluster/common/rpc/control-error.ts';
+export type { Finding, FindingCall, FindingKind } from '../../../../src/contract/calls/finding.ts';
+export { ExploreError, type ExploreOptions } from './explore.ts';
+export type { ExploreCoverage } from './protocol.ts';
+export { type FaultOptions, type HoldOptions, RedisServer, type RefusalOptions } from './redis-server.ts';
+export { type RedisOptions, startRedis } from './start-redis.ts';

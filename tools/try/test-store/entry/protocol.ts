@@ -5,13 +5,13 @@
  * @module
  */
 
-import type { Bug } from '../../../../src/base/text/bug.js';
-import type { ErrorCode } from '../../../../src/contract/calls/client-fault.js';
-import type { Finding } from '../../../../src/contract/calls/finding.js';
-import type { HookHold, HookNote } from '../../hook-notes.js';
-import type { Coverage } from '../../search/coverage.js';
-import type { RuleFields } from '../../verdict/rules.js';
-import type { Status, Symptom } from '../../verdict/status.js';
+import type { Bug } from '../../../../src/base/text/bug.ts';
+import type { ErrorCode } from '../../../../src/contract/calls/client-fault.ts';
+import type { Finding } from '../../../../src/contract/calls/finding.ts';
+import type { HookHold, HookNote } from '../../hook-notes.ts';
+import type { Coverage } from '../../search/coverage.ts';
+import type { RuleFields } from '../../verdict/rules.ts';
+import type { Status, Symptom } from '../../verdict/status.ts';
 
 /** Options with which the thread starts. */
 export interface StoreSpec {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { rejectUnknown } from '../../../../src/base/config/given-options.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { ErrorCode } from '../../../../src/contract/calls/client-fault.js';
-import type { Finding } from '../../../../src/contract/calls/finding.js';
-import { type ExploreOptions, explore } from './explore.js';
-import type { ExploreCoverage, Injection } from './protocol.js';
-import type { StoreThread } from './store-thread.js';
+import { rejectUnknown } from '../../../../src/base/config/given-options.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { ErrorCode } from '../../../../src/contract/calls/client-fault.ts';
+import type { Finding } from '../../../../src/contract/calls/finding.ts';
+import { type ExploreOptions, explore } from './explore.ts';
+import type { ExploreCoverage, Injection } from './protocol.ts';
+import type { StoreThread } from './store-thread.ts';
 
 declare global {
   // Older TypeScript versions do not declare this symbol. Newer versions merge both declarations.

@@ -4,7 +4,7 @@
  * @module
  */
 import { existsSync, writeSync } from 'node:fs';
-import type { Copies } from './protocol.js';
+import type { Copies } from './protocol.ts';
 
 const STANDARD_ERROR = 2;
 

@@ -4,11 +4,11 @@
  * @module
  */
 import { resolve } from 'node:path';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { StoreSpec } from './protocol.js';
-import { RedisServer } from './redis-server.js';
-import { restoreAtExit } from './shared-server.js';
-import { StoreThread } from './store-thread.js';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { StoreSpec } from './protocol.ts';
+import { RedisServer } from './redis-server.ts';
+import { restoreAtExit } from './shared-server.ts';
+import { StoreThread } from './store-thread.ts';
 
 const MAX_NODES = 50;
 const LAST_PORT = 65_535;

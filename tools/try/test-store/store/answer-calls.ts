@@ -5,10 +5,10 @@
  */
 
 import { parentPort } from 'node:worker_threads';
-import { passBugsTo } from '../../../../src/base/text/bug-log.js';
-import { asControlError } from '../../../../src/cluster/common/rpc/control-failure.js';
-import { describeError } from '../../../../src/cluster/common/rpc/rpc.js';
-import type { Answer, StoreApi, StoreMessage, StoreRequest } from '../entry/protocol.js';
+import { passBugsTo } from '../../../../src/base/text/bug-log.ts';
+import { asControlError } from '../../../../src/cluster/common/rpc/control-failure.ts';
+import { describeError } from '../../../../src/cluster/common/rpc/rpc.ts';
+import type { Answer, StoreApi, StoreMessage, StoreRequest } from '../entry/protocol.ts';
 
 type Method = (...args: readonly unknown[]) => Promise<unknown>;
 

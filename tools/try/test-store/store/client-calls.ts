@@ -4,24 +4,24 @@
  * @module
  */
 
-import { bytesOfText } from '../../../../src/base/stored-text.js';
-import { ControlError, demandType } from '../../../../src/cluster/common/rpc/control-error.js';
-import { checkRequest } from '../../../../src/cluster/control/clients/check-request.js';
-import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { ClusterControl } from '../../../../src/cluster/control/cluster-control.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
+import { bytesOfText } from '../../../../src/base/stored-text.ts';
+import { ControlError, demandType } from '../../../../src/cluster/common/rpc/control-error.ts';
+import { checkRequest } from '../../../../src/cluster/control/clients/check-request.ts';
+import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { ClusterControl } from '../../../../src/cluster/control/cluster-control.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
 import type {
   ClientEffect,
   ClientFaultRequest,
   CommandPattern,
-} from '../../../../src/contract/calls/client-fault.js';
-import { faultNames } from '../../../../src/contract/calls/fault-names.js';
-import type { Finding } from '../../../../src/contract/calls/finding.js';
-import type { HookNote } from '../../hook-notes.js';
-import type { BodyEnd, ExploreSpec, ExploreState, Hold, Injection, RunNews } from '../entry/protocol.js';
-import type { Exploration } from './exploration.js';
-import type { StoreReach } from './explored-run.js';
-import { RunWait } from './run-wait.js';
+} from '../../../../src/contract/calls/client-fault.ts';
+import { faultNames } from '../../../../src/contract/calls/fault-names.ts';
+import type { Finding } from '../../../../src/contract/calls/finding.ts';
+import type { HookNote } from '../../hook-notes.ts';
+import type { BodyEnd, ExploreSpec, ExploreState, Hold, Injection, RunNews } from '../entry/protocol.ts';
+import type { Exploration } from './exploration.ts';
+import type { StoreReach } from './explored-run.ts';
+import { RunWait } from './run-wait.ts';
 
 /** Runs a line of the command language on a cluster. */
 export type Execute = (control: ClusterControl, line: string) => Promise<CommandResult>;
@@ -40,7 +40,7 @@ export abstract class ClientCalls {
   readonly #wait = new RunWait();
 
   async beginExploring(spec: ExploreSpec): Promise<ExploreState> {
-    const { Exploration } = await import('./exploration.js');
+    const { Exploration } = await import('./exploration.ts');
     const store = {
       ...this.reach(),
       clients: this.clients,
@@ -110,7 +110,7 @@ export abstract class ClientCalls {
     }
     // This status request also ensures that all earlier reports of the nodes have arrived.
     const { faults } = await clients.status();
-    const { findingsIn } = await import('../../verdict/findings/find.js');
+    const { findingsIn } = await import('../../verdict/findings/find.ts');
     return findingsIn(await clients.calls(), { faults: faultNames(faults), baseline: [] });
   }
 

@@ -6,8 +6,8 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.js';
+import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
 
 /** A function that pauses for longer waits for a timer or another process. The gateway's times apply to it. */
 const LONGEST_PAUSE_MS = 10;

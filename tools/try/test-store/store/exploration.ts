@@ -5,30 +5,30 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import { wordText } from '../../../../src/contract/calls/word-text.js';
-import { type HookNote, holdsIn } from '../../hook-notes.js';
-import { scheduleOf } from '../../schedule.js';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import { wordText } from '../../../../src/contract/calls/word-text.ts';
+import { type HookNote, holdsIn } from '../../hook-notes.ts';
+import { scheduleOf } from '../../schedule.ts';
 import {
   canStopOperations,
   DATA_FAULTS,
   FAULT_KINDS,
   type FaultKind,
   USUAL_FAULTS,
-} from '../../search/fault-kinds.js';
-import { Search } from '../../search/search.js';
-import { SourceFiles } from '../../source-files.js';
-import { acceptanceOf } from '../../verdict/acceptance.js';
-import { lockedJobIn } from '../../verdict/claimed-jobs.js';
-import { expiringKeysIn } from '../../verdict/findings/expiry.js';
-import { Judge, type Plan } from '../../verdict/judge.js';
-import { hasFailed, type ObservedRun, type RunEnd, type RunRequest, type Runs } from '../../verdict/run.js';
-import type { BodyEnd, ExploreSpec, ExploreState } from '../entry/protocol.js';
-import { longestPauseMs } from './early-release.js';
-import { stateOf } from './explore-result.js';
-import { ExploredRun, type ExploredStore, NO_CRASH } from './explored-run.js';
-import { Reconnects } from './reconnects.js';
-import { report } from './report.js';
+} from '../../search/fault-kinds.ts';
+import { Search } from '../../search/search.ts';
+import { SourceFiles } from '../../source-files.ts';
+import { acceptanceOf } from '../../verdict/acceptance.ts';
+import { lockedJobIn } from '../../verdict/claimed-jobs.ts';
+import { expiringKeysIn } from '../../verdict/findings/expiry.ts';
+import { Judge, type Plan } from '../../verdict/judge.ts';
+import { hasFailed, type ObservedRun, type RunEnd, type RunRequest, type Runs } from '../../verdict/run.ts';
+import type { BodyEnd, ExploreSpec, ExploreState } from '../entry/protocol.ts';
+import { longestPauseMs } from './early-release.ts';
+import { stateOf } from './explore-result.ts';
+import { ExploredRun, type ExploredStore, NO_CRASH } from './explored-run.ts';
+import { Reconnects } from './reconnects.ts';
+import { report } from './report.ts';
 
 /** The first run may differ from all later ones, for example because a client sends each script once as text. */
 const BASELINE_RUNS = 2;

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { linesOf } from '../../schedule.js';
-import { type Coverage, coverageText } from '../../search/coverage.js';
-import { raceIn } from '../../search/race.js';
-import { acceptanceText } from '../../verdict/acceptance.js';
-import type { JudgedFinding } from '../../verdict/finding-list.js';
-import type { Verdict } from '../../verdict/judge.js';
-import { levelOf, reportedLevelOf, ruleFieldsOf } from '../../verdict/rules.js';
-import { hasFailed, type ObservedRun } from '../../verdict/run.js';
-import { failsJob, LISTED } from '../../verdict/status.js';
-import { KIND_TITLES, PASSED_ON_TITLE } from '../../verdict/titles.js';
-import type { ExploreFinding, ExploreState } from '../entry/protocol.js';
+import { linesOf } from '../../schedule.ts';
+import { type Coverage, coverageText } from '../../search/coverage.ts';
+import { raceIn } from '../../search/race.ts';
+import { acceptanceText } from '../../verdict/acceptance.ts';
+import type { JudgedFinding } from '../../verdict/finding-list.ts';
+import type { Verdict } from '../../verdict/judge.ts';
+import { levelOf, reportedLevelOf, ruleFieldsOf } from '../../verdict/rules.ts';
+import { hasFailed, type ObservedRun } from '../../verdict/run.ts';
+import { failsJob, LISTED } from '../../verdict/status.ts';
+import { KIND_TITLES, PASSED_ON_TITLE } from '../../verdict/titles.ts';
+import type { ExploreFinding, ExploreState } from '../entry/protocol.ts';
 
 const MAX_FINDINGS = 10;
 

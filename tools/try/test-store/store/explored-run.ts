@@ -5,20 +5,20 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../../../../src/base/text/errors.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
-import type { ClientFault } from '../../../../src/contract/calls/client-fault.js';
-import { type HookNote, withNotes } from '../../hook-notes.js';
-import { hookReportIn } from '../../hook-report.js';
-import type { StoreLogin } from '../../operator/key-copies.js';
-import { changesKeys, needsOperator, Operator } from '../../operator/operator.js';
-import type { FaultSchedule } from '../../schedule.js';
-import { faultsAtEnd, hasInjected, isFault } from '../../search/injected.js';
-import type { SourceFiles } from '../../source-files.js';
-import type { ObservedRun } from '../../verdict/run.js';
-import { releaseEarly } from './early-release.js';
+import { messageOf } from '../../../../src/base/text/errors.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import type { ClientFault } from '../../../../src/contract/calls/client-fault.ts';
+import { type HookNote, withNotes } from '../../hook-notes.ts';
+import { hookReportIn } from '../../hook-report.ts';
+import type { StoreLogin } from '../../operator/key-copies.ts';
+import { changesKeys, needsOperator, Operator } from '../../operator/operator.ts';
+import type { FaultSchedule } from '../../schedule.ts';
+import { faultsAtEnd, hasInjected, isFault } from '../../search/injected.ts';
+import type { SourceFiles } from '../../source-files.ts';
+import type { ObservedRun } from '../../verdict/run.ts';
+import { releaseEarly } from './early-release.ts';
 
 export interface StoreReach {
   /** Access for faults that change keys. Null if the server is shared. */

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { parseRedisUrl } from '../../../../src/base/addresses/redis-url.js';
-import { credentialsFor } from '../../../../src/base/console/store-credentials.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { TargetServer } from '../../proxy/open-server.js';
-import { readSource } from '../../proxy/source/read-source.js';
-import type { SourceData } from '../../proxy/source/source-data.js';
-import { databaseIn } from '../../proxy/target-options.js';
-import type { StoreSpec } from '../entry/protocol.js';
-import { report } from './report.js';
+import { parseRedisUrl } from '../../../../src/base/addresses/redis-url.ts';
+import { credentialsFor } from '../../../../src/base/console/store-credentials.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { TargetServer } from '../../proxy/open-server.ts';
+import { readSource } from '../../proxy/source/read-source.ts';
+import type { SourceData } from '../../proxy/source/source-data.ts';
+import { databaseIn } from '../../proxy/target-options.ts';
+import type { StoreSpec } from '../entry/protocol.ts';
+import { report } from './report.ts';
 
 const PROGRESS_EVERY_MS = 2_000;
 

@@ -5,9 +5,9 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ConnectedClient } from '../../../../src/cluster/control/clients/client-api.js';
-import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.js';
+import type { ConnectedClient } from '../../../../src/cluster/control/clients/client-api.ts';
+import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
 
 /** A client that is not back after this time connects only when it is used, as those of a pool do. */
 const LONGEST_WAIT_MS = 1_000;

@@ -5,7 +5,7 @@
  */
 
 import { writeSync } from 'node:fs';
-import { textFor } from '../../../../src/base/text/printable.js';
+import { textFor } from '../../../../src/base/text/printable.ts';
 
 const STANDARD_ERROR = 2;
 

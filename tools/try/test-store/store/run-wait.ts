@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { RunNews } from '../entry/protocol.js';
+import type { RunNews } from '../entry/protocol.ts';
 
 export class RunWait {
   #timer: NodeJS.Timeout | null = null;

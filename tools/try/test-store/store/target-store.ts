@@ -5,19 +5,19 @@
  * @module
  */
 
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
-import { LOCAL_CONFIG } from '../../../../src/cluster/library/cluster-options.js';
-import { lockFor } from '../../proxy/store-lock.js';
-import { TargetControl } from '../../proxy/target-control.js';
-import { TargetRuntime } from '../../proxy/target-runtime.js';
-import type { ServerChoice } from '../../proxy/target-spec.js';
-import type { Started, StoreApi, StoreSpec } from '../entry/protocol.js';
-import { ClientCalls, type Execute } from './client-calls.js';
-import type { StoreReach } from './explored-run.js';
-import { serverAt, sourceOf } from './given-servers.js';
-import { report } from './report.js';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import { LOCAL_CONFIG } from '../../../../src/cluster/library/cluster-options.ts';
+import { lockFor } from '../../proxy/store-lock.ts';
+import { TargetControl } from '../../proxy/target-control.ts';
+import { TargetRuntime } from '../../proxy/target-runtime.ts';
+import type { ServerChoice } from '../../proxy/target-spec.ts';
+import type { Started, StoreApi, StoreSpec } from '../entry/protocol.ts';
+import { ClientCalls, type Execute } from './client-calls.ts';
+import type { StoreReach } from './explored-run.ts';
+import { serverAt, sourceOf } from './given-servers.ts';
+import { report } from './report.ts';
 
 interface Running {
   readonly runtime: TargetRuntime;

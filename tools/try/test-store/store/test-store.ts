@@ -4,25 +4,25 @@
  * @module
  */
 
-import { parseRedisUrl } from '../../../../src/base/addresses/redis-url.js';
-import { checkNobodyAccepts } from '../../../../src/base/client/taken-ports.js';
-import { credentialsFor } from '../../../../src/base/console/store-credentials.js';
-import { undoActions } from '../../../../src/cluster/common/actions/undo.js';
-import { ControlError } from '../../../../src/cluster/common/rpc/control-error.js';
-import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.js';
-import type { CommandResult } from '../../../../src/cluster/control/handle.js';
-import { LOCAL_CONFIG, resolveOptions } from '../../../../src/cluster/library/cluster-options.js';
-import { ClusterRuntime } from '../../../../src/cluster/runtime/cluster-runtime.js';
-import { openPlacement } from '../../../../src/cluster/runtime/placement.js';
-import { RuntimeControl } from '../../../../src/cluster/runtime/runtime-control.js';
-import { StatusWatch } from '../../../../src/cluster/runtime/status-watch.js';
-import type { LaunchNode } from '../../../../src/cluster/supervisor/running-node.js';
-import type { PrivateCopy } from '../../proxy/source/private-copy.js';
-import { lockFor } from '../../proxy/store-lock.js';
-import type { Started, StoreApi, StoreSpec } from '../entry/protocol.js';
-import { ClientCalls, type Execute } from './client-calls.js';
-import type { StoreReach } from './explored-run.js';
-import { report } from './report.js';
+import { parseRedisUrl } from '../../../../src/base/addresses/redis-url.ts';
+import { checkNobodyAccepts } from '../../../../src/base/client/taken-ports.ts';
+import { credentialsFor } from '../../../../src/base/console/store-credentials.ts';
+import { undoActions } from '../../../../src/cluster/common/actions/undo.ts';
+import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
+import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
+import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import { LOCAL_CONFIG, resolveOptions } from '../../../../src/cluster/library/cluster-options.ts';
+import { ClusterRuntime } from '../../../../src/cluster/runtime/cluster-runtime.ts';
+import { openPlacement } from '../../../../src/cluster/runtime/placement.ts';
+import { RuntimeControl } from '../../../../src/cluster/runtime/runtime-control.ts';
+import { StatusWatch } from '../../../../src/cluster/runtime/status-watch.ts';
+import type { LaunchNode } from '../../../../src/cluster/supervisor/running-node.ts';
+import type { PrivateCopy } from '../../proxy/source/private-copy.ts';
+import { lockFor } from '../../proxy/store-lock.ts';
+import type { Started, StoreApi, StoreSpec } from '../entry/protocol.ts';
+import { ClientCalls, type Execute } from './client-calls.ts';
+import type { StoreReach } from './explored-run.ts';
+import { report } from './report.ts';
 
 const FAILOVER_NODES = 3;
 /** Timeout for a leader or for all nodes. It is long because the machine may be busy. */
@@ -72,8 +72,8 @@ export class TestStore extends ClientCalls implements StoreApi {
       await checkNobodyAccepts('127.0.0.1', port + node);
     if (from !== null) {
       const [{ sourceOf }, { PrivateCopy }] = await Promise.all([
-        import('./given-servers.js'),
-        import('../../proxy/source/private-copy.js'),
+        import('./given-servers.ts'),
+        import('../../proxy/source/private-copy.ts'),
       ]);
       this.#copy = new PrivateCopy(await sourceOf(from), report);
     }

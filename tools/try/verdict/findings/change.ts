@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Value } from '../../../../src/store/kv/values/value-types.js';
+import type { Value } from '../../../../src/store/kv/values/value-types.ts';
 
 /** Value of a key before and after an operation. Null: the key does not exist. */
 export interface KeyChange {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { ProgramOperation } from './operation.js';
+import type { ProgramOperation } from './operation.ts';
 
 /** Client library, as a connection identifies it with CLIENT SETINFO. */
 export interface ClientLibrary {

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { plainCount } from '../../../../src/base/text/count.js';
-import { wordText } from '../../../../src/contract/calls/word-text.js';
-import type { Value } from '../../../../src/store/kv/values/value-types.js';
-import { groupBy } from '../../search/grouping.js';
-import { type KeyChange, MAX_COMPARED, pairsChangedBy, sizeOf } from './change.js';
-import type { DataCommand, ProgramOperation } from './operation.js';
-import type { Replayed } from './replay.js';
+import { plainCount } from '../../../../src/base/text/count.ts';
+import { wordText } from '../../../../src/contract/calls/word-text.ts';
+import type { Value } from '../../../../src/store/kv/values/value-types.ts';
+import { groupBy } from '../../search/grouping.ts';
+import { type KeyChange, MAX_COMPARED, pairsChangedBy, sizeOf } from './change.ts';
+import type { DataCommand, ProgramOperation } from './operation.ts';
+import type { Replayed } from './replay.ts';
 
 /** This many arguments are enough to recognise a command. */
 const MAX_WORDS = 6;

@@ -5,20 +5,20 @@
  * @module
  */
 
-import { type ClientFault, type ExpiryEvent, expiryOf } from '../../../../src/contract/calls/client-fault.js';
+import { type ClientFault, type ExpiryEvent, expiryOf } from '../../../../src/contract/calls/client-fault.ts';
 import {
   actorOf,
   type RecordedCall,
   type RecordedEvent,
-} from '../../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply, isInteger } from '../../../../src/contract/calls/recorded-reply.js';
-import { wordText } from '../../../../src/contract/calls/word-text.js';
-import { callsIn } from '../../search/calls.js';
-import { tokenCheckBefore } from '../../search/lock-releases.js';
-import { storesIfMissing } from '../../search/plan-extra-orders.js';
-import type { Ruling } from '../rules.js';
-import { withoutDatabase } from './change.js';
-import { commandText } from './describe.js';
+} from '../../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply, isInteger } from '../../../../src/contract/calls/recorded-reply.ts';
+import { wordText } from '../../../../src/contract/calls/word-text.ts';
+import { callsIn } from '../../search/calls.ts';
+import { tokenCheckBefore } from '../../search/lock-releases.ts';
+import { storesIfMissing } from '../../search/plan-extra-orders.ts';
+import type { Ruling } from '../rules.ts';
+import { withoutDatabase } from './change.ts';
+import { commandText } from './describe.ts';
 import {
   hashOf,
   isSingle,
@@ -26,11 +26,11 @@ import {
   operationsIn,
   type ProgramOperation,
   scriptsIn,
-} from './operation.js';
-import { KEPT_LATER, NO_SOURCE_LINES } from './patterns/half-done.js';
-import { lacksOrigin } from './patterns/write-pairs.js';
-import { ProgramRecord, type RecordOptions } from './record.js';
-import { effectsOf, storeAfter, temporaryKeys } from './replay.js';
+} from './operation.ts';
+import { KEPT_LATER, NO_SOURCE_LINES } from './patterns/half-done.ts';
+import { lacksOrigin } from './patterns/write-pairs.ts';
+import { ProgramRecord, type RecordOptions } from './record.ts';
+import { effectsOf, storeAfter, temporaryKeys } from './replay.ts';
 
 /** The call at which a key has expired. */
 interface Expiry {

@@ -5,21 +5,21 @@
  * @module
  */
 
-import type { Finding as ReportedFinding } from '../../../../src/contract/calls/finding.js';
-import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.js';
-import { isProof, type Ruling, reportedLevelOf } from '../rules.js';
-import { claimedTwice, lockedTwice } from './patterns/claimed-twice.js';
-import { halfDone } from './patterns/half-done.js';
-import { leftOpen } from './patterns/left-open.js';
-import { lockOvertime } from './patterns/locks.js';
-import { lostUpdates } from './patterns/lost-updates.js';
-import { sentTwice, unknownSentTwice } from './patterns/sent-twice.js';
-import { staleReads } from './patterns/stale-reads.js';
-import { reconnectStorm, retryStorms } from './patterns/storms.js';
-import { movedAndForgotten, takenAndLost } from './patterns/taken.js';
-import { takenTwice } from './patterns/taken-twice.js';
-import { ProgramRecord, type RecordOptions } from './record.js';
-import { settleUnknown } from './unknown-outcomes.js';
+import type { Finding as ReportedFinding } from '../../../../src/contract/calls/finding.ts';
+import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
+import { isProof, type Ruling, reportedLevelOf } from '../rules.ts';
+import { claimedTwice, lockedTwice } from './patterns/claimed-twice.ts';
+import { halfDone } from './patterns/half-done.ts';
+import { leftOpen } from './patterns/left-open.ts';
+import { lockOvertime } from './patterns/locks.ts';
+import { lostUpdates } from './patterns/lost-updates.ts';
+import { sentTwice, unknownSentTwice } from './patterns/sent-twice.ts';
+import { staleReads } from './patterns/stale-reads.ts';
+import { reconnectStorm, retryStorms } from './patterns/storms.ts';
+import { movedAndForgotten, takenAndLost } from './patterns/taken.ts';
+import { takenTwice } from './patterns/taken-twice.ts';
+import { ProgramRecord, type RecordOptions } from './record.ts';
+import { settleUnknown } from './unknown-outcomes.ts';
 
 /** A client cannot finish a move if it never received the element. The lost element is the one cause. */
 const isExplainedBy = (lost: readonly Ruling[], { finding }: Ruling): boolean =>

@@ -6,14 +6,14 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { RecordedCall, RecordedEvent } from '../../../../src/contract/calls/recorded-call.js';
-import { errorCodeOf } from '../../../../src/contract/calls/recorded-reply.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import { type Command, keysOf } from '../../../../src/store/kv/execution/command.js';
-import { hasTrait, type Stored, type Trait } from '../../../../src/store/kv/execution/usage.js';
-import { memoized } from '../../search/grouping.js';
-import { isUnknown } from '../../search/unknown-command.js';
-import { formOf, keyFormOf } from './text-form.js';
+import type { RecordedCall, RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
+import { errorCodeOf } from '../../../../src/contract/calls/recorded-reply.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { type Command, keysOf } from '../../../../src/store/kv/execution/command.ts';
+import { hasTrait, type Stored, type Trait } from '../../../../src/store/kv/execution/usage.ts';
+import { memoized } from '../../search/grouping.ts';
+import { isUnknown } from '../../search/unknown-command.ts';
+import { formOf, keyFormOf } from './text-form.ts';
 
 /** A command that reads or writes data. */
 export interface DataCommand {

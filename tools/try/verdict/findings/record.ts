@@ -4,20 +4,20 @@
  * @module
  */
 
-import { textOfBytes } from '../../../../src/base/stored-text.js';
-import type { FindingCall } from '../../../../src/contract/calls/finding.js';
+import { textOfBytes } from '../../../../src/base/stored-text.ts';
+import type { FindingCall } from '../../../../src/contract/calls/finding.ts';
 import type {
   RecordedCall,
   RecordedConnection,
   RecordedEvent,
-} from '../../../../src/contract/calls/recorded-call.js';
-import { groupBy } from '../../search/grouping.js';
-import type { Finding } from '../finding.js';
-import type { RuleName, Ruling } from '../rules.js';
-import { withoutDatabase } from './change.js';
-import type { ClientLibrary } from './client-library.js';
-import { commandText } from './describe.js';
-import { alikeIn, operationsIn, type ProgramOperation, scriptIdOf } from './operation.js';
+} from '../../../../src/contract/calls/recorded-call.ts';
+import { groupBy } from '../../search/grouping.ts';
+import type { Finding } from '../finding.ts';
+import type { RuleName, Ruling } from '../rules.ts';
+import { withoutDatabase } from './change.ts';
+import type { ClientLibrary } from './client-library.ts';
+import { commandText } from './describe.ts';
+import { alikeIn, operationsIn, type ProgramOperation, scriptIdOf } from './operation.ts';
 
 export interface RecordOptions {
   /** Start time for all times in findings, in milliseconds since the epoch. Default: the time of the first event. */

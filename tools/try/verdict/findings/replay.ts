@@ -10,19 +10,19 @@
  * @module
  */
 
-import { isSameReply, recordedOver } from '../../../../src/contract/calls/recorded-reply.js';
-import { appendCommand } from '../../../../src/store/kv/admission.js';
-import { AppliedState } from '../../../../src/store/kv/applied-state.js';
-import { stampTime } from '../../../../src/store/kv/batch/batch.js';
-import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.js';
-import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
-import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { StateMachine } from '../../../../src/store/kv/state-machine.js';
-import { NO_DEADLINE } from '../../../../src/store/kv/store/entry.js';
-import type { Store } from '../../../../src/store/kv/store/store.js';
-import { copyOf, type Value } from '../../../../src/store/kv/values/value-types.js';
-import { isEqual, type KeyChange } from './change.js';
-import { isExecuted, type ProgramOperation, shareKey, waits } from './operation.js';
+import { isSameReply, recordedOver } from '../../../../src/contract/calls/recorded-reply.ts';
+import { appendCommand } from '../../../../src/store/kv/admission.ts';
+import { AppliedState } from '../../../../src/store/kv/applied-state.ts';
+import { stampTime } from '../../../../src/store/kv/batch/batch.ts';
+import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
+import { StateMachine } from '../../../../src/store/kv/state-machine.ts';
+import { NO_DEADLINE } from '../../../../src/store/kv/store/entry.ts';
+import type { Store } from '../../../../src/store/kv/store/store.ts';
+import { copyOf, type Value } from '../../../../src/store/kv/values/value-types.ts';
+import { isEqual, type KeyChange } from './change.ts';
+import { isExecuted, type ProgramOperation, shareKey, waits } from './operation.ts';
 
 export interface Replayed {
   /** Reply in the replay. For a transaction, this is a list with one reply per command. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isJumbled } from '../../search/random-words.js';
+import { isJumbled } from '../../search/random-words.ts';
 
 const NUMBERS = /[0-9a-f]{8}(-?[0-9a-f]{4,})+|\d+(\.\d+)*/gi;
 const KEY_PART = /[^:/.{}|#=\s]+/g;

@@ -6,10 +6,10 @@
  * @module
  */
 
-import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.js';
-import { isSameReply, recordedOver } from '../../../../src/contract/calls/recorded-reply.js';
-import { operationsIn, type ProgramOperation } from './operation.js';
-import { effectsOf } from './replay.js';
+import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
+import { isSameReply, recordedOver } from '../../../../src/contract/calls/recorded-reply.ts';
+import { operationsIn, type ProgramOperation } from './operation.ts';
+import { effectsOf } from './replay.ts';
 
 /** Maximum number of commands to examine. Each one needs two replays. */
 const MAX_LISTED = 20;

@@ -4,23 +4,23 @@
  * @module
  */
 
-import { codeOf, messageOf } from '../../../../base/text/errors.js';
-import type { KvResult } from '../../../common/actions/action.js';
-import { unanswered, unsent } from '../../../common/actions/unanswered.js';
-import type { WriteFate } from '../../../common/actions/write-fate.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import { ArgumentReader } from '../argument-reader.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { type Picked, resolvePick } from '../execution/resolve-nodes.js';
-import type { BegunCall, Caller } from '../execution/session-clients.js';
-import type { KvAction } from '../kv-action.js';
-import { quoteBytes, words } from '../quote.js';
-import { type NodePick, printPick, readPick } from '../selector.js';
-import { tokenize } from '../tokenizer.js';
-import { lenientWord, printWord, readWord, type Word } from '../word.js';
-import { type AddAction, CLUSTER_COMMANDS, nextNode } from './cluster.js';
-import { type CommandRow, command, DATA, OTHER, takesLong } from './command-row.js';
-import { kvArguments, outcomeText, parseKvCommand, runAwaited } from './kv.js';
+import { codeOf, messageOf } from '../../../../base/text/errors.ts';
+import type { KvResult } from '../../../common/actions/action.ts';
+import { unanswered, unsent } from '../../../common/actions/unanswered.ts';
+import type { WriteFate } from '../../../common/actions/write-fate.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import { ArgumentReader } from '../argument-reader.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { type Picked, resolvePick } from '../execution/resolve-nodes.ts';
+import type { BegunCall, Caller } from '../execution/session-clients.ts';
+import type { KvAction } from '../kv-action.ts';
+import { quoteBytes, words } from '../quote.ts';
+import { type NodePick, printPick, readPick } from '../selector.ts';
+import { tokenize } from '../tokenizer.ts';
+import { lenientWord, printWord, readWord, type Word } from '../word.ts';
+import { type AddAction, CLUSTER_COMMANDS, nextNode } from './cluster.ts';
+import { type CommandRow, command, DATA, OTHER, takesLong } from './command-row.ts';
+import { kvArguments, outcomeText, parseKvCommand, runAwaited } from './kv.ts';
 
 export interface CallAction {
   readonly kind: 'call';

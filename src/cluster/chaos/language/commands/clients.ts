@@ -8,28 +8,28 @@ import {
   type ClientEffect,
   type CommandPattern,
   ERROR_CODES,
-} from '../../../../contract/calls/client-fault.js';
-import { hasSubcommands, isRedisCommand, REDIS_COMMANDS } from '../../../control/clients/redis-commands.js';
-import type { ArgumentReader } from '../argument-reader.js';
-import { readClientPick } from '../client-pick.js';
-import { placeOf } from '../ordinal.js';
-import { isOneTypoAway } from '../typo.js';
-import { command } from './command-row.js';
+} from '../../../../contract/calls/client-fault.ts';
+import { hasSubcommands, isRedisCommand, REDIS_COMMANDS } from '../../../control/clients/redis-commands.ts';
+import type { ArgumentReader } from '../argument-reader.ts';
+import { readClientPick } from '../client-pick.ts';
+import { placeOf } from '../ordinal.ts';
+import { isOneTypoAway } from '../typo.ts';
+import { command } from './command-row.ts';
 import {
   knownVariablesIn,
   printVariables,
   replaceVariables,
   type WithVariables,
   withVariables,
-} from './pattern-variables.js';
+} from './pattern-variables.ts';
 import {
   type ClientAction,
   type ClientFaultWords,
   FAULT_WORDS,
   HOLD_WORDS,
   printClients,
-} from './print-clients.js';
-import { runClients } from './run-clients.js';
+} from './print-clients.ts';
+import { runClients } from './run-clients.ts';
 
 const MAX_COUNT = 1_000_000_000;
 const EFFECTS = [

@@ -4,19 +4,19 @@
  * @module
  */
 
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ClientsControl } from '../../../control/clients/clients-control.js';
-import type { CallLife, RecentList } from '../../../control/clients/recent-calls.js';
-import type { EntryTimes } from '../../../control/status/log-times.js';
-import { isVoter } from '../../../control/status/votes.js';
-import { statusText } from '../../status-text.js';
-import { ArgumentReader } from '../argument-reader.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
-import { awaitFreshStatus } from '../execution/fresh-status.js';
-import { leaderOf, type Picked, resolvePick } from '../execution/resolve-nodes.js';
-import { quoteText, words } from '../quote.js';
-import { type NodePick, printPick, readPick } from '../selector.js';
-import { type Change, command, takesLong, whileProgressing } from './command-row.js';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ClientsControl } from '../../../control/clients/clients-control.ts';
+import type { CallLife, RecentList } from '../../../control/clients/recent-calls.ts';
+import type { EntryTimes } from '../../../control/status/log-times.ts';
+import { isVoter } from '../../../control/status/votes.ts';
+import { statusText } from '../../status-text.ts';
+import { ArgumentReader } from '../argument-reader.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import { awaitFreshStatus } from '../execution/fresh-status.ts';
+import { leaderOf, type Picked, resolvePick } from '../execution/resolve-nodes.ts';
+import { quoteText, words } from '../quote.ts';
+import { type NodePick, printPick, readPick } from '../selector.ts';
+import { type Change, command, takesLong, whileProgressing } from './command-row.ts';
 
 const MEMBERS: Change = { stays: 'members come and go with their data' };
 

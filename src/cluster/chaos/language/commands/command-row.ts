@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { ArgumentReader } from '../argument-reader.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import type { Caller } from '../execution/session-clients.js';
+import type { ArgumentReader } from '../argument-reader.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import type { Caller } from '../execution/session-clients.ts';
 
 export const COMMAND_GROUPS = [
   'KV',

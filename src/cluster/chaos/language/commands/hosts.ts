@@ -4,15 +4,15 @@
  * @module
  */
 
-import { plainCount } from '../../../../base/text/count.js';
-import { hostNamed } from '../../../../store/kv/host-list.js';
-import type { ClusterAction } from '../../../common/actions/action.js';
-import { hostRows } from '../../../control/status/host-states.js';
-import { hostsText } from '../../status-text.js';
-import type { ArgumentReader } from '../argument-reader.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { quoteText, words } from '../quote.js';
-import { command } from './command-row.js';
+import { plainCount } from '../../../../base/text/count.ts';
+import { hostNamed } from '../../../../store/kv/host-list.ts';
+import type { ClusterAction } from '../../../common/actions/action.ts';
+import { hostRows } from '../../../control/status/host-states.ts';
+import { hostsText } from '../../status-text.ts';
+import type { ArgumentReader } from '../argument-reader.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { quoteText, words } from '../quote.ts';
+import { command } from './command-row.ts';
 
 type HostsAction = ClusterAction<'hosts'>;
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type ArgumentReader, printDuration } from '../argument-reader.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
-import { quoteText, words } from '../quote.js';
-import { command } from './command-row.js';
-import { readSpeed } from './time.js';
+import { type ArgumentReader, printDuration } from '../argument-reader.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import { quoteText, words } from '../quote.ts';
+import { command } from './command-row.ts';
+import { readSpeed } from './time.ts';
 
 const STEPS = ['renew', 'off', 'expire'] as const;
 

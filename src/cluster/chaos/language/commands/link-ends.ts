@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { LinkFaults } from '../../../../contract/link-faults.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ArgumentReader } from '../argument-reader.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { resolvePicks } from '../execution/resolve-nodes.js';
-import { type NodePick, printLinkEnd, readLinkEnd } from '../selector.js';
+import type { LinkFaults } from '../../../../contract/link-faults.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ArgumentReader } from '../argument-reader.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { resolvePicks } from '../execution/resolve-nodes.ts';
+import { type NodePick, printLinkEnd, readLinkEnd } from '../selector.ts';
 
 /** `null` selects every node. */
 export interface Ends {

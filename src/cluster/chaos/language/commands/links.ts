@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { LinkFaultName, MessageName } from '../../../../contract/link-faults.js';
-import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.js';
-import { type ArgumentReader, printDuration } from '../argument-reader.js';
-import { quoteBytes, words } from '../quote.js';
-import { command } from './command-row.js';
-import { type OnLink, onLink, printEnds, readEnds, resolveLink } from './link-ends.js';
+import type { LinkFaultName, MessageName } from '../../../../contract/link-faults.ts';
+import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.ts';
+import { type ArgumentReader, printDuration } from '../argument-reader.ts';
+import { quoteBytes, words } from '../quote.ts';
+import { command } from './command-row.ts';
+import { type OnLink, onLink, printEnds, readEnds, resolveLink } from './link-ends.ts';
 
 /** Reads `on` or `off`. Default: on. */
 const readSwitch = (reader: ArgumentReader): boolean => {

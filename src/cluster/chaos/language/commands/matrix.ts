@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { ClusterAction } from '../../../common/actions/action.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import { readMatrixRows } from '../matrix-argument.js';
-import { quoteText, words } from '../quote.js';
-import { type CommandRow, command } from './command-row.js';
-import { type OnLink, onLink, printEnds, readEnds } from './link-ends.js';
+import type { ClusterAction } from '../../../common/actions/action.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import { readMatrixRows } from '../matrix-argument.ts';
+import { quoteText, words } from '../quote.ts';
+import { type CommandRow, command } from './command-row.ts';
+import { type OnLink, onLink, printEnds, readEnds } from './link-ends.ts';
 
 export interface ShownMatrix {
   readonly kind: 'show-matrix';

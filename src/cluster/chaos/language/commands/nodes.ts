@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { NodeState } from '../../../../contract/status/status.js';
-import type { DiskFault } from '../../../common/actions/action.js';
-import { ControlError, type ControlErrorCode } from '../../../common/rpc/control-error.js';
-import { type ArgumentReader, printDuration } from '../argument-reader.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { faultTargets } from '../execution/fault-targets.js';
-import { CANDIDATES, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
-import { words } from '../quote.js';
-import { type NodeSet, printNodeSet, printPick, readNodeSet, readPick } from '../selector.js';
-import { command, takesLong } from './command-row.js';
-import { letTimeGoOn } from './time.js';
+import type { NodeState } from '../../../../contract/status/status.ts';
+import type { DiskFault } from '../../../common/actions/action.ts';
+import { ControlError, type ControlErrorCode } from '../../../common/rpc/control-error.ts';
+import { type ArgumentReader, printDuration } from '../argument-reader.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { faultTargets } from '../execution/fault-targets.ts';
+import { CANDIDATES, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.ts';
+import { words } from '../quote.ts';
+import { type NodeSet, printNodeSet, printPick, readNodeSet, readPick } from '../selector.ts';
+import { command, takesLong } from './command-row.ts';
+import { letTimeGoOn } from './time.ts';
 
 type DiskAction = Picked<'disk'> | Picked<'damage'>;
 

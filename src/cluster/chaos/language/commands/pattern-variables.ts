@@ -5,10 +5,10 @@
  *
  * @module
  */
-import type { ArgumentReader } from '../argument-reader.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
-import { quoteBytes } from '../quote.js';
-import { nameIn, textsIn } from '../word.js';
+import type { ArgumentReader } from '../argument-reader.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import { quoteBytes } from '../quote.ts';
+import { nameIn, textsIn } from '../word.ts';
 
 interface Variable {
   readonly text: string;

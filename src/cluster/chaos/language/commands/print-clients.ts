@@ -8,12 +8,12 @@ import type {
   ClientEffect,
   ClientFaultRequest,
   CommandPattern,
-} from '../../../../contract/calls/client-fault.js';
-import type { ClientFaultStatus } from '../../../control/clients/client-api.js';
-import { printDuration } from '../argument-reader.js';
-import { type ClientPick, printClientPick } from '../client-pick.js';
-import { ordinal } from '../ordinal.js';
-import { quoteBytes, quoteText, words } from '../quote.js';
+} from '../../../../contract/calls/client-fault.ts';
+import type { ClientFaultStatus } from '../../../control/clients/client-api.ts';
+import { printDuration } from '../argument-reader.ts';
+import { type ClientPick, printClientPick } from '../client-pick.ts';
+import { ordinal } from '../ordinal.ts';
+import { quoteBytes, quoteText, words } from '../quote.ts';
 
 /** The effect of a client fault, and which calls it affects. */
 export type ClientFaultWords = Omit<ClientFaultRequest, 'clients'>;

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { tableLines } from '../../../../base/display/table.js';
-import { printBytes } from '../../../../base/stored-text.js';
-import { plainCount } from '../../../../base/text/count.js';
-import type { ClientPattern } from '../../../../contract/calls/client-fault.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ClientsStatus, ConnectedClient } from '../../../control/clients/client-api.js';
-import { type ClientPick, printClientPick } from '../client-pick.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { resolvePick } from '../execution/resolve-nodes.js';
-import { type ClientAction, faultText, printClients } from './print-clients.js';
+import { tableLines } from '../../../../base/display/table.ts';
+import { printBytes } from '../../../../base/stored-text.ts';
+import { plainCount } from '../../../../base/text/count.ts';
+import type { ClientPattern } from '../../../../contract/calls/client-fault.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ClientsStatus, ConnectedClient } from '../../../control/clients/client-api.ts';
+import { type ClientPick, printClientPick } from '../client-pick.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { resolvePick } from '../execution/resolve-nodes.ts';
+import { type ClientAction, faultText, printClients } from './print-clients.ts';
 
 /** @throws ControlError */
 export const runClients = async (action: ClientAction, context: ExecutionContext): Promise<CommandAnswer> => {

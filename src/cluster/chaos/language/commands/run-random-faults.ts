@@ -12,14 +12,14 @@ import {
   faultLine,
   type RandomFault,
   withoutLeader,
-} from '../../../../contract/faults/fault-generator.js';
-import { FAULT_TABLE, type RandomFaultKind } from '../../../../contract/faults/fault-kinds.js';
-import { hasFault, type LinkFaultName, linkSettings } from '../../../../contract/link-faults.js';
-import type { LinkStatus } from '../../../../contract/status/status.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { FaultTargets } from '../../../control/handle.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import type { RunningRandom } from '../execution/fault-leases.js';
+} from '../../../../contract/faults/fault-generator.ts';
+import { FAULT_TABLE, type RandomFaultKind } from '../../../../contract/faults/fault-kinds.ts';
+import { hasFault, type LinkFaultName, linkSettings } from '../../../../contract/link-faults.ts';
+import type { LinkStatus } from '../../../../contract/status/status.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { FaultTargets } from '../../../control/handle.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import type { RunningRandom } from '../execution/fault-leases.ts';
 import {
   changeLayers,
   inLayer,
@@ -29,11 +29,11 @@ import {
   nodeFaultsOf,
   repairsOf,
   whereReached,
-} from '../execution/fault-undo.js';
-import { resolvePick } from '../execution/resolve-nodes.js';
-import { type SenderEnd, SenderGone } from '../execution/sender-end.js';
-import type { DrawnFault, RandomOutcome } from '../random-fault.js';
-import { membersOf } from './shape-links.js';
+} from '../execution/fault-undo.ts';
+import { resolvePick } from '../execution/resolve-nodes.ts';
+import { type SenderEnd, SenderGone } from '../execution/sender-end.ts';
+import type { DrawnFault, RandomOutcome } from '../random-fault.ts';
+import { membersOf } from './shape-links.ts';
 
 export interface RandomFaults {
   readonly kind: 'random';

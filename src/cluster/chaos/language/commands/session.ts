@@ -4,16 +4,16 @@
  * @module
  */
 
-import { storedText } from '../../../../base/display/text.js';
-import { count } from '../../../../base/text/count.js';
-import { printable } from '../../../../base/text/printable.js';
+import { storedText } from '../../../../base/display/text.ts';
+import { count } from '../../../../base/text/count.ts';
+import { printable } from '../../../../base/text/printable.ts';
 import {
   FAULT_KINDS,
   faultKindNamed,
   type RandomFaultKind,
-} from '../../../../contract/faults/fault-kinds.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import { type ArgumentReader, printDuration } from '../argument-reader.js';
+} from '../../../../contract/faults/fault-kinds.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import { type ArgumentReader, printDuration } from '../argument-reader.ts';
 import {
   type Condition,
   isOfAbsence,
@@ -21,19 +21,19 @@ import {
   printCondition,
   readCondition,
   readExpectation,
-} from '../condition.js';
-import { checkCondition } from '../execution/check-condition.js';
-import { lacksOnlyAsItem, valueOfCall } from '../execution/check-reply.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { awaitFreshStatus } from '../execution/fresh-status.js';
-import { type PollResult, pollFor } from '../execution/poll.js';
-import { resolvePick, withRoles } from '../execution/resolve-nodes.js';
-import type { Caller } from '../execution/session-clients.js';
-import { quoteBytes, quoteText, words } from '../quote.js';
-import { printReplyOf, readOwner } from '../reply-condition.js';
-import { type NodePick, printPick, readPick, variableIn } from '../selector.js';
-import { type CommandSpec, command, OTHER } from './command-row.js';
-import { type RandomFaults, runRandomFaults, stopRandomFaults } from './run-random-faults.js';
+} from '../condition.ts';
+import { checkCondition } from '../execution/check-condition.ts';
+import { lacksOnlyAsItem, valueOfCall } from '../execution/check-reply.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { awaitFreshStatus } from '../execution/fresh-status.ts';
+import { type PollResult, pollFor } from '../execution/poll.ts';
+import { resolvePick, withRoles } from '../execution/resolve-nodes.ts';
+import type { Caller } from '../execution/session-clients.ts';
+import { quoteBytes, quoteText, words } from '../quote.ts';
+import { printReplyOf, readOwner } from '../reply-condition.ts';
+import { type NodePick, printPick, readPick, variableIn } from '../selector.ts';
+import { type CommandSpec, command, OTHER } from './command-row.ts';
+import { type RandomFaults, runRandomFaults, stopRandomFaults } from './run-random-faults.ts';
 
 type WaitAction =
   | { readonly kind: 'wait'; readonly durationMs: number; readonly jitterMs?: number }

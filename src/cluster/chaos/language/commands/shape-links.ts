@@ -4,14 +4,14 @@
  * @module
  */
 
-import type { LinkFaults } from '../../../../contract/link-faults.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { Matrix } from '../../../router/matrix.js';
-import { partitionMatrix } from '../../../router/shapes.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { faultTargets } from '../execution/fault-targets.js';
-import { isMember, leaderOf, resolvePicks, resolveSet } from '../execution/resolve-nodes.js';
-import type { NodePick, NodeSet } from '../selector.js';
+import type { LinkFaults } from '../../../../contract/link-faults.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { Matrix } from '../../../router/matrix.ts';
+import { partitionMatrix } from '../../../router/shapes.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { faultTargets } from '../execution/fault-targets.ts';
+import { isMember, leaderOf, resolvePicks, resolveSet } from '../execution/resolve-nodes.ts';
+import type { NodePick, NodeSet } from '../selector.ts';
 
 /** One side of a partition. */
 export type Group = readonly NodePick[];

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { PERFECT_LINK } from '../../../../contract/link-faults.js';
-import { bridgeMatrix, ringMatrix, SMALLEST_RING } from '../../../router/shapes.js';
-import { ArgumentReader } from '../argument-reader.js';
-import { faultTargets } from '../execution/fault-targets.js';
-import { resolvePick, resolveSet } from '../execution/resolve-nodes.js';
-import { restInPieces } from '../matrix-argument.js';
-import { words } from '../quote.js';
+import { PERFECT_LINK } from '../../../../contract/link-faults.ts';
+import { bridgeMatrix, ringMatrix, SMALLEST_RING } from '../../../router/shapes.ts';
+import { ArgumentReader } from '../argument-reader.ts';
+import { faultTargets } from '../execution/fault-targets.ts';
+import { resolvePick, resolveSet } from '../execution/resolve-nodes.ts';
+import { restInPieces } from '../matrix-argument.ts';
+import { words } from '../quote.ts';
 import {
   type NodePick,
   type NodeSet,
@@ -19,9 +19,9 @@ import {
   readNodeSet,
   readPick,
   readPickList,
-} from '../selector.js';
-import type { Token } from '../tokenizer.js';
-import { command } from './command-row.js';
+} from '../selector.ts';
+import type { Token } from '../tokenizer.ts';
+import { command } from './command-row.ts';
 import {
   type Group,
   isolate,
@@ -31,7 +31,7 @@ import {
   type PartitionShape,
   partition,
   setMatrix,
-} from './shape-links.js';
+} from './shape-links.ts';
 
 const SHAPE_WORDS = ['majority', 'minority', 'random'] as const;
 

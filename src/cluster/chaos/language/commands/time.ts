@@ -4,12 +4,12 @@
  * @module
  */
 
-import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.js';
-import type { ClusterAction, FollowEnd } from '../../../common/actions/action.js';
-import type { ArgumentReader } from '../argument-reader.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
-import { words } from '../quote.js';
-import { command } from './command-row.js';
+import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.ts';
+import type { ClusterAction, FollowEnd } from '../../../common/actions/action.ts';
+import type { ArgumentReader } from '../argument-reader.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import { words } from '../quote.ts';
+import { command } from './command-row.ts';
 
 const CLOCKS = ['real-clocks', 'all-clocks'] as const;
 

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { plainCount } from '../../../../base/text/count.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ArgumentReader } from '../argument-reader.js';
-import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { words } from '../quote.js';
-import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSettings } from '../workload.js';
-import { command } from './command-row.js';
+import { plainCount } from '../../../../base/text/count.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ArgumentReader } from '../argument-reader.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { words } from '../quote.ts';
+import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSettings } from '../workload.ts';
+import { command } from './command-row.ts';
 
 type WorkloadAction =
   { readonly kind: 'workload'; readonly settings: WorkloadSettings } | { readonly kind: 'workload-stop' };

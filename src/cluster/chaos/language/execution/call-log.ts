@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { ScriptCall, ScriptCalls } from '../../../../contract/calls/script-call.js';
-import { commandNamed } from '../../../../store/kv/commands/all-commands.js';
-import type { KvResult } from '../../../common/actions/action.js';
+import type { ScriptCall, ScriptCalls } from '../../../../contract/calls/script-call.ts';
+import { commandNamed } from '../../../../store/kv/commands/all-commands.ts';
+import type { KvResult } from '../../../common/actions/action.ts';
 
 /** At either limit the record ends, and later calls are only counted. */
 const MAX_CALLS = 100_000;

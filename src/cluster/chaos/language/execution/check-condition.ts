@@ -4,20 +4,20 @@
  * @module
  */
 
-import type { ClusterStatus, NodeStatus } from '../../../../contract/status/status.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import { lastInheritedIndex } from '../../../control/status/conditions.js';
-import { isLearner, isVoter } from '../../../control/status/votes.js';
-import type { Condition, Measure } from '../condition.js';
-import { compare } from '../operator.js';
-import { quoteBytes } from '../quote.js';
-import { checkHistory } from './check-history.js';
-import { checkReply, MAX_SHOWN_BYTES } from './check-reply.js';
-import type { ExecutionContext } from './execution-context.js';
-import { type Observation, undecided } from './observation.js';
-import { probeCluster, probeNode } from './probe.js';
-import { NotLogged, resolvePick, withRoles } from './resolve-nodes.js';
-import type { Caller } from './session-clients.js';
+import type { ClusterStatus, NodeStatus } from '../../../../contract/status/status.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import { lastInheritedIndex } from '../../../control/status/conditions.ts';
+import { isLearner, isVoter } from '../../../control/status/votes.ts';
+import type { Condition, Measure } from '../condition.ts';
+import { compare } from '../operator.ts';
+import { quoteBytes } from '../quote.ts';
+import { checkHistory } from './check-history.ts';
+import { checkReply, MAX_SHOWN_BYTES } from './check-reply.ts';
+import type { ExecutionContext } from './execution-context.ts';
+import { type Observation, undecided } from './observation.ts';
+import { probeCluster, probeNode } from './probe.ts';
+import { NotLogged, resolvePick, withRoles } from './resolve-nodes.ts';
+import type { Caller } from './session-clients.ts';
 
 /** A key that no client uses. Deleting it goes through the log like any other write, but changes nothing. */
 const PROBE_KEY = 'raftkv:probe';

@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { HistoryQuestion } from '../../../../contract/calls/script-call.js';
-import type { HistoryFinding } from '../workload.js';
-import type { ExecutionContext } from './execution-context.js';
-import { type Observation, undecided } from './observation.js';
-import { probeCluster } from './probe.js';
-import type { Caller } from './session-clients.js';
+import type { HistoryQuestion } from '../../../../contract/calls/script-call.ts';
+import type { HistoryFinding } from '../workload.ts';
+import type { ExecutionContext } from './execution-context.ts';
+import { type Observation, undecided } from './observation.ts';
+import { probeCluster } from './probe.ts';
+import type { Caller } from './session-clients.ts';
 
 /** @throws ControlError `refused` if the operator asks without a workload */
 export async function checkHistory(

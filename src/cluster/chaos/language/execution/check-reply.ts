@@ -4,19 +4,19 @@
  * @module
  */
 
-import { errorCodeOf, isWholeReply, itemsOf } from '../../../../contract/calls/recorded-reply.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import { compare } from '../operator.js';
+import { errorCodeOf, isWholeReply, itemsOf } from '../../../../contract/calls/recorded-reply.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import { compare } from '../operator.ts';
 import {
   isNumber,
   printItems,
   type ReplyCondition,
   type StateTest,
   type ValueTest,
-} from '../reply-condition.js';
-import type { ExecutionContext } from './execution-context.js';
-import { type Observation, undecided } from './observation.js';
-import type { Call, SessionClients } from './session-clients.js';
+} from '../reply-condition.ts';
+import type { ExecutionContext } from './execution-context.ts';
+import { type Observation, undecided } from './observation.ts';
+import type { Call, SessionClients } from './session-clients.ts';
 
 type Items = readonly (string | null)[];
 

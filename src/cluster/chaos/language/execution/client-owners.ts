@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ClusterControl } from '../../../control/cluster-control.js';
-import { CallLog } from './call-log.js';
-import { type LeaseClock, LOOK_EVERY_MS } from './fault-leases.js';
-import { SessionClients, type SharedByOwners } from './session-clients.js';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ClusterControl } from '../../../control/cluster-control.ts';
+import { CallLog } from './call-log.ts';
+import { type LeaseClock, LOOK_EVERY_MS } from './fault-leases.ts';
+import { SessionClients, type SharedByOwners } from './session-clients.ts';
 
 export interface OwnerId {
   readonly kind: 'local' | 'remote' | 'single-commands';

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { activeFaultsOf } from '../../../../contract/faults/active-faults.js';
-import type { ConnectionAnswer } from '../../../common/actions/action.js';
-import type { ClusterControl } from '../../../control/cluster-control.js';
+import { activeFaultsOf } from '../../../../contract/faults/active-faults.ts';
+import type { ConnectionAnswer } from '../../../common/actions/action.ts';
+import type { ClusterControl } from '../../../control/cluster-control.ts';
 
 export interface Answer extends Pick<ConnectionAnswer, 'result'> {
   /** Null if the node is not known, or if the owner has abandoned the call. */

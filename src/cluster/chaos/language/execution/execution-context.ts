@@ -6,18 +6,18 @@
  * @module
  */
 
-import { Random } from '../../../../base/random.js';
-import type { ControlAnswer } from '../../../../contract/faults/controls.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ClusterControl } from '../../../control/cluster-control.js';
-import { quoteBytes } from '../quote.js';
-import type { NodePick, NodeSet } from '../selector.js';
-import type { Word } from '../word.js';
-import type { OpenWorkload, WorkloadRunner } from '../workload.js';
-import { ClientOwners } from './client-owners.js';
-import { FaultLeases, type RunningRandom } from './fault-leases.js';
-import { SenderGone } from './sender-end.js';
-import { SpeedLeases } from './speed-leases.js';
+import { Random } from '../../../../base/random.ts';
+import type { ControlAnswer } from '../../../../contract/faults/controls.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ClusterControl } from '../../../control/cluster-control.ts';
+import { quoteBytes } from '../quote.ts';
+import type { NodePick, NodeSet } from '../selector.ts';
+import type { Word } from '../word.ts';
+import type { OpenWorkload, WorkloadRunner } from '../workload.ts';
+import { ClientOwners } from './client-owners.ts';
+import { FaultLeases, type RunningRandom } from './fault-leases.ts';
+import { SenderGone } from './sender-end.ts';
+import { SpeedLeases } from './speed-leases.ts';
 
 /** The answer of a command that succeeded. */
 export interface CommandAnswer {

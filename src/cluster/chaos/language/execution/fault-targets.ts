@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { FaultTargets } from '../../../control/handle.js';
+import type { FaultTargets } from '../../../control/handle.ts';
 
 export const faultTargets = (verb: string, ...groups: readonly (readonly number[])[]): FaultTargets => ({
   line: `${verb} ${groups.map(group => group.join(',')).join(' | ')}`,

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { reportsReach } from '../../../control/status/conditions.js';
-import type { ExecutionContext } from './execution-context.js';
+import { reportsReach } from '../../../control/status/conditions.ts';
+import type { ExecutionContext } from './execution-context.ts';
 
 const INTERVAL_MS = 1;
 /** After this time, a node that has not answered counts with its last report. */

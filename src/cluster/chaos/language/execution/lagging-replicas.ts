@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { CaughtUp, WAIT_TIMEOUT_MS } from '../../../control/status/caught-up.js';
-import type { ExecutionContext } from './execution-context.js';
+import { CaughtUp, WAIT_TIMEOUT_MS } from '../../../control/status/caught-up.ts';
+import type { ExecutionContext } from './execution-context.ts';
 
 /** A timer may fire a little before the clock of the status has advanced as far. */
 const MARGIN_MS = 10;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { bytesOfText } from '../../../../base/stored-text.js';
-import { grouped } from '../../../../base/text/count.js';
-import type { CallRequest, ConnectionAnswer } from '../../../common/actions/action.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ClusterControl } from '../../../control/cluster-control.js';
-import { bestConnected } from '../../../control/status/best-connected.js';
+import { bytesOfText } from '../../../../base/stored-text.ts';
+import { grouped } from '../../../../base/text/count.ts';
+import type { CallRequest, ConnectionAnswer } from '../../../common/actions/action.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ClusterControl } from '../../../control/cluster-control.ts';
+import { bestConnected } from '../../../control/status/best-connected.ts';
 
 interface Connection {
   readonly id: string;

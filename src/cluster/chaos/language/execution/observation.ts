@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HistoryGaps } from '../../../../contract/calls/script-call.js';
+import type { HistoryGaps } from '../../../../contract/calls/script-call.ts';
 
 export interface Observation {
   readonly holds: boolean;

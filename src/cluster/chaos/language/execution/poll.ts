@@ -7,15 +7,15 @@
  * @module
  */
 
-import { CaughtUp } from '../../../control/status/caught-up.js';
-import { reportsReach } from '../../../control/status/conditions.js';
-import type { Condition } from '../condition.js';
-import { checkCondition } from './check-condition.js';
-import type { ExecutionContext } from './execution-context.js';
-import { willCatchUp } from './lagging-replicas.js';
-import { type Observation, undecided } from './observation.js';
-import { NotLogged, VacantRole } from './resolve-nodes.js';
-import type { Caller } from './session-clients.js';
+import { CaughtUp } from '../../../control/status/caught-up.ts';
+import { reportsReach } from '../../../control/status/conditions.ts';
+import type { Condition } from '../condition.ts';
+import { checkCondition } from './check-condition.ts';
+import type { ExecutionContext } from './execution-context.ts';
+import { willCatchUp } from './lagging-replicas.ts';
+import { type Observation, undecided } from './observation.ts';
+import { NotLogged, VacantRole } from './resolve-nodes.ts';
+import type { Caller } from './session-clients.ts';
 
 const INTERVAL_MS = 25;
 /** Maximum number of checks that run at the same time. At this limit, the next check starts when another has ended. */

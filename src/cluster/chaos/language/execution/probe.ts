@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { messageOf } from '../../../../base/text/errors.js';
-import type { KvResult } from '../../../common/actions/action.js';
-import { unsent } from '../../../common/actions/unanswered.js';
-import type { ExecutionContext } from './execution-context.js';
+import { messageOf } from '../../../../base/text/errors.ts';
+import type { KvResult } from '../../../common/actions/action.ts';
+import { unsent } from '../../../common/actions/unanswered.ts';
+import type { ExecutionContext } from './execution-context.ts';
 
 /** A leader that has not answered after this time may be cut off. A healthy cluster gets only one entry for each probe. */
 const ASK_OTHERS_AFTER_MS = 100;

@@ -10,11 +10,11 @@ import {
   type NodeState,
   type NodeStatus,
   STATE_LINE,
-} from '../../../../contract/status/status.js';
-import type { ActionKind, ClusterAction } from '../../../common/actions/action.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { NodePick, NodeSet } from '../selector.js';
-import type { ExecutionContext } from './execution-context.js';
+} from '../../../../contract/status/status.ts';
+import type { ActionKind, ClusterAction } from '../../../common/actions/action.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { NodePick, NodeSet } from '../selector.ts';
+import type { ExecutionContext } from './execution-context.ts';
 
 /** An action as it is typed: its node may be given as `leader`, `random` or a name. */
 export type Picked<Kind extends ActionKind> = Omit<ClusterAction<Kind>, 'node'> & { readonly node: NodePick };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { noteBug } from '../../../../base/text/bug-log.js';
+import { noteBug } from '../../../../base/text/bug-log.ts';
 
 /** The line was cut short, so it is no evidence against the cluster. */
 export class SenderGone extends Error {

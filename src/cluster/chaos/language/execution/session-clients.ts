@@ -4,19 +4,19 @@
  * @module
  */
 
-import { codeOf, messageOf } from '../../../../base/text/errors.js';
-import { commandNamed } from '../../../../store/kv/commands/all-commands.js';
-import type { KvResult } from '../../../common/actions/action.js';
-import { unanswered, unsent } from '../../../common/actions/unanswered.js';
-import type { WriteFate } from '../../../common/actions/write-fate.js';
-import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ClusterControl } from '../../../control/cluster-control.js';
-import type { EndedCall } from '../../../control/handle.js';
-import type { KvAction } from '../kv-action.js';
-import type { CallLog } from './call-log.js';
-import { type Answer, askBeforeElection } from './early-call.js';
-import { askConnection, NamedClient } from './named-client.js';
-import { SenderEnd } from './sender-end.js';
+import { codeOf, messageOf } from '../../../../base/text/errors.ts';
+import { commandNamed } from '../../../../store/kv/commands/all-commands.ts';
+import type { KvResult } from '../../../common/actions/action.ts';
+import { unanswered, unsent } from '../../../common/actions/unanswered.ts';
+import type { WriteFate } from '../../../common/actions/write-fate.ts';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ClusterControl } from '../../../control/cluster-control.ts';
+import type { EndedCall } from '../../../control/handle.ts';
+import type { KvAction } from '../kv-action.ts';
+import type { CallLog } from './call-log.ts';
+import { type Answer, askBeforeElection } from './early-call.ts';
+import { askConnection, NamedClient } from './named-client.ts';
+import { SenderEnd } from './sender-end.ts';
 
 /** Who runs a line. */
 export interface Caller {

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { ControlError } from '../../../common/rpc/control-error.js';
-import { type LeaseClock, LOOK_EVERY_MS, MAX_LEASES } from './fault-leases.js';
+import { ControlError } from '../../../common/rpc/control-error.ts';
+import { type LeaseClock, LOOK_EVERY_MS, MAX_LEASES } from './fault-leases.ts';
 
 interface Lease {
   /** The speed that the holder has asked for. */

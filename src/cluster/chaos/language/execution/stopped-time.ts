@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ExecutionContext } from './execution-context.js';
-import type { SessionClients } from './session-clients.js';
+import type { ExecutionContext } from './execution-context.ts';
+import type { SessionClients } from './session-clients.ts';
 
 /** A node answers some commands by itself, such as PING. This time is enough for that on a busy machine. */
 const LOCAL_REPLY_MS = 2_000;

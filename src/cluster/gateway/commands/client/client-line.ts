@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Client } from '../../gateway-command.js';
+import type { Client } from '../../gateway-command.ts';
 
 /** Client types of the TYPE filter in Redis. */
 export type ClientType = 'normal' | 'pubsub';

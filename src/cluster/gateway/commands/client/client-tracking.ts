@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.js';
-import { type ErrorReply, error, OK, type Reply } from '../../../../store/kv/replies/reply.js';
-import type { Client, GatewayServices } from '../../gateway-command.js';
-import type { TrackingOptions } from '../../tracking/tracked-client.js';
-import type { Subcommand } from '../subcommands.js';
+import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.ts';
+import { type ErrorReply, error, OK, type Reply } from '../../../../store/kv/replies/reply.ts';
+import type { Client, GatewayServices } from '../../gateway-command.ts';
+import type { TrackingOptions } from '../../tracking/tracked-client.ts';
+import type { Subcommand } from '../subcommands.ts';
 
 const MODE_SWITCH =
   'before disabling tracking for this client, and then re-enabling it with a different mode.';

@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.js';
-import { error, OK, type Reply, verbatim } from '../../../../store/kv/replies/reply.js';
+import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.ts';
+import { error, OK, type Reply, verbatim } from '../../../../store/kv/replies/reply.ts';
 import {
   type Client,
   type CommandResultReply,
   type GatewayCommand,
   NO_REPLY,
-} from '../../gateway-command.js';
-import { detached } from '../../wire-text.js';
-import { isGoodName } from '../connection.js';
-import { dispatch } from '../subcommands.js';
-import { describeClient } from './client-line.js';
-import { TRACKING_SUBCOMMANDS } from './client-tracking.js';
-import { CLUSTER_SUBCOMMANDS } from './cluster-wide.js';
+} from '../../gateway-command.ts';
+import { detached } from '../../wire-text.ts';
+import { isGoodName } from '../connection.ts';
+import { dispatch } from '../subcommands.ts';
+import { describeClient } from './client-line.ts';
+import { TRACKING_SUBCOMMANDS } from './client-tracking.ts';
+import { CLUSTER_SUBCOMMANDS } from './cluster-wide.ts';
 
 const BAD_NAME = error('ERR Client names cannot contain spaces, newlines or special characters.');
 

@@ -7,15 +7,15 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.js';
-import { error, OK, type Reply, verbatim } from '../../../../store/kv/replies/reply.js';
-import { CLIENT_TIMEOUT_MS } from '../../channels/peer-gateways.js';
-import { nodeOfClient } from '../../client-state.js';
-import type { GatewayServices } from '../../gateway-command.js';
-import type { Subcommand } from '../subcommands.js';
-import { filterValue, kill, unknownType } from './client-kill.js';
-import { describeClient, typeOfClient } from './client-line.js';
-import type { RunPart } from './node-part.js';
+import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.ts';
+import { error, OK, type Reply, verbatim } from '../../../../store/kv/replies/reply.ts';
+import { CLIENT_TIMEOUT_MS } from '../../channels/peer-gateways.ts';
+import { nodeOfClient } from '../../client-state.ts';
+import type { GatewayServices } from '../../gateway-command.ts';
+import type { Subcommand } from '../subcommands.ts';
+import { filterValue, kill, unknownType } from './client-kill.ts';
+import { describeClient, typeOfClient } from './client-line.ts';
+import type { RunPart } from './node-part.ts';
 
 const NO_SUCH_CLIENT = error('ERR No such client');
 const UNBLOCK_REASON = error('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');

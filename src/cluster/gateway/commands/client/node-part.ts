@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ErrorReply } from '../../../../store/kv/replies/reply.js';
-import type { GatewayServices } from '../../gateway-command.js';
+import type { ErrorReply } from '../../../../store/kv/replies/reply.ts';
+import type { GatewayServices } from '../../gateway-command.ts';
 
 /** The client that has sent the subcommand. It may be connected to another node. */
 export interface Caller {

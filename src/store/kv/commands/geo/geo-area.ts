@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { MathFunctions } from '../../../math/math-functions.js';
+import type { MathFunctions } from '../../../math/math-functions.ts';
 import {
   areaOf,
   type Bounds,
@@ -16,7 +16,7 @@ import {
   neighbour,
   type Point,
   type Position,
-} from './geo-cells.js';
+} from './geo-cells.ts';
 
 /** A circle or a box; all lengths are in metres. */
 export type Shape =

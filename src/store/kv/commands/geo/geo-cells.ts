@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { powerOfTwo } from '../../../math/binary-exponent.js';
-import type { MathFunctions } from '../../../math/math-functions.js';
+import { powerOfTwo } from '../../../math/binary-exponent.ts';
+import type { MathFunctions } from '../../../math/math-functions.ts';
 
 export interface Position {
   readonly longitude: number;

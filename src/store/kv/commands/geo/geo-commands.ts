@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
 import {
   BY_ARGUMENTS,
   ORDERED_WRITE,
@@ -14,13 +14,13 @@ import {
   sizedBelowLevel4,
   weighted,
   withSetup,
-} from '../../execution/costs.js';
-import { behindWords, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
-import { wholeReach } from '../../execution/reach.js';
-import { inSteps } from '../../execution/steps.js';
-import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { NIL, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import { zadd } from '../sorted-sets/add.js';
+} from '../../execution/costs.ts';
+import { behindWords, ONE_KEY, TWO_KEYS } from '../../execution/key-places.ts';
+import { wholeReach } from '../../execution/reach.ts';
+import { inSteps } from '../../execution/steps.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { NIL, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import { zadd } from '../sorted-sets/add.ts';
 import {
   distanceBetween,
   geohashText,
@@ -28,9 +28,9 @@ import {
   pointAt,
   positionOfScore,
   scoreOfPosition,
-} from './geo-cells.js';
-import { distanceReply, positionReply, radiusAroundMember, radiusAroundPlace, search } from './search.js';
-import { parsePlace, parseUnit } from './units.js';
+} from './geo-cells.ts';
+import { distanceReply, positionReply, radiusAroundMember, radiusAroundPlace, search } from './search.ts';
+import { parsePlace, parseUnit } from './units.ts';
 
 /** Converts positions to scores and runs ZADD. */
 function geoadd(context: Context, [key = '', ...words]: readonly string[]): Reply {

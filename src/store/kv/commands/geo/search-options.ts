@@ -4,11 +4,11 @@
  * @module
  */
 
-import { parsePosition } from '../../numbers/integer.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.js';
-import { type ErrorReply, error } from '../../replies/reply.js';
-import type { Position } from './geo-cells.js';
-import { type MeasuredShape, parseBox, parseCircle, parsePlace } from './units.js';
+import { parsePosition } from '../../numbers/integer.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.ts';
+import { type ErrorReply, error } from '../../replies/reply.ts';
+import type { Position } from './geo-cells.ts';
+import { type MeasuredShape, parseBox, parseCircle, parsePlace } from './units.ts';
 
 /** Properties that depend on the command name. */
 export interface SearchForm {

@@ -4,22 +4,22 @@
  * @module
  */
 
-import { assert } from '../../assert.js';
-import { BYTES_A_UNIT } from '../../execution/charging.js';
-import type { Begin, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { firstStep } from '../../execution/steps.js';
-import { WHOLE_GEOHASH_LEVEL } from '../../level.js';
-import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import { WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { orderNumbers } from '../../sorting.js';
-import { SortedSetValue } from '../../values/sorted-set-value.js';
-import { storeResult } from '../sorted-sets/result.js';
-import { cellsAround, distanceInside } from './geo-area.js';
-import { type Position, pointAt, positionOfScore, scoresIn } from './geo-cells.js';
-import { parseSearchOptions, type SearchForm, type SearchOptions } from './search-options.js';
-import { type MeasuredShape, parseCircle, parsePlace } from './units.js';
+import { assert } from '../../assert.ts';
+import { BYTES_A_UNIT } from '../../execution/charging.ts';
+import type { Begin, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { firstStep } from '../../execution/steps.ts';
+import { WHOLE_GEOHASH_LEVEL } from '../../level.ts';
+import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import { WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { orderNumbers } from '../../sorting.ts';
+import { SortedSetValue } from '../../values/sorted-set-value.ts';
+import { storeResult } from '../sorted-sets/result.ts';
+import { cellsAround, distanceInside } from './geo-area.ts';
+import { type Position, pointAt, positionOfScore, scoresIn } from './geo-cells.ts';
+import { parseSearchOptions, type SearchForm, type SearchOptions } from './search-options.ts';
+import { type MeasuredShape, parseCircle, parsePlace } from './units.ts';
 
 const DISTANCE_PLACES = 4;
 const DEGREE_PLACES = 17;

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { parseDouble } from '../../numbers/double.js';
-import { NOT_A_FLOAT } from '../../replies/error-replies.js';
-import { type ErrorReply, error } from '../../replies/reply.js';
-import type { Shape } from './geo-area.js';
-import { LATITUDES, LONGITUDES, type Position } from './geo-cells.js';
+import { parseDouble } from '../../numbers/double.ts';
+import { NOT_A_FLOAT } from '../../replies/error-replies.ts';
+import { type ErrorReply, error } from '../../replies/reply.ts';
+import type { Shape } from './geo-area.ts';
+import { LATITUDES, LONGITUDES, type Position } from './geo-cells.ts';
 
 const UNKNOWN_UNIT = error('ERR unsupported unit provided. please use M, KM, FT, MI');
 const METRES: ReadonlyMap<string, number> = new Map([

@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, FIELD_EXPIRY, sizedBelowLevel4 } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import { WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { wholeDeadline } from '../../store/unix-deadline.js';
-import { ExpiringHash } from '../../values/expiring-hash.js';
-import type { HashValue } from '../../values/hash-value.js';
-import { MILLISECONDS, SECONDS, type TimeUnit, UNIX_MILLISECONDS, UNIX_SECONDS } from '../deadline.js';
-import { answerWords } from '../many-words.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, FIELD_EXPIRY, sizedBelowLevel4 } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import { WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { wholeDeadline } from '../../store/unix-deadline.ts';
+import { ExpiringHash } from '../../values/expiring-hash.ts';
+import type { HashValue } from '../../values/hash-value.ts';
+import { MILLISECONDS, SECONDS, type TimeUnit, UNIX_MILLISECONDS, UNIX_SECONDS } from '../deadline.ts';
+import { answerWords } from '../many-words.ts';
 import {
   FIELDS_TWICE,
   NO_FIELDS,
@@ -25,8 +25,8 @@ import {
   parseFieldsOnly,
   TOO_FEW_WORDS,
   unknownWord,
-} from './field-times.js';
-import { changeFields, withoutDue } from './hash-changes.js';
+} from './field-times.ts';
+import { changeFields, withoutDue } from './hash-changes.ts';
 
 /** Reply codes for each field. */
 const NO_FIELD = -2;

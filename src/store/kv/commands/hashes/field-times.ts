@@ -4,11 +4,11 @@
  *
  * @module
  */
-import type { Context } from '../../execution/command.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { invalidExpireTime, NOT_AN_INTEGER } from '../../replies/error-replies.js';
-import { type ErrorReply, error } from '../../replies/reply.js';
-import type { TimeUnit } from '../deadline.js';
+import type { Context } from '../../execution/command.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { invalidExpireTime, NOT_AN_INTEGER } from '../../replies/error-replies.ts';
+import { type ErrorReply, error } from '../../replies/reply.ts';
+import type { TimeUnit } from '../deadline.ts';
 
 /** Latest expiry time in milliseconds since 1970: Redis stores it in 46 bits. */
 const LATEST_MS = 2 ** 46 - 1;

@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, FIELD_EXPIRY, sizedBelowLevel4 } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import { WRONG_TYPE, wrongArity } from '../../replies/error-replies.js';
-import { type ErrorReply, error, NIL, type Reply } from '../../replies/reply.js';
-import { ExpiringHash } from '../../values/expiring-hash.js';
-import type { HashValue } from '../../values/hash-value.js';
-import { changeInSteps } from '../collection-access.js';
-import { UNIT_OF_OPTION } from '../deadline.js';
-import { answerWords } from '../many-words.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, FIELD_EXPIRY, sizedBelowLevel4 } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import { WRONG_TYPE, wrongArity } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, type Reply } from '../../replies/reply.ts';
+import { ExpiringHash } from '../../values/expiring-hash.ts';
+import type { HashValue } from '../../values/hash-value.ts';
+import { changeInSteps } from '../collection-access.ts';
+import { UNIT_OF_OPTION } from '../deadline.ts';
+import { answerWords } from '../many-words.ts';
 import {
   FIELDS_TWICE,
   NO_FIELDS,
@@ -25,9 +25,9 @@ import {
   parseFieldsOnly,
   TOO_FEW_WORDS,
   unknownWord,
-} from './field-times.js';
-import { changeFields, withoutDue } from './hash-changes.js';
-import { setFields } from './hashes.js';
+} from './field-times.ts';
+import { changeFields, withoutDue } from './hash-changes.ts';
+import { setFields } from './hashes.ts';
 
 const NO_COUNT = error('ERR invalid number of fields');
 const NO_TIME = error('ERR missing expire time');

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Context } from '../../execution/command.js';
-import { type Pausing, resultOf } from '../../pausing.js';
-import type { Entry } from '../../store/entry.js';
-import type { Store } from '../../store/store.js';
-import { ExpiringHash } from '../../values/expiring-hash.js';
-import type { HashValue } from '../../values/hash-value.js';
+import type { Context } from '../../execution/command.ts';
+import { type Pausing, resultOf } from '../../pausing.ts';
+import type { Entry } from '../../store/entry.ts';
+import type { Store } from '../../store/store.ts';
+import { ExpiringHash } from '../../values/expiring-hash.ts';
+import type { HashValue } from '../../values/hash-value.ts';
 
 /** Returns the entry of a key for a change of the fields in `words`. Removes those of the fields that have expired. */
 export function withoutDue(

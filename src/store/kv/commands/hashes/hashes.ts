@@ -4,16 +4,16 @@
  * @module
  */
 
-import type { Begin, Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, byElements, FIELD_DECIMAL_SUM, weighted } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { wholeReach } from '../../execution/reach.js';
-import { gather, inSteps } from '../../execution/steps.js';
-import { formatDecimal, parseDecimal } from '../../numbers/decimal.js';
-import { addIntegers, parseInteger } from '../../numbers/integer.js';
-import { addAt } from '../../numbers/long-double.js';
-import { LONG_ELEMENTS } from '../../pausing.js';
+import type { Begin, Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, byElements, FIELD_DECIMAL_SUM, weighted } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { wholeReach } from '../../execution/reach.ts';
+import { gather, inSteps } from '../../execution/steps.ts';
+import { formatDecimal, parseDecimal } from '../../numbers/decimal.ts';
+import { addIntegers, parseInteger } from '../../numbers/integer.ts';
+import { addAt } from '../../numbers/long-double.ts';
+import { LONG_ELEMENTS } from '../../pausing.ts';
 import {
   HASH_VALUE_NOT_AN_INTEGER,
   INCREMENT_NOT_FINITE,
@@ -22,7 +22,7 @@ import {
   NOT_AN_INTEGER,
   WRONG_TYPE,
   wrongArity,
-} from '../../replies/error-replies.js';
+} from '../../replies/error-replies.ts';
 import {
   EMPTY_ARRAY,
   type ErrorReply,
@@ -31,10 +31,10 @@ import {
   NIL,
   OK,
   type Reply,
-} from '../../replies/reply.js';
-import { HashValue } from '../../values/hash-value.js';
-import { answerWords } from '../many-words.js';
-import { withoutDue } from './hash-changes.js';
+} from '../../replies/reply.ts';
+import { HashValue } from '../../values/hash-value.ts';
+import { answerWords } from '../many-words.ts';
+import { withoutDue } from './hash-changes.ts';
 
 const NOT_FINITE = error('ERR value is NaN or Infinity');
 const HASH_VALUE_NOT_A_FLOAT = error('ERR hash value is not a float');

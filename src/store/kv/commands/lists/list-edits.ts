@@ -4,21 +4,21 @@
  * @module
  */
 
-import { BYTES_A_UNIT } from '../../execution/charging.js';
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, byElements, searching } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { restReach, wholeReach } from '../../execution/reach.js';
-import { finish, firstStep, inSteps } from '../../execution/steps.js';
-import type { WorkMeter } from '../../execution/work-meter.js';
-import { MIN_INT64, parseInteger, parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP } from '../../pausing.js';
-import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, error, NIL, OK, type Reply } from '../../replies/reply.js';
-import type { Store } from '../../store/store.js';
-import type { ListValue } from '../../values/list-value.js';
-import { changeHeld, changeInSteps, type Held, held } from '../collection-access.js';
+import { BYTES_A_UNIT } from '../../execution/charging.ts';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, byElements, searching } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { restReach, wholeReach } from '../../execution/reach.ts';
+import { finish, firstStep, inSteps } from '../../execution/steps.ts';
+import type { WorkMeter } from '../../execution/work-meter.ts';
+import { MIN_INT64, parseInteger, parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP } from '../../pausing.ts';
+import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, type ErrorReply, error, NIL, OK, type Reply } from '../../replies/reply.ts';
+import type { Store } from '../../store/store.ts';
+import type { ListValue } from '../../values/list-value.ts';
+import { changeHeld, changeInSteps, type Held, held } from '../collection-access.ts';
 
 const INDEX_OUT_OF_RANGE = error('ERR index out of range');
 /** The smallest 64-bit integer is no valid rank, because it has no positive counterpart. */

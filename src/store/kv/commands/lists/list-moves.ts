@@ -4,20 +4,20 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, byElements } from '../../execution/costs.js';
-import { COUNTED_KEYS, TWO_KEYS } from '../../execution/key-places.js';
-import { popReach } from '../../execution/reach.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { LMOVE_EVENTS, LMPOP_EVENTS, RPOPLPUSH_EVENTS } from '../../key-event-names.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS } from '../../pausing.js';
-import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import type { Store } from '../../store/store.js';
-import { ListValue } from '../../values/list-value.js';
-import { changeHeld, changeInSteps, type Held, held } from '../collection-access.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, byElements } from '../../execution/costs.ts';
+import { COUNTED_KEYS, TWO_KEYS } from '../../execution/key-places.ts';
+import { popReach } from '../../execution/reach.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { LMOVE_EVENTS, LMPOP_EVENTS, RPOPLPUSH_EVENTS } from '../../key-event-names.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS } from '../../pausing.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import type { Store } from '../../store/store.ts';
+import { ListValue } from '../../values/list-value.ts';
+import { changeHeld, changeInSteps, type Held, held } from '../collection-access.ts';
 
 type End = 'LEFT' | 'RIGHT';
 

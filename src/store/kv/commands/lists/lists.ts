@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Begin, Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, byElements } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { countReach, spanReach } from '../../execution/reach.js';
-import { gather, inSteps } from '../../execution/steps.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS } from '../../pausing.js';
-import { NOT_AN_INTEGER, NOT_POSITIVE, WRONG_TYPE, wrongArity } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import type { ListEnd } from '../../values/list-edit.js';
-import { ListValue } from '../../values/list-value.js';
-import { changeInSteps } from '../collection-access.js';
+import type { Begin, Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, byElements } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { countReach, spanReach } from '../../execution/reach.ts';
+import { gather, inSteps } from '../../execution/steps.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS } from '../../pausing.ts';
+import { NOT_AN_INTEGER, NOT_POSITIVE, WRONG_TYPE, wrongArity } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import type { ListEnd } from '../../values/list-edit.ts';
+import { ListValue } from '../../values/list-value.ts';
+import { changeInSteps } from '../collection-access.ts';
 
 /** With `create`, a missing list is created. */
 function pushAt(end: ListEnd, create: boolean): Command['execute'] {

@@ -4,21 +4,21 @@
  * @module
  */
 
-import { ownText, SHORTEST_SLICE } from '../../bytes/latin1.js';
-import { callSteps, growthSteps, weightOf } from '../../execution/charging.js';
-import type { Context } from '../../execution/command.js';
-import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
-import { executeAlive } from '../../execution/execute-alive.js';
-import { belowCeiling, growthCeiling } from '../../execution/growth-ceiling.js';
-import { FULL_MOVE_LEVEL, NO_OP_LEVEL, PUBSUB_LEVEL } from '../../level.js';
-import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
-import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
-import { isLimitError } from '../../replies/limit-errors.js';
-import { type ErrorReply, error, isErrorReply, PONG, type Reply } from '../../replies/reply.js';
-import type { ScriptCommands } from '../../scripts/redis-library.js';
-import { ScriptStopped } from '../../scripts/script-runner.js';
-import { publishMessage } from '../channel-commands.js';
-import { parseReadArguments } from '../streams/xread-arguments.js';
+import { ownText, SHORTEST_SLICE } from '../../bytes/latin1.ts';
+import { callSteps, growthSteps, weightOf } from '../../execution/charging.ts';
+import type { Context } from '../../execution/command.ts';
+import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.ts';
+import { executeAlive } from '../../execution/execute-alive.ts';
+import { belowCeiling, growthCeiling } from '../../execution/growth-ceiling.ts';
+import { FULL_MOVE_LEVEL, NO_OP_LEVEL, PUBSUB_LEVEL } from '../../level.ts';
+import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.ts';
+import { DATA_FULL, wrongArity } from '../../replies/error-replies.ts';
+import { isLimitError } from '../../replies/limit-errors.ts';
+import { type ErrorReply, error, isErrorReply, PONG, type Reply } from '../../replies/reply.ts';
+import type { ScriptCommands } from '../../scripts/redis-library.ts';
+import { ScriptStopped } from '../../scripts/script-runner.ts';
+import { publishMessage } from '../channel-commands.ts';
+import { parseReadArguments } from '../streams/xread-arguments.ts';
 
 const UNKNOWN = error('ERR Unknown Redis command called from script');
 const WRONG_NUMBER = error('ERR Wrong number of args calling Redis command from script');

@@ -8,16 +8,16 @@
  * @module
  */
 
-import { littleEndian } from '../../bytes/listpack.js';
-import type { Context } from '../../execution/command.js';
-import { Crc64 } from '../../rdb/crc64.js';
-import { RdbReader } from '../../rdb/rdb-reader.js';
-import { rdbText } from '../../rdb/rdb-text.js';
-import { isDump, withoutFoot } from '../../rdb/restore.js';
-import { LIBRARY, RDB_VERSION } from '../../rdb/value-kinds.js';
-import { error, OK, type Reply } from '../../replies/reply.js';
-import { type LoadedLibrary, LoadedScripts } from '../../scripts/loaded-scripts.js';
-import { addLibrary } from './function-libraries.js';
+import { littleEndian } from '../../bytes/listpack.ts';
+import type { Context } from '../../execution/command.ts';
+import { Crc64 } from '../../rdb/crc64.ts';
+import { RdbReader } from '../../rdb/rdb-reader.ts';
+import { rdbText } from '../../rdb/rdb-text.ts';
+import { isDump, withoutFoot } from '../../rdb/restore.ts';
+import { LIBRARY, RDB_VERSION } from '../../rdb/value-kinds.ts';
+import { error, OK, type Reply } from '../../replies/reply.ts';
+import { type LoadedLibrary, LoadedScripts } from '../../scripts/loaded-scripts.ts';
+import { addLibrary } from './function-libraries.ts';
 
 const BAD_PAYLOAD = error('ERR DUMP payload version or checksum are wrong');
 const NO_FUNCTION = error('ERR given type is not a function');

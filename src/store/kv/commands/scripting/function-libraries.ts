@@ -4,16 +4,16 @@
  * @module
  */
 
-import { ownText } from '../../bytes/latin1.js';
-import type { Context } from '../../execution/command.js';
-import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
-import { NAME_TOO_LONG } from '../../limits.js';
-import { isEntrySpent } from '../../old-levels/level-5-refusals.js';
-import { limitError } from '../../replies/limit-errors.js';
-import { type ErrorReply, error } from '../../replies/reply.js';
-import { wordsOfFirstLine } from '../../scripts/first-line.js';
-import { BAD_NAME, NAME, type RegisteredFunction } from '../../scripts/register-function.js';
-import { LOAD_LIMITS } from '../../scripts/script-runner.js';
+import { ownText } from '../../bytes/latin1.ts';
+import type { Context } from '../../execution/command.ts';
+import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
+import { NAME_TOO_LONG } from '../../limits.ts';
+import { isEntrySpent } from '../../old-levels/level-5-refusals.ts';
+import { limitError } from '../../replies/limit-errors.ts';
+import { type ErrorReply, error } from '../../replies/reply.ts';
+import { wordsOfFirstLine } from '../../scripts/first-line.ts';
+import { BAD_NAME, NAME, type RegisteredFunction } from '../../scripts/register-function.ts';
+import { LOAD_LIMITS } from '../../scripts/script-runner.ts';
 
 /** Has no callback, which would keep all variables of the library in memory. */
 type ListedFunction = Omit<RegisteredFunction, 'callback'>;

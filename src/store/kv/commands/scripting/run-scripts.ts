@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Context } from '../../execution/command.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { wordsOfFirstLine } from '../../scripts/first-line.js';
-import { type RegisteredFunction, SCRIPT_FLAGS } from '../../scripts/register-function.js';
-import type { Run } from '../../scripts/script-runner.js';
-import { ScriptCalls, type ScriptInvocation } from './call-commands.js';
+import type { Context } from '../../execution/command.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { wordsOfFirstLine } from '../../scripts/first-line.ts';
+import { type RegisteredFunction, SCRIPT_FLAGS } from '../../scripts/register-function.ts';
+import type { Run } from '../../scripts/script-runner.ts';
+import { ScriptCalls, type ScriptInvocation } from './call-commands.ts';
 
 const NO_FUNCTION = error('ERR Function not found');
 const MAY_WRITE = error('ERR Can not execute a script with write flag using *_ro command.');

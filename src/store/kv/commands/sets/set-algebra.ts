@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Begin, Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG, type WrongType } from '../../execution/context.js';
+import type { Begin, Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG, type WrongType } from '../../execution/context.ts';
 import {
   BY_ARGUMENTS,
   type Combination,
@@ -15,20 +15,20 @@ import {
   intersectionWork,
   UNION,
   unionWork,
-} from '../../execution/costs.js';
-import { ALL_KEYS, COUNTED_KEYS, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
-import { finish, gather, inSteps } from '../../execution/steps.js';
-import { keeping } from '../../execution/stored-result.js';
-import { SMOVE_EVENTS } from '../../key-event-names.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { CHANGED_IN_A_STEP, LONG_ELEMENTS } from '../../pausing.js';
-import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { inAnswerOrder, SetValue } from '../../values/set-value.js';
-import { TextMap } from '../../values/text-map.js';
-import { changeHeld, held } from '../collection-access.js';
-import { answerWords } from '../many-words.js';
-import { subtrahendOf } from '../sorted-sets/subtrahend.js';
+} from '../../execution/costs.ts';
+import { ALL_KEYS, COUNTED_KEYS, ONE_KEY, TWO_KEYS } from '../../execution/key-places.ts';
+import { finish, gather, inSteps } from '../../execution/steps.ts';
+import { keeping } from '../../execution/stored-result.ts';
+import { SMOVE_EVENTS } from '../../key-event-names.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { CHANGED_IN_A_STEP, LONG_ELEMENTS } from '../../pausing.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { inAnswerOrder, SetValue } from '../../values/set-value.ts';
+import { TextMap } from '../../values/text-map.ts';
+import { changeHeld, held } from '../collection-access.ts';
+import { answerWords } from '../many-words.ts';
+import { subtrahendOf } from '../sorted-sets/subtrahend.ts';
 
 /** Yields members. `undefined` is a pause. */
 type Found = Generator<string | undefined, void>;

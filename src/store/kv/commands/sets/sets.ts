@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, byElements } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { wholeReach } from '../../execution/reach.js';
-import { gather, inSteps } from '../../execution/steps.js';
-import { FIRST_LEVEL } from '../../level.js';
-import { LONG_ELEMENTS } from '../../pausing.js';
-import { WRONG_TYPE } from '../../replies/error-replies.js';
-import type { Reply } from '../../replies/reply.js';
-import { inAnswerOrder, SetValue } from '../../values/set-value.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, byElements } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { wholeReach } from '../../execution/reach.ts';
+import { gather, inSteps } from '../../execution/steps.ts';
+import { FIRST_LEVEL } from '../../level.ts';
+import { LONG_ELEMENTS } from '../../pausing.ts';
+import { WRONG_TYPE } from '../../replies/error-replies.ts';
+import type { Reply } from '../../replies/reply.ts';
+import { inAnswerOrder, SetValue } from '../../values/set-value.ts';
 
 function sadd(context: Context, args: readonly string[]): Reply {
   const key = args[0] ?? '';

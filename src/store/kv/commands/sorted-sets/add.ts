@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { violated } from '../../assert.js';
-import type { Context } from '../../execution/command.js';
-import { parseDouble } from '../../numbers/double.js';
-import { NOT_A_FLOAT, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { error, NIL, type Reply } from '../../replies/reply.js';
-import { SortedSetValue } from '../../values/sorted-set-value.js';
+import { violated } from '../../assert.ts';
+import type { Context } from '../../execution/command.ts';
+import { parseDouble } from '../../numbers/double.ts';
+import { NOT_A_FLOAT, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { error, NIL, type Reply } from '../../replies/reply.ts';
+import { SortedSetValue } from '../../values/sorted-set-value.ts';
 
 const XX_WITH_NX = error('ERR XX and NX options at the same time are not compatible');
 const GT_WITH_OTHERS = error('ERR GT, LT, and/or NX options at the same time are not compatible');

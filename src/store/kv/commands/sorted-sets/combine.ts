@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Begin, Context, PausingReply } from '../../execution/command.js';
-import { type Combination, differenceWork, intersectionWork, unionWork } from '../../execution/costs.js';
-import { finish } from '../../execution/steps.js';
-import { keeping } from '../../execution/stored-result.js';
-import { parseDouble } from '../../numbers/double.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { sortInSteps } from '../../sorting.js';
-import { OrderedMap } from '../../values/ordered-map.js';
-import { SortedSetValue } from '../../values/sorted-set-value.js';
-import { type Members as Source, scoreIn, subtrahendOf, visitAll } from './subtrahend.js';
+import type { Begin, Context, PausingReply } from '../../execution/command.ts';
+import { type Combination, differenceWork, intersectionWork, unionWork } from '../../execution/costs.ts';
+import { finish } from '../../execution/steps.ts';
+import { keeping } from '../../execution/stored-result.ts';
+import { parseDouble } from '../../numbers/double.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { sortInSteps } from '../../sorting.ts';
+import { OrderedMap } from '../../values/ordered-map.ts';
+import { SortedSetValue } from '../../values/sorted-set-value.ts';
+import { type Members as Source, scoreIn, subtrahendOf, visitAll } from './subtrahend.ts';
 
 const WEIGHT_NOT_A_FLOAT = error('ERR weight value is not a float');
 const NEGATIVE_LIMIT = error("ERR LIMIT can't be negative");

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { CHANGED_IN_A_STEP } from '../../pausing.js';
-import { SortedSetValue } from '../../values/sorted-set-value.js';
+import { CHANGED_IN_A_STEP } from '../../pausing.ts';
+import { SortedSetValue } from '../../values/sorted-set-value.ts';
 
 /** Ranks from `start` (included) to `end` (not included). */
 export interface Ranks {

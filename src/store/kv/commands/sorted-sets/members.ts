@@ -4,23 +4,23 @@
  * @module
  */
 
-import type { Begin, Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { firstStep } from '../../execution/steps.js';
-import { formatDouble, formatScore } from '../../numbers/double.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.js';
-import { INVALID_CURSOR, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, error, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import type { Store } from '../../store/store.js';
-import type { SortedSetValue } from '../../values/sorted-set-value.js';
-import { changeHeld, held, replaceHeld } from '../collection-access.js';
-import { drawItems, parseDrawCount } from '../drawing.js';
-import { answerWords } from '../many-words.js';
-import { parseCursor, parseScanOptions, type ScanOptions } from '../scan.js';
-import { keepRanks, type Ranks } from './keep-ranks.js';
-import { ranksBetween } from './range.js';
-import { type RankFinder, WHOLE_WALK } from './score-range.js';
+import type { Begin, Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { firstStep } from '../../execution/steps.ts';
+import { formatDouble, formatScore } from '../../numbers/double.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.ts';
+import { INVALID_CURSOR, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, type ErrorReply, error, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import type { Store } from '../../store/store.ts';
+import type { SortedSetValue } from '../../values/sorted-set-value.ts';
+import { changeHeld, held, replaceHeld } from '../collection-access.ts';
+import { drawItems, parseDrawCount } from '../drawing.ts';
+import { answerWords } from '../many-words.ts';
+import { parseCursor, parseScanOptions, type ScanOptions } from '../scan.ts';
+import { keepRanks, type Ranks } from './keep-ranks.ts';
+import { ranksBetween } from './range.ts';
+import { type RankFinder, WHOLE_WALK } from './score-range.ts';
 
 /** Builds a read command from its reply for a missing key and a function for an existing sorted set. */
 export function reading(

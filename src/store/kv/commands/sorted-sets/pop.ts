@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { Begin, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { firstStep } from '../../execution/steps.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { type Pausing, resultOf, STEP_ELEMENTS } from '../../pausing.js';
-import { NOT_POSITIVE, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, error, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import { changeHeld, type Held, held, replaceHeld } from '../collection-access.js';
-import { keepRanks } from './keep-ranks.js';
+import type { Begin, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { firstStep } from '../../execution/steps.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { type Pausing, resultOf, STEP_ELEMENTS } from '../../pausing.ts';
+import { NOT_POSITIVE, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, error, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import { changeHeld, type Held, held, replaceHeld } from '../collection-access.ts';
+import { keepRanks } from './keep-ranks.ts';
 
 const NO_KEY_COUNT = error('ERR numkeys should be greater than 0');
 const NO_COUNT = error('ERR count should be greater than 0');

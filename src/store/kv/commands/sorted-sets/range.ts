@@ -4,17 +4,17 @@
  * @module
  */
 
-import { BYTES_A_UNIT } from '../../execution/charging.js';
-import type { Begin, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { finish } from '../../execution/steps.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { SortedSetValue } from '../../values/sorted-set-value.js';
-import { keepRanks } from './keep-ranks.js';
-import { storeResult } from './result.js';
+import { BYTES_A_UNIT } from '../../execution/charging.ts';
+import type { Begin, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { finish } from '../../execution/steps.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { SortedSetValue } from '../../values/sorted-set-value.ts';
+import { keepRanks } from './keep-ranks.ts';
+import { storeResult } from './result.ts';
 import {
   lexRange,
   NOT_A_LEX_RANGE,
@@ -23,7 +23,7 @@ import {
   type Ranks,
   scoreRange,
   type Walk,
-} from './score-range.js';
+} from './score-range.ts';
 
 const LIMIT_OF_RANKS = error(
   'ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Store } from '../../store/store.js';
-import type { SortedSetValue } from '../../values/sorted-set-value.js';
+import type { Store } from '../../store/store.ts';
+import type { SortedSetValue } from '../../values/sorted-set-value.ts';
 
 /**
  * Replaces the value at `key`. An empty result removes the key.

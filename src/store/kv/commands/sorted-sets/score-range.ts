@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { shrinkable } from '../../../thresholds.js';
-import { parseLooseDouble } from '../../numbers/double.js';
-import { error } from '../../replies/reply.js';
-import type { SortedSetValue } from '../../values/sorted-set-value.js';
+import { shrinkable } from '../../../thresholds.ts';
+import { parseLooseDouble } from '../../numbers/double.ts';
+import { error } from '../../replies/reply.ts';
+import type { SortedSetValue } from '../../values/sorted-set-value.ts';
 
 export const NOT_A_SCORE_RANGE = error('ERR min or max is not a float');
 export const NOT_A_LEX_RANGE = error('ERR min or max not valid string range item');

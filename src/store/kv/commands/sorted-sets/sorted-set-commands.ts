@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Command, Cost } from '../../execution/command.js';
+import type { Command, Cost } from '../../execution/command.ts';
 import {
   ANY_RANGE,
   BY_ARGUMENTS,
@@ -22,8 +22,8 @@ import {
   sizedBelowLevel4,
   UNION,
   withSetup,
-} from '../../execution/costs.js';
-import { COUNTED_KEYS, KEY_AND_COUNTED_KEYS, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
+} from '../../execution/costs.ts';
+import { COUNTED_KEYS, KEY_AND_COUNTED_KEYS, ONE_KEY, TWO_KEYS } from '../../execution/key-places.ts';
 import {
   countReach,
   optionReach,
@@ -32,11 +32,11 @@ import {
   scoresReach,
   spanReach,
   wholeReach,
-} from '../../execution/reach.js';
-import { inSteps } from '../../execution/steps.js';
-import { ZADD_EVENTS, ZMPOP_EVENTS } from '../../key-event-names.js';
-import { zadd, zincrby } from './add.js';
-import { combineWith, keepCombined } from './combine.js';
+} from '../../execution/reach.ts';
+import { inSteps } from '../../execution/steps.ts';
+import { ZADD_EVENTS, ZMPOP_EVENTS } from '../../key-event-names.ts';
+import { zadd, zincrby } from './add.ts';
+import { combineWith, keepCombined } from './combine.ts';
 import {
   countBetween,
   rankFrom,
@@ -48,10 +48,10 @@ import {
   zrem,
   zscan,
   zscore,
-} from './members.js';
-import { popAt, zmpop } from './pop.js';
-import { RANGES } from './range.js';
-import { lexRange, NOT_A_LEX_RANGE, NOT_A_SCORE_RANGE, scoreRange } from './score-range.js';
+} from './members.ts';
+import { popAt, zmpop } from './pop.ts';
+import { RANGES } from './range.ts';
+import { lexRange, NOT_A_LEX_RANGE, NOT_A_SCORE_RANGE, scoreRange } from './score-range.ts';
 
 const reads = { access: 'read', family: 'sorted-set', keys: ONE_KEY } as const;
 const writes = { access: 'write', family: 'sorted-set', keys: ONE_KEY } as const;

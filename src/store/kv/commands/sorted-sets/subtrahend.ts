@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import type { SetValue } from '../../values/set-value.js';
-import type { SortedSetValue } from '../../values/sorted-set-value.js';
-import { TextMap } from '../../values/text-map.js';
-import { visitInSteps } from './keep-ranks.js';
+import { type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import type { SetValue } from '../../values/set-value.ts';
+import type { SortedSetValue } from '../../values/sorted-set-value.ts';
+import { TextMap } from '../../values/text-map.ts';
+import { visitInSteps } from './keep-ranks.ts';
 
 export type Members = SortedSetValue | SetValue;
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { WorkMeter } from '../../execution/work-meter.js';
-import type { StreamId } from '../../values/stream/stream-id.js';
-import type { StreamValue, Trim } from '../../values/stream/stream-value.js';
+import type { WorkMeter } from '../../execution/work-meter.ts';
+import type { StreamId } from '../../values/stream/stream-id.ts';
+import type { StreamValue, Trim } from '../../values/stream/stream-value.ts';
 
 /**
  * - `KEEPREF`: the entry stays pending in the groups.

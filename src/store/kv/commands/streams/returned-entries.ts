@@ -4,16 +4,16 @@
  *
  * @module
  */
-import type { Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { WAITERS_LEVEL } from '../../level.js';
-import { isArrayReply, type Reply } from '../../replies/reply.js';
-import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.js';
-import { FIRST_ID, previousId, type StreamId } from '../../values/stream/stream-id.js';
-import type { StreamValue } from '../../values/stream/stream-value.js';
-import { held } from '../collection-access.js';
-import { parseId } from './stream-arguments.js';
-import type { ReadArguments } from './xread-arguments.js';
+import type { Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { WAITERS_LEVEL } from '../../level.ts';
+import { isArrayReply, type Reply } from '../../replies/reply.ts';
+import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.ts';
+import { FIRST_ID, previousId, type StreamId } from '../../values/stream/stream-id.ts';
+import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { held } from '../collection-access.ts';
+import { parseId } from './stream-arguments.ts';
+import type { ReadArguments } from './xread-arguments.ts';
 
 const RETURNED = 'raftkv:returned';
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Context } from '../../execution/command.js';
-import { NAME_TOO_LONG } from '../../limits.js';
-import { limitError } from '../../replies/limit-errors.js';
-import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.js';
+import type { Context } from '../../execution/command.ts';
+import { NAME_TOO_LONG } from '../../limits.ts';
+import { limitError } from '../../replies/limit-errors.ts';
+import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.ts';
 
 export const LONG_NAME = limitError(`ERR ${NAME_TOO_LONG}`);
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
 import {
   FIRST_ID,
   formatId,
@@ -14,8 +14,8 @@ import {
   previousId,
   type StreamId,
   streamId,
-} from '../../values/stream/stream-id.js';
-import type { StreamEntry } from '../../values/stream/stream-node.js';
+} from '../../values/stream/stream-id.ts';
+import type { StreamEntry } from '../../values/stream/stream-node.ts';
 
 export const INVALID_ID = error('ERR Invalid stream ID specified as stream command argument');
 const INVALID_START = error('ERR invalid start ID for the interval');

@@ -4,20 +4,20 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { STREAM, STREAM_WRITE, sizedBelowLevel4 } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { NO_OP_LEVEL, REUSED_ID_LEVEL } from '../../level.js';
-import { parsePosition } from '../../numbers/integer.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { STREAM, STREAM_WRITE, sizedBelowLevel4 } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { NO_OP_LEVEL, REUSED_ID_LEVEL } from '../../level.ts';
+import { parsePosition } from '../../numbers/integer.ts';
 import {
   NO_SUCH_KEY,
   NOT_AN_INTEGER,
   SYNTAX_ERROR,
   WRONG_TYPE,
   wrongArity,
-} from '../../replies/error-replies.js';
-import { type ErrorReply, error, NIL, OK, type Reply } from '../../replies/reply.js';
+} from '../../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, OK, type Reply } from '../../replies/reply.ts';
 import {
   FIRST_ID,
   formatId,
@@ -29,11 +29,11 @@ import {
   type StreamId,
   sequenceOf,
   streamId,
-} from '../../values/stream/stream-id.js';
-import { StreamValue, type Trim } from '../../values/stream/stream-value.js';
-import { held } from '../collection-access.js';
-import { type ReferencePolicy, referencePolicy, trimBy } from './references.js';
-import { INVALID_ID, parseId } from './stream-arguments.js';
+} from '../../values/stream/stream-id.ts';
+import { StreamValue, type Trim } from '../../values/stream/stream-value.ts';
+import { held } from '../collection-access.ts';
+import { type ReferencePolicy, referencePolicy, trimBy } from './references.ts';
+import { INVALID_ID, parseId } from './stream-arguments.ts';
 
 const ID_TOO_LOW = error('ERR The ID specified in XADD is equal or smaller than the target stream top item');
 const ID_IS_ZERO = error('ERR The ID specified in XADD must be greater than 0-0');

@@ -4,24 +4,24 @@
  * @module
  */
 
-import { violated } from '../../assert.js';
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { PENDING_CLAIM, reweighted, STREAM_CLAIM, withSetup } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import type { WorkMeter } from '../../execution/work-meter.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.js';
-import { FIRST_ID, formatId, type StreamId } from '../../values/stream/stream-id.js';
-import type { StreamValue } from '../../values/stream/stream-value.js';
-import { type Held, held } from '../collection-access.js';
-import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.js';
-import { entryReply, INVALID_ID, isStreamId, parseId, parseRangeStart } from './stream-arguments.js';
-import { noKeyOrGroup } from './xpending.js';
+import { violated } from '../../assert.ts';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { PENDING_CLAIM, reweighted, STREAM_CLAIM, withSetup } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import type { WorkMeter } from '../../execution/work-meter.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.ts';
+import { FIRST_ID, formatId, type StreamId } from '../../values/stream/stream-id.ts';
+import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { type Held, held } from '../collection-access.ts';
+import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.ts';
+import { entryReply, INVALID_ID, isStreamId, parseId, parseRangeStart } from './stream-arguments.ts';
+import { noKeyOrGroup } from './xpending.ts';
 
 interface Claim {
   readonly ids: readonly StreamId[];

@@ -4,20 +4,20 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { STREAM_DELETION } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { NO_OP_LEVEL } from '../../level.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import type { ConsumerGroup } from '../../values/stream/consumer-group.js';
-import type { StreamId } from '../../values/stream/stream-id.js';
-import type { StreamValue } from '../../values/stream/stream-value.js';
-import { held } from '../collection-access.js';
-import { forgetReferences, isAcknowledged, type ReferencePolicy, referencePolicy } from './references.js';
-import { INVALID_ID, parseId } from './stream-arguments.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { STREAM_DELETION } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { NO_OP_LEVEL } from '../../level.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import type { ConsumerGroup } from '../../values/stream/consumer-group.ts';
+import type { StreamId } from '../../values/stream/stream-id.ts';
+import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { held } from '../collection-access.ts';
+import { forgetReferences, isAcknowledged, type ReferencePolicy, referencePolicy } from './references.ts';
+import { INVALID_ID, parseId } from './stream-arguments.ts';
 
 const NO_COUNT = error('ERR Number of IDs must be a positive integer');
 const WRONG_COUNT = error('ERR The `numids` parameter must match the number of arguments');

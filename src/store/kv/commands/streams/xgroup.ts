@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { STREAM_GROUP } from '../../execution/costs.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { XGROUP_EVENTS } from '../../key-event-names.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { CHANGED_IN_A_STEP } from '../../pausing.js';
-import { NOT_AN_INTEGER, unknownSubcommand, WRONG_TYPE, wrongArity } from '../../replies/error-replies.js';
-import { type ErrorReply, error, OK, type Reply, simple } from '../../replies/reply.js';
-import { type Consumer, ConsumerGroup } from '../../values/stream/consumer-group.js';
-import { FIRST_ID, LAST_ID, type StreamId } from '../../values/stream/stream-id.js';
-import { StreamValue } from '../../values/stream/stream-value.js';
-import { type Held, held } from '../collection-access.js';
-import { isLongNewName, LONG_NAME } from './see-consumer.js';
-import { INVALID_ID, parseId } from './stream-arguments.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { STREAM_GROUP } from '../../execution/costs.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { XGROUP_EVENTS } from '../../key-event-names.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { CHANGED_IN_A_STEP } from '../../pausing.ts';
+import { NOT_AN_INTEGER, unknownSubcommand, WRONG_TYPE, wrongArity } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, OK, type Reply, simple } from '../../replies/reply.ts';
+import { type Consumer, ConsumerGroup } from '../../values/stream/consumer-group.ts';
+import { FIRST_ID, LAST_ID, type StreamId } from '../../values/stream/stream-id.ts';
+import { StreamValue } from '../../values/stream/stream-value.ts';
+import { type Held, held } from '../collection-access.ts';
+import { isLongNewName, LONG_NAME } from './see-consumer.ts';
+import { INVALID_ID, parseId } from './stream-arguments.ts';
 
 const KEY_IS_MISSING = error(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM ' +

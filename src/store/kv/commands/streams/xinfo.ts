@@ -4,26 +4,26 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { STREAM_INFO } from '../../execution/costs.js';
-import { parsePosition } from '../../numbers/integer.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { STREAM_INFO } from '../../execution/costs.ts';
+import { parsePosition } from '../../numbers/integer.ts';
 import {
   NO_SUCH_KEY,
   NOT_AN_INTEGER,
   unknownSubcommand,
   WRONG_TYPE,
   wrongArity,
-} from '../../replies/error-replies.js';
-import { type MapReply, NIL, type Reply, simple } from '../../replies/reply.js';
-import type { Consumer, ConsumerGroup, Pending } from '../../values/stream/consumer-group.js';
-import type { IdMap } from '../../values/stream/id-map.js';
-import { lagOf } from '../../values/stream/read-count.js';
-import { FIRST_ID, formatId, LAST_ID, type StreamId } from '../../values/stream/stream-id.js';
-import type { StreamValue } from '../../values/stream/stream-value.js';
-import { entryReply } from './stream-arguments.js';
-import { noSuchGroup, wrongSubcommandSyntax } from './xgroup.js';
-import { firstReplies } from './xrange.js';
+} from '../../replies/error-replies.ts';
+import { type MapReply, NIL, type Reply, simple } from '../../replies/reply.ts';
+import type { Consumer, ConsumerGroup, Pending } from '../../values/stream/consumer-group.ts';
+import type { IdMap } from '../../values/stream/id-map.ts';
+import { lagOf } from '../../values/stream/read-count.ts';
+import { FIRST_ID, formatId, LAST_ID, type StreamId } from '../../values/stream/stream-id.ts';
+import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { entryReply } from './stream-arguments.ts';
+import { noSuchGroup, wrongSubcommandSyntax } from './xgroup.ts';
+import { firstReplies } from './xrange.ts';
 
 /**
  * Calculates the number of radix tree nodes that Redis needs for the ids of a stream's nodes: `radix-tree-nodes` of XINFO.

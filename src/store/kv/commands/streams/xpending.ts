@@ -4,21 +4,21 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { PENDING_SEARCH, reweighted, STREAM } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { firstStep, gather, inSteps } from '../../execution/steps.js';
-import type { WorkMeter } from '../../execution/work-meter.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { SEEN_IN_A_STEP, STEP_ELEMENTS } from '../../pausing.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, error, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import type { ConsumerGroup, Pending } from '../../values/stream/consumer-group.js';
-import type { IdMap } from '../../values/stream/id-map.js';
-import { formatId, type StreamId } from '../../values/stream/stream-id.js';
-import { held } from '../collection-access.js';
-import { INVALID_ID, isStreamId, parseId, parseRangeEnd, parseRangeStart } from './stream-arguments.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { PENDING_SEARCH, reweighted, STREAM } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { firstStep, gather, inSteps } from '../../execution/steps.ts';
+import type { WorkMeter } from '../../execution/work-meter.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { SEEN_IN_A_STEP, STEP_ELEMENTS } from '../../pausing.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, type ErrorReply, error, NIL, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import type { ConsumerGroup, Pending } from '../../values/stream/consumer-group.ts';
+import type { IdMap } from '../../values/stream/id-map.ts';
+import { formatId, type StreamId } from '../../values/stream/stream-id.ts';
+import { held } from '../collection-access.ts';
+import { INVALID_ID, isStreamId, parseId, parseRangeEnd, parseRangeStart } from './stream-arguments.ts';
 
 export const noKeyOrGroup = (key: string, group: string): ErrorReply =>
   error(`NOGROUP No such key '${key}' or consumer group '${group}'`);

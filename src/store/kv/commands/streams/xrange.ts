@@ -4,18 +4,18 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { STREAM_RANGE } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { gather, inSteps } from '../../execution/steps.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import type { StreamEntry } from '../../values/stream/stream-node.js';
-import type { StreamValue } from '../../values/stream/stream-value.js';
-import { entryReply, isStreamId, parseRangeEnd, parseRangeStart } from './stream-arguments.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { STREAM_RANGE } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { gather, inSteps } from '../../execution/steps.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { EMPTY_ARRAY, type ErrorReply, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import type { StreamEntry } from '../../values/stream/stream-node.ts';
+import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { entryReply, isStreamId, parseRangeEnd, parseRangeStart } from './stream-arguments.ts';
 
 function parseCount(options: readonly string[]): number | ErrorReply {
   let count = Number.POSITIVE_INFINITY;

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { KeyPositions } from '../../execution/key-places.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.js';
-import { type ErrorReply, error } from '../../replies/reply.js';
+import type { KeyPositions } from '../../execution/key-places.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.ts';
+import { type ErrorReply, error } from '../../replies/reply.ts';
 
 export interface ReadArguments {
   /** Timeout of BLOCK in ms; 0: no timeout; null: BLOCK was not given. */

@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { reweighted, STREAM, STREAM_WRITE } from '../../execution/costs.js';
-import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
-import { firstStep, gather, inSteps } from '../../execution/steps.js';
-import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
-import { WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, NULL_ARRAY, type Reply } from '../../replies/reply.js';
-import { memoryOfValue } from '../../store/memory-bytes.js';
-import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.js';
-import { noteRead } from '../../values/stream/read-count.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { reweighted, STREAM, STREAM_WRITE } from '../../execution/costs.ts';
+import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
+import { firstStep, gather, inSteps } from '../../execution/steps.ts';
+import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
+import { WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
+import { memoryOfValue } from '../../store/memory-bytes.ts';
+import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.ts';
+import { noteRead } from '../../values/stream/read-count.ts';
 import {
   FIRST_ID,
   formatId,
@@ -22,14 +22,14 @@ import {
   nextId,
   previousId,
   type StreamId,
-} from '../../values/stream/stream-id.js';
-import type { StreamValue } from '../../values/stream/stream-value.js';
-import { hasUnread, returnedOf } from './returned-entries.js';
-import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.js';
-import { entryReply, INVALID_ID, parseId } from './stream-arguments.js';
-import { repliesOf } from './xrange.js';
-import { KEYS_BEHIND_STREAMS, parseReadArguments, type ReadArguments } from './xread-arguments.js';
-import { UNREAD_COMMAND, WAITING_GROUP_READ, WAITING_READ } from './xread-waiting.js';
+} from '../../values/stream/stream-id.ts';
+import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { hasUnread, returnedOf } from './returned-entries.ts';
+import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.ts';
+import { entryReply, INVALID_ID, parseId } from './stream-arguments.ts';
+import { repliesOf } from './xrange.ts';
+import { KEYS_BEHIND_STREAMS, parseReadArguments, type ReadArguments } from './xread-arguments.ts';
+import { UNREAD_COMMAND, WAITING_GROUP_READ, WAITING_READ } from './xread-waiting.ts';
 
 const NEW_ONLY = error(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',

@@ -4,19 +4,19 @@
  * @module
  */
 
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BIT_OPERATION, reweighted, searching, withSetup } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import type { Store } from '../../store/store.js';
-import type { ReadableText } from '../../values/paged-text.js';
-import { TextMap } from '../../values/text-map.js';
-import { BITS_A_STEP, WORDS_FIRST_LEVEL } from './bits.js';
-import { TextPiece } from './text-pieces.js';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BIT_OPERATION, reweighted, searching, withSetup } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import type { Store } from '../../store/store.ts';
+import type { ReadableText } from '../../values/paged-text.ts';
+import { TextMap } from '../../values/text-map.ts';
+import { BITS_A_STEP, WORDS_FIRST_LEVEL } from './bits.ts';
+import { TextPiece } from './text-pieces.ts';
 
 const NOT_TAKES_ONE = error('ERR BITOP NOT must be called with a single source key.');
 const NOT_A_BIT = error('ERR The bit argument must be 1 or 0.');

@@ -4,20 +4,20 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, PATCH, sizedBelowLevel4 } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { type Integer, parseInteger } from '../../numbers/integer.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, PATCH, sizedBelowLevel4 } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { type Integer, parseInteger } from '../../numbers/integer.ts';
 import {
   BIT_OFFSET_INVALID,
   beyondValueLimit,
   NOT_AN_INTEGER,
   SYNTAX_ERROR,
   WRONG_TYPE,
-} from '../../replies/error-replies.js';
-import { type ErrorReply, error, NIL, type Reply } from '../../replies/reply.js';
-import type { Patch, ReadableText } from '../../values/paged-text.js';
+} from '../../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, type Reply } from '../../replies/reply.ts';
+import type { Patch, ReadableText } from '../../values/paged-text.ts';
 
 const INVALID_TYPE = error(
   'ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.',

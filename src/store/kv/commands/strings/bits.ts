@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, PATCH, searching } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { FIRST_LEVEL, NO_OP_LEVEL } from '../../level.js';
-import { parsePosition } from '../../numbers/integer.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, PATCH, searching } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { FIRST_LEVEL, NO_OP_LEVEL } from '../../level.ts';
+import { parsePosition } from '../../numbers/integer.ts';
 import {
   BIT_OFFSET_INVALID,
   BIT_VALUE_INVALID,
@@ -17,10 +17,10 @@ import {
   NOT_AN_INTEGER,
   SYNTAX_ERROR,
   WRONG_TYPE,
-} from '../../replies/error-replies.js';
-import type { Reply } from '../../replies/reply.js';
-import type { ReadableText } from '../../values/paged-text.js';
-import { TextPiece } from './text-pieces.js';
+} from '../../replies/error-replies.ts';
+import type { Reply } from '../../replies/reply.ts';
+import type { ReadableText } from '../../values/paged-text.ts';
+import { TextPiece } from './text-pieces.ts';
 
 /** Level from which invalid arguments are reported even if the key is missing, as in Redis 8. */
 export const WORDS_FIRST_LEVEL = 3;

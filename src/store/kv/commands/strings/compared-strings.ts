@@ -4,26 +4,26 @@
  * @module
  */
 
-import { digestOf } from '../../bytes/xxh3.js';
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
+import { digestOf } from '../../bytes/xxh3.ts';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
 import {
   BY_ARGUMENTS,
   COMPARED_DELETE,
   DIGESTING,
   reweighted,
   sizedBelowLevel4,
-} from '../../execution/costs.js';
-import { ONE_KEY, type WordAt } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { MSETEX_EVENTS } from '../../key-event-names.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { type Pausing, SEEN_IN_A_STEP } from '../../pausing.js';
-import { SYNTAX_ERROR, WRONG_TYPE, wrongArity } from '../../replies/error-replies.js';
-import { type ErrorReply, error, NIL, type Reply } from '../../replies/reply.js';
-import { NO_DEADLINE } from '../../store/entry.js';
-import { parseFutureDeadline, UNIT_OF_OPTION } from '../deadline.js';
-import { comparisonHolds, comparisonWord } from './comparisons.js';
+} from '../../execution/costs.ts';
+import { ONE_KEY, type WordAt } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { MSETEX_EVENTS } from '../../key-event-names.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { type Pausing, SEEN_IN_A_STEP } from '../../pausing.ts';
+import { SYNTAX_ERROR, WRONG_TYPE, wrongArity } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, NIL, type Reply } from '../../replies/reply.ts';
+import { NO_DEADLINE } from '../../store/entry.ts';
+import { parseFutureDeadline, UNIT_OF_OPTION } from '../deadline.ts';
+import { comparisonHolds, comparisonWord } from './comparisons.ts';
 
 const NOT_A_STRING = error('ERR Key should be of string type if conditions are specified');
 const NO_CONDITION = error('ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE');

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { digestOf } from '../../bytes/xxh3.js';
-import { type ErrorReply, error } from '../../replies/reply.js';
+import { digestOf } from '../../bytes/xxh3.ts';
+import { type ErrorReply, error } from '../../replies/reply.ts';
 
 const WORDS = ['IFEQ', 'IFNE', 'IFDEQ', 'IFDNE'] as const;
 

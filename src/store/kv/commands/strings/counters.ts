@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { BY_ARGUMENTS, DECIMAL_SUM } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { FIRST_LEVEL } from '../../level.js';
-import { FIRST_LONGEST_TEXT, formatDecimal, parseDecimal } from '../../numbers/decimal.js';
-import { addIntegers, type Integer, negateInteger, parseInteger } from '../../numbers/integer.js';
-import { addAt } from '../../numbers/long-double.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { BY_ARGUMENTS, DECIMAL_SUM } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { FIRST_LEVEL } from '../../level.ts';
+import { FIRST_LONGEST_TEXT, formatDecimal, parseDecimal } from '../../numbers/decimal.ts';
+import { addIntegers, type Integer, negateInteger, parseInteger } from '../../numbers/integer.ts';
+import { addAt } from '../../numbers/long-double.ts';
 import {
   DECREMENT_OVERFLOW,
   INCREMENT_NOT_FINITE,
@@ -18,8 +18,8 @@ import {
   NOT_A_FLOAT,
   NOT_AN_INTEGER,
   WRONG_TYPE,
-} from '../../replies/error-replies.js';
-import type { Reply } from '../../replies/reply.js';
+} from '../../replies/error-replies.ts';
+import type { Reply } from '../../replies/reply.ts';
 
 function add(context: Context, key: string, increment: Integer): Reply {
   const { store } = context;

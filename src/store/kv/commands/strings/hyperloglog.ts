@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { REGISTER_MERGE, REGISTER_UPDATE } from '../../execution/costs.js';
-import { ALL_KEYS, ONE_KEY } from '../../execution/key-places.js';
-import { estimate } from '../../hyperloglog/estimate.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { REGISTER_MERGE, REGISTER_UPDATE } from '../../execution/costs.ts';
+import { ALL_KEYS, ONE_KEY } from '../../execution/key-places.ts';
+import { estimate } from '../../hyperloglog/estimate.ts';
 import {
   denseOf,
   EMPTY,
@@ -19,11 +19,11 @@ import {
   REGISTERS,
   raise,
   withoutCount,
-} from '../../hyperloglog/registers.js';
-import { firstCode, MAX_SPARSE_BYTES } from '../../hyperloglog/sparse.js';
-import { PORTABLE_MATH_LEVEL } from '../../level.js';
-import { WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, OK, type Reply } from '../../replies/reply.js';
+} from '../../hyperloglog/registers.ts';
+import { firstCode, MAX_SPARSE_BYTES } from '../../hyperloglog/sparse.ts';
+import { PORTABLE_MATH_LEVEL } from '../../level.ts';
+import { WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, OK, type Reply } from '../../replies/reply.ts';
 
 const NOT_ONE = error('WRONGTYPE Key is not a valid HyperLogLog string value.');
 const DAMAGED = error('INVALIDOBJ Corrupted HLL object detected');

@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { Command, Context } from '../../execution/command.js';
-import { OPTIONAL_DECIMAL_SUM } from '../../execution/costs.js';
-import { ONE_KEY } from '../../execution/key-places.js';
-import { INCREX_EVENTS } from '../../key-event-names.js';
-import { addDecimals, type Decimal, formatDecimal, parseDecimal } from '../../numbers/decimal.js';
-import { type Integer, MIN_INT64, parseInteger } from '../../numbers/integer.js';
-import { addAt } from '../../numbers/long-double.js';
-import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
-import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import { NO_DEADLINE } from '../../store/entry.js';
-import { parseFutureDeadline, UNIT_OF_OPTION } from '../deadline.js';
+import type { Command, Context } from '../../execution/command.ts';
+import { OPTIONAL_DECIMAL_SUM } from '../../execution/costs.ts';
+import { ONE_KEY } from '../../execution/key-places.ts';
+import { INCREX_EVENTS } from '../../key-event-names.ts';
+import { addDecimals, type Decimal, formatDecimal, parseDecimal } from '../../numbers/decimal.ts';
+import { type Integer, MIN_INT64, parseInteger } from '../../numbers/integer.ts';
+import { addAt } from '../../numbers/long-double.ts';
+import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
+import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import { NO_DEADLINE } from '../../store/entry.ts';
+import { parseFutureDeadline, UNIT_OF_OPTION } from '../deadline.ts';
 
 const INFINITE_INCREMENT = error('ERR BYFLOAT increment cannot be Infinity');
 const INFINITE_VALUE = error('ERR value cannot be Infinity');

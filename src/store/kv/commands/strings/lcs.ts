@@ -4,17 +4,17 @@
  * @module
  */
 
-import { shrinkable } from '../../../thresholds.js';
-import type { Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { COMMON_SUBSEQUENCE, MAX_LCS_CELLS } from '../../execution/costs.js';
-import { TWO_KEYS } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { parsePosition } from '../../numbers/integer.js';
-import type { Pausing } from '../../pausing.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.js';
-import { limitError } from '../../replies/limit-errors.js';
-import { error, type Reply } from '../../replies/reply.js';
+import { shrinkable } from '../../../thresholds.ts';
+import type { Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { COMMON_SUBSEQUENCE, MAX_LCS_CELLS } from '../../execution/costs.ts';
+import { TWO_KEYS } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import type { Pausing } from '../../pausing.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.ts';
+import { limitError } from '../../replies/limit-errors.ts';
+import { error, type Reply } from '../../replies/reply.ts';
 
 const NOT_STRINGS = error('ERR The specified keys must contain string values');
 const LEN_WITH_IDX = error('ERR If you want both the length and indexes, please just use IDX.');

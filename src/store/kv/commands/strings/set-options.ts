@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Context } from '../../execution/command.js';
-import type { Stored } from '../../execution/usage.js';
-import { NEWEST_LEVEL } from '../../level.js';
-import { SYNTAX_ERROR } from '../../replies/error-replies.js';
-import type { ErrorReply } from '../../replies/reply.js';
-import { parseFutureDeadline, UNIT_OF_OPTION } from '../deadline.js';
-import { type ComparisonWord, comparisonWord } from './comparisons.js';
+import type { Context } from '../../execution/command.ts';
+import type { Stored } from '../../execution/usage.ts';
+import { NEWEST_LEVEL } from '../../level.ts';
+import { SYNTAX_ERROR } from '../../replies/error-replies.ts';
+import type { ErrorReply } from '../../replies/reply.ts';
+import { parseFutureDeadline, UNIT_OF_OPTION } from '../deadline.ts';
+import { type ComparisonWord, comparisonWord } from './comparisons.ts';
 
 export interface SetOptions {
   condition: 'NX' | 'XX' | ComparisonWord | null;

@@ -4,17 +4,17 @@
  * @module
  */
 
-import { INLINE_BYTES_MAX } from '../../../thresholds.js';
-import { ownText } from '../../bytes/latin1.js';
-import type { Begin, Command, Context, PausingReply } from '../../execution/command.js';
-import { WRONG } from '../../execution/context.js';
-import { BY_ARGUMENTS, COMPARED_SET, KEY_EXPIRY, PATCH, weighted } from '../../execution/costs.js';
-import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
-import { ALL_KEYS, KEY_VALUE_PAIRS, ONE_KEY } from '../../execution/key-places.js';
-import { firstStep, inSteps } from '../../execution/steps.js';
-import { GETEX_EVENTS, SET_EVENTS } from '../../key-event-names.js';
-import { parsePosition } from '../../numbers/integer.js';
-import { LONG_ELEMENTS } from '../../pausing.js';
+import { INLINE_BYTES_MAX } from '../../../thresholds.ts';
+import { ownText } from '../../bytes/latin1.ts';
+import type { Begin, Command, Context, PausingReply } from '../../execution/command.ts';
+import { WRONG } from '../../execution/context.ts';
+import { BY_ARGUMENTS, COMPARED_SET, KEY_EXPIRY, PATCH, weighted } from '../../execution/costs.ts';
+import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
+import { ALL_KEYS, KEY_VALUE_PAIRS, ONE_KEY } from '../../execution/key-places.ts';
+import { firstStep, inSteps } from '../../execution/steps.ts';
+import { GETEX_EVENTS, SET_EVENTS } from '../../key-event-names.ts';
+import { parsePosition } from '../../numbers/integer.ts';
+import { LONG_ELEMENTS } from '../../pausing.ts';
 import {
   beyondValueLimit,
   NOT_AN_INTEGER,
@@ -22,14 +22,14 @@ import {
   STRING_TOO_LONG,
   WRONG_TYPE,
   wrongArity,
-} from '../../replies/error-replies.js';
-import { type ErrorReply, NIL, OK, type Reply } from '../../replies/reply.js';
-import { NO_DEADLINE } from '../../store/entry.js';
-import type { Value } from '../../values/value-types.js';
-import { MILLISECONDS, parseFutureDeadline, SECONDS, type TimeUnit } from '../deadline.js';
-import { answerKeys, changeInSteps, WORDS_CHANGED_IN_A_STEP } from '../many-words.js';
-import { comparisonHolds } from './comparisons.js';
-import { deadlineOf, parseSetOptions, type SetOptions, storedBySet, ttlOfSet } from './set-options.js';
+} from '../../replies/error-replies.ts';
+import { type ErrorReply, NIL, OK, type Reply } from '../../replies/reply.ts';
+import { NO_DEADLINE } from '../../store/entry.ts';
+import type { Value } from '../../values/value-types.ts';
+import { MILLISECONDS, parseFutureDeadline, SECONDS, type TimeUnit } from '../deadline.ts';
+import { answerKeys, changeInSteps, WORDS_CHANGED_IN_A_STEP } from '../many-words.ts';
+import { comparisonHolds } from './comparisons.ts';
+import { deadlineOf, parseSetOptions, type SetOptions, storedBySet, ttlOfSet } from './set-options.ts';
 
 const APPENDS_PER_FLATTENING = 2048;
 

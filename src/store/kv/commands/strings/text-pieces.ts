@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ReadableText } from '../../values/paged-text.js';
+import type { ReadableText } from '../../values/paged-text.ts';
 
 const PIECE_BYTES = 64 * 1024;
 

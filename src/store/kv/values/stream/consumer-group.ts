@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Tracked } from '../collection.js';
-import { hashText, mix, mixNumber } from '../content-hash.js';
-import { IdMap } from './id-map.js';
-import type { StreamId } from './stream-id.js';
+import type { Tracked } from '../collection.ts';
+import { hashText, mix, mixNumber } from '../content-hash.ts';
+import { IdMap } from './id-map.ts';
+import type { StreamId } from './stream-id.ts';
 
 /** A pending entry. It is never changed, only replaced, because the group, its consumer and their copies share the same object. */
 export interface Pending {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { shrinkable } from '../../../thresholds.js';
-import type { StreamId } from './stream-id.js';
+import { shrinkable } from '../../../thresholds.ts';
+import type { StreamId } from './stream-id.ts';
 
 interface Block<V> {
   readonly ids: StreamId[];

@@ -11,10 +11,10 @@
  * @module
  */
 
-import { readListpack, writeListpack } from '../../bytes/listpack.js';
-import { type Integer, parseInteger } from '../../numbers/integer.js';
-import { difference, msOf, type StreamId, sequenceOf, streamId, sumOf } from './stream-id.js';
-import { pieceCount, type StreamEntry, StreamNode } from './stream-node.js';
+import { readListpack, writeListpack } from '../../bytes/listpack.ts';
+import { type Integer, parseInteger } from '../../numbers/integer.ts';
+import { difference, msOf, type StreamId, sequenceOf, streamId, sumOf } from './stream-id.ts';
+import { pieceCount, type StreamEntry, StreamNode } from './stream-node.ts';
 
 const DELETED = 1;
 const SAME_NAMES = 2;

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { ConsumerGroup } from './consumer-group.js';
-import { FIRST_ID, type StreamId } from './stream-id.js';
-import type { StreamValue } from './stream-value.js';
+import type { ConsumerGroup } from './consumer-group.ts';
+import { FIRST_ID, type StreamId } from './stream-id.ts';
+import type { StreamValue } from './stream-value.ts';
 
 /**
  * Level from which the count follows Redis 8.0. Below it, the count follows Redis 7.0, where a group that begins before the first entry keeps the

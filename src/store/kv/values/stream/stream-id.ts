@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Integer } from '../../numbers/integer.js';
+import type { Integer } from '../../numbers/integer.ts';
 
 export type StreamId = string & { readonly __brand: 'StreamId' };
 

@@ -5,10 +5,10 @@
  * @module
  */
 
-import { EMPTY_LISTPACK_BYTES, elementBytes } from '../../bytes/listpack.js';
-import { sharedCountOf } from '../collection.js';
-import { hashText, mix } from '../content-hash.js';
-import { difference, msOf, type StreamId, sequenceOf } from './stream-id.js';
+import { EMPTY_LISTPACK_BYTES, elementBytes } from '../../bytes/listpack.ts';
+import { sharedCountOf } from '../collection.ts';
+import { hashText, mix } from '../content-hash.ts';
+import { difference, msOf, type StreamId, sequenceOf } from './stream-id.ts';
 
 export interface StreamEntry {
   readonly id: StreamId;

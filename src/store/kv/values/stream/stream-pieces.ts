@@ -13,14 +13,14 @@
  *
  * @module
  */
-import { ByteReader } from '../../bytes/byte-reader.js';
-import { ByteWriter } from '../../bytes/byte-writer.js';
-import { KvError } from '../../kv-error.js';
-import { type Consumer, ConsumerGroup, type GroupContent, type Pending } from './consumer-group.js';
-import type { IdMap } from './id-map.js';
-import { nodeFromListpack, nodeToListpack } from './node-listpack.js';
-import { asStreamId, FIRST_ID, type StreamId } from './stream-id.js';
-import type { StreamNode } from './stream-node.js';
+import { ByteReader } from '../../bytes/byte-reader.ts';
+import { ByteWriter } from '../../bytes/byte-writer.ts';
+import { KvError } from '../../kv-error.ts';
+import { type Consumer, ConsumerGroup, type GroupContent, type Pending } from './consumer-group.ts';
+import type { IdMap } from './id-map.ts';
+import { nodeFromListpack, nodeToListpack } from './node-listpack.ts';
+import { asStreamId, FIRST_ID, type StreamId } from './stream-id.ts';
+import type { StreamNode } from './stream-node.ts';
 
 const PENDING_IN_A_PIECE = 256;
 const ID_BYTES = 16;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Collection, CollectionType, Tracked } from '../collection.js';
-import { hashText, mix, mixNumber } from '../content-hash.js';
-import type { ConsumerGroup } from './consumer-group.js';
-import { IdMap } from './id-map.js';
-import { FIRST_ID, LAST_ID, type StreamId } from './stream-id.js';
-import { type StreamEntry, StreamNode } from './stream-node.js';
-import { addPiece, pieceCountOf, piecesOf } from './stream-pieces.js';
+import type { Collection, CollectionType, Tracked } from '../collection.ts';
+import { hashText, mix, mixNumber } from '../content-hash.ts';
+import type { ConsumerGroup } from './consumer-group.ts';
+import { IdMap } from './id-map.ts';
+import { FIRST_ID, LAST_ID, type StreamId } from './stream-id.ts';
+import { type StreamEntry, StreamNode } from './stream-node.ts';
+import { addPiece, pieceCountOf, piecesOf } from './stream-pieces.ts';
 
 /** How far to trim the stream. With `isWhole`, only whole nodes are removed, and at most `limit` entries (0: no limit). */
 export interface Trim {

@@ -5,9 +5,9 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DESIGNS } from '../../../../../tools/try/verdict/findings/designs/designs.js';
-import { findingsIn } from '../../../../../tools/try/verdict/findings/find.js';
-import { BEGAN_AT_MS, Recording } from './recording.js';
+import { DESIGNS } from '../../../../../tools/try/verdict/findings/designs/designs.ts';
+import { findingsIn } from '../../../../../tools/try/verdict/findings/find.ts';
+import { BEGAN_AT_MS, Recording } from './recording.ts';
 
 const levelsIn = ({ events }: Recording, endsAsUsual = false): readonly string[] =>
   findingsIn(events, { baseline: [[]], endsAsUsual }).map(({ kind, level }) => `${kind} ${level}`);

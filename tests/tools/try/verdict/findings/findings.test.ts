@@ -5,13 +5,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recordedReply } from '../../../../../src/contract/calls/recorded-reply.js';
-import { findingsIn, racesIn, rulingsIn } from '../../../../../tools/try/verdict/findings/find.js';
-import { operationsIn } from '../../../../../tools/try/verdict/findings/operation.js';
-import { writePairsIn } from '../../../../../tools/try/verdict/findings/patterns/write-pairs.js';
-import { storeAfter } from '../../../../../tools/try/verdict/findings/replay.js';
-import { reportedLevelOf } from '../../../../../tools/try/verdict/rules.js';
-import { BEGAN_AT_MS, Recording } from './recording.js';
+import { recordedReply } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { findingsIn, racesIn, rulingsIn } from '../../../../../tools/try/verdict/findings/find.ts';
+import { operationsIn } from '../../../../../tools/try/verdict/findings/operation.ts';
+import { writePairsIn } from '../../../../../tools/try/verdict/findings/patterns/write-pairs.ts';
+import { storeAfter } from '../../../../../tools/try/verdict/findings/replay.ts';
+import { reportedLevelOf } from '../../../../../tools/try/verdict/rules.ts';
+import { BEGAN_AT_MS, Recording } from './recording.ts';
 
 const FAULTS = new Map([[7, 'clients lose reply of next lpush']]);
 

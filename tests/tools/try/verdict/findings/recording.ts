@@ -8,10 +8,10 @@ import type {
   CallOutcome,
   RecordedCall,
   RecordedEvent,
-} from '../../../../../src/contract/calls/recorded-call.js';
-import { recordedReply } from '../../../../../src/contract/calls/recorded-reply.js';
-import { recordedReplyText } from '../../../../../src/contract/calls/reply-text.js';
-import { error, OK, type Reply, simple } from '../../../../../src/store/kv/replies/reply.js';
+} from '../../../../../src/contract/calls/recorded-call.ts';
+import { recordedReply } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { recordedReplyText } from '../../../../../src/contract/calls/reply-text.ts';
+import { error, OK, type Reply, simple } from '../../../../../src/store/kv/replies/reply.ts';
 
 interface Details {
   readonly connection?: number;

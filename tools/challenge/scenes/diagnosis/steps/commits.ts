@@ -4,12 +4,12 @@
  * @module
  */
 
-import { flatFieldsOf, isTermField } from '../../../traffic/fields.js';
-import { bodyOf, type PeerMessage } from '../../../traffic/traffic.js';
-import { listed } from '../../node-names.js';
-import { writeText } from '../../wording.js';
-import { type Exchange, isInherited, type Reading, type Written, writtenValue } from '../reading.js';
-import type { Step } from '../step.js';
+import { flatFieldsOf, isTermField } from '../../../traffic/fields.ts';
+import { bodyOf, type PeerMessage } from '../../../traffic/traffic.ts';
+import { listed } from '../../node-names.ts';
+import { writeText } from '../../wording.ts';
+import { type Exchange, isInherited, type Reading, type Written, writtenValue } from '../reading.ts';
+import type { Step } from '../step.ts';
 
 interface Commit {
   readonly written: Written;

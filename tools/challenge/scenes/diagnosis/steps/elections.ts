@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { PeerMessage } from '../../../traffic/traffic.js';
-import { listed } from '../../node-names.js';
-import type { Leadership, Reading } from '../reading.js';
-import type { Step } from '../step.js';
+import type { PeerMessage } from '../../../traffic/traffic.ts';
+import { listed } from '../../node-names.ts';
+import type { Leadership, Reading } from '../reading.ts';
+import type { Step } from '../step.ts';
 
 interface Vote {
   readonly voter: string;

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { isOk } from '../../../checkers/call.js';
-import type { PeerMessage } from '../../../traffic/traffic.js';
-import { committedText, writeText } from '../../wording.js';
-import type { Delivery } from '../exchanges.js';
-import type { Reading, Written } from '../reading.js';
-import type { RuleId } from '../rules.js';
-import { inTerm, oneOf, type Step } from '../step.js';
-import { asksOnce, ballotsOf } from './elections.js';
+import { isOk } from '../../../checkers/call.ts';
+import type { PeerMessage } from '../../../traffic/traffic.ts';
+import { committedText, writeText } from '../../wording.ts';
+import type { Delivery } from '../exchanges.ts';
+import type { Reading, Written } from '../reading.ts';
+import type { RuleId } from '../rules.ts';
+import { inTerm, oneOf, type Step } from '../step.ts';
+import { asksOnce, ballotsOf } from './elections.ts';
 
 /** Returns whether a node may have had the entry before this order. */
 export function mayHaveEntry(

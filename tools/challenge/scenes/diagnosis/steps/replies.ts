@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { isOk } from '../../../checkers/call.js';
-import { carries, type PeerMessage } from '../../../traffic/traffic.js';
-import { listed } from '../../node-names.js';
-import type { SceneCall } from '../../scene-clients.js';
-import { committedText, writeText } from '../../wording.js';
-import { type Contradiction, contradictionIn, isInvented } from '../proof.js';
-import { type Reading, writtenValue } from '../reading.js';
-import type { RuleId } from '../rules.js';
-import { inTerm, oneOf, type Step } from '../step.js';
-import { lastHeldAt, lateSnapshotAt } from './logs.js';
+import { isOk } from '../../../checkers/call.ts';
+import { carries, type PeerMessage } from '../../../traffic/traffic.ts';
+import { listed } from '../../node-names.ts';
+import type { SceneCall } from '../../scene-clients.ts';
+import { committedText, writeText } from '../../wording.ts';
+import { type Contradiction, contradictionIn, isInvented } from '../proof.ts';
+import { type Reading, writtenValue } from '../reading.ts';
+import type { RuleId } from '../rules.ts';
+import { inTerm, oneOf, type Step } from '../step.ts';
+import { lastHeldAt, lateSnapshotAt } from './logs.ts';
 
 /** Finds a read of a write that never reached a majority. */
 export function* uncommittedReads(reading: Reading): Iterable<Step> {

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { flatFieldsOf, isTermField } from '../../../traffic/fields.js';
-import { bodyOf, type PeerMessage } from '../../../traffic/traffic.js';
-import type { Exchange, Reading } from '../reading.js';
-import type { Step } from '../step.js';
-import { mayHaveEntry } from './logs.js';
+import { flatFieldsOf, isTermField } from '../../../traffic/fields.ts';
+import { bodyOf, type PeerMessage } from '../../../traffic/traffic.ts';
+import type { Exchange, Reading } from '../reading.ts';
+import type { Step } from '../step.ts';
+import { mayHaveEntry } from './logs.ts';
 
 /** One refusal can have many reasons. */
 const MANY = { votes: 3, appends: 10, snapshots: 3 } as const;

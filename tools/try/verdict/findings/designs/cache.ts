@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { leavesOf } from '../../../../../src/contract/calls/recorded-reply.js';
-import { hasTrait, type Trait } from '../../../../../src/store/kv/execution/usage.js';
-import { isOverwrite, isSingle, onlyCommand } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+import { leavesOf } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { hasTrait, type Trait } from '../../../../../src/store/kv/execution/usage.ts';
+import { isOverwrite, isSingle, onlyCommand } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
 
 /**
  * True if clients only store a value in this key right after they have read it and found nothing.

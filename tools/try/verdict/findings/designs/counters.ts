@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import { StreamValue } from '../../../../../src/store/kv/values/stream/stream-value.js';
-import { type KeyChange, nameOf, pairsOf } from '../change.js';
-import { type DataCommand, isOverwrite } from '../operation.js';
-import type { Repeated, Retry } from './suspect.js';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { StreamValue } from '../../../../../src/store/kv/values/stream/stream-value.ts';
+import { type KeyChange, nameOf, pairsOf } from '../change.ts';
+import { type DataCommand, isOverwrite } from '../operation.ts';
+import type { Repeated, Retry } from './suspect.ts';
 
 /** Longest window of a limiter. A count that lasts longer is wanted for itself. */
 const DAY_MS = 86_400_000;

@@ -7,25 +7,25 @@
  * @module
  */
 
-import type { FindingKind } from '../../../../../src/contract/calls/finding.js';
-import type { Finding } from '../../finding.js';
-import type { RuleName } from '../../rules.js';
-import { isMove } from '../change.js';
-import { retryProfileOf } from '../client-library.js';
-import { isDeletion, isDelivery, isTaken, shareKey, storedBy } from '../operation.js';
-import { isCache } from './cache.js';
+import type { FindingKind } from '../../../../../src/contract/calls/finding.ts';
+import type { Finding } from '../../finding.ts';
+import type { RuleName } from '../../rules.ts';
+import { isMove } from '../change.ts';
+import { retryProfileOf } from '../client-library.ts';
+import { isDeletion, isDelivery, isTaken, shareKey, storedBy } from '../operation.ts';
+import { isCache } from './cache.ts';
 import {
   countsInExpiringKey,
   logsEmptyResult,
   logsNewEvent,
   mayStepVersion,
   onlyKeepsBooks,
-} from './counters.js';
-import { isDrawnForNames } from './id-counter.js';
-import { isLikeLateCommand } from './last-writer.js';
-import { isLease } from './lease.js';
-import { hasCallerSeenError, isAddition, isConsumed, isRead, isRecognised, isSignal } from './queues.js';
-import type { Repeated, Suspect } from './suspect.js';
+} from './counters.ts';
+import { isDrawnForNames } from './id-counter.ts';
+import { isLikeLateCommand } from './last-writer.ts';
+import { isLease } from './lease.ts';
+import { hasCallerSeenError, isAddition, isConsumed, isRead, isRecognised, isSignal } from './queues.ts';
+import type { Repeated, Suspect } from './suspect.ts';
 
 type DesignRule =
   | { readonly rule: 'harmless' }

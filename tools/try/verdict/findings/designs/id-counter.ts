@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { alikeIn, type ProgramOperation } from '../operation.js';
-import type { Suspect } from './suspect.js';
+import { alikeIn, type ProgramOperation } from '../operation.ts';
+import type { Suspect } from './suspect.ts';
 
 /** A UUID or a hash contains small numbers by chance. */
 const RANDOM_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?=\d{0,31}[a-f])[0-9a-f]{16,}/gi;

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { isSameReply, recordedReply } from '../../../../../src/contract/calls/recorded-reply.js';
-import { isEqual, nameOf } from '../change.js';
-import { isNamed, type ProgramOperation, requestsIn, shareKey } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { effectsOf, storeAfter } from '../replay.js';
+import { isSameReply, recordedReply } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { isEqual, nameOf } from '../change.ts';
+import { isNamed, type ProgramOperation, requestsIn, shareKey } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { effectsOf, storeAfter } from '../replay.ts';
 
 /** True if the first execution left no trace: no other write depended on it, and the retry alone leads to the same data. */
 export function isLikeLateCommand(

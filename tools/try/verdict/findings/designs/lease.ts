@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type KeyChange, pairsChangedBy, sizeOf, typeOf } from '../change.js';
-import type { ProgramOperation } from '../operation.js';
+import { type KeyChange, pairsChangedBy, sizeOf, typeOf } from '../change.ts';
+import type { ProgramOperation } from '../operation.ts';
 
 const DAY_MS = 86_400_000;
 

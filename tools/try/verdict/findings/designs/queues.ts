@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { isEmptyReply, isSameReply, recordedOver } from '../../../../../src/contract/calls/recorded-reply.js';
-import { keysOf } from '../../../../../src/store/kv/execution/command.js';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import { type KeyChange, nameOf, removesElement, sizeOf } from '../change.js';
+import { isEmptyReply, isSameReply, recordedOver } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { keysOf } from '../../../../../src/store/kv/execution/command.ts';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { type KeyChange, nameOf, removesElement, sizeOf } from '../change.ts';
 import {
   alikeIn,
   type DataCommand,
@@ -16,10 +16,10 @@ import {
   shareKey,
   storedBy,
   waits,
-} from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { effectsOf } from '../replay.js';
-import type { Retry, Suspect } from './suspect.js';
+} from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { effectsOf } from '../replay.ts';
+import type { Retry, Suspect } from './suspect.ts';
 
 /** True if the program removes elements from all these keys. The entries of a stream stay when a client has read them. */
 export function isConsumed({ operations }: ProgramRecord, changes: readonly KeyChange[]): boolean {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ProgramOperation } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import type { Replayed } from '../replay.js';
+import type { ProgramOperation } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import type { Replayed } from '../replay.ts';
 
 export interface Retry {
   readonly operation: ProgramOperation;

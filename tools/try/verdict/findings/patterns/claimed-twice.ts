@@ -7,14 +7,14 @@
  * @module
  */
 
-import { actorOf } from '../../../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply } from '../../../../../src/contract/calls/recorded-reply.js';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import { groupBy } from '../../../search/grouping.js';
-import { isOfTest } from '../../../search/own-calls.js';
-import type { Ruling } from '../../rules.js';
-import { commandText } from '../describe.js';
-import type { Weight } from '../designs/designs.js';
+import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { groupBy } from '../../../search/grouping.ts';
+import { isOfTest } from '../../../search/own-calls.ts';
+import type { Ruling } from '../../rules.ts';
+import { commandText } from '../describe.ts';
+import type { Weight } from '../designs/designs.ts';
 import {
   isExecuted,
   isSingle,
@@ -22,10 +22,10 @@ import {
   type ProgramOperation,
   shareKey,
   storedBy,
-} from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { effectsOf } from '../replay.js';
-import { belongTogether } from './write-pairs.js';
+} from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { effectsOf } from '../replay.ts';
+import { belongTogether } from './write-pairs.ts';
 
 /** A client that found nothing in a key, and wrote the key afterwards. */
 interface Claim {

@@ -7,15 +7,15 @@
  * @module
  */
 
-import { wordText } from '../../../../../src/contract/calls/word-text.js';
-import { stackOf } from '../../../search/own-calls.js';
-import type { Ruling } from '../../rules.js';
-import { withoutDatabase } from '../change.js';
-import { commandText } from '../describe.js';
-import { alikeIn, isDeletion, isExecuted, isLost, isNamed, type ProgramOperation } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { MAX_WRITES, storeAfter } from '../replay.js';
-import { stepsOf, undoneBy, type WriteStep } from './write-effects.js';
+import { wordText } from '../../../../../src/contract/calls/word-text.ts';
+import { stackOf } from '../../../search/own-calls.ts';
+import type { Ruling } from '../../rules.ts';
+import { withoutDatabase } from '../change.ts';
+import { commandText } from '../describe.ts';
+import { alikeIn, isDeletion, isExecuted, isLost, isNamed, type ProgramOperation } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { MAX_WRITES, storeAfter } from '../replay.ts';
+import { stepsOf, undoneBy, type WriteStep } from './write-effects.ts';
 import {
   belongTogether,
   isSameRequest,
@@ -24,7 +24,7 @@ import {
   sharedCallerOf,
   type WritePair,
   writePairsIn,
-} from './write-pairs.js';
+} from './write-pairs.ts';
 
 export const ONE_STEP =
   'Set the value and its TTL in one step: with SET … EX, with MULTI and EXEC, or with a script';

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { errorCodeOf } from '../../../../../src/contract/calls/recorded-reply.js';
-import type { Finding } from '../../finding.js';
-import type { Ruling } from '../../rules.js';
-import { retryProfileOf, sendsAgain } from '../client-library.js';
-import { commandText } from '../describe.js';
-import { isLost, isTaken, type ProgramOperation, waits } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+import { errorCodeOf } from '../../../../../src/contract/calls/recorded-reply.ts';
+import type { Finding } from '../../finding.ts';
+import type { Ruling } from '../../rules.ts';
+import { retryProfileOf, sendsAgain } from '../client-library.ts';
+import { commandText } from '../describe.ts';
+import { isLost, isTaken, type ProgramOperation, waits } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
 
 /** Temporary errors which guarantee that the command was not executed. */
 const PASSING: readonly string[] = ['CLUSTERDOWN', 'LOADING', 'READONLY', 'OOM', 'MOVED', 'TRYAGAIN'];

@@ -7,14 +7,14 @@
  * @module
  */
 
-import { plainCount } from '../../../../../src/base/text/count.js';
-import { isInteger } from '../../../../../src/contract/calls/recorded-reply.js';
-import { wordText } from '../../../../../src/contract/calls/word-text.js';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import type { Ruling } from '../../rules.js';
-import { designOf, weightOf } from '../designs/designs.js';
-import { isExecuted, onlyCommand, type ProgramOperation, shareKey, storedBy } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+import { plainCount } from '../../../../../src/base/text/count.ts';
+import { isInteger } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { wordText } from '../../../../../src/contract/calls/word-text.ts';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import type { Ruling } from '../../rules.ts';
+import { designOf, weightOf } from '../designs/designs.ts';
+import { isExecuted, onlyCommand, type ProgramOperation, shareKey, storedBy } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
 
 interface Hold {
   readonly operation: ProgramOperation;

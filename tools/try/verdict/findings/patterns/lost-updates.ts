@@ -9,20 +9,20 @@
  * @module
  */
 
-import { actorOf } from '../../../../../src/contract/calls/recorded-call.js';
+import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
 import {
   isEmptyReply,
   isSameReply,
   leavesOf,
   type RecordedReply,
   recordedReply,
-} from '../../../../../src/contract/calls/recorded-reply.js';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import { groupBy } from '../../../search/grouping.js';
-import type { Ruling } from '../../rules.js';
-import { commandText } from '../describe.js';
-import { isExecuted, isSingle, type ProgramOperation } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+} from '../../../../../src/contract/calls/recorded-reply.ts';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { groupBy } from '../../../search/grouping.ts';
+import type { Ruling } from '../../rules.ts';
+import { commandText } from '../describe.ts';
+import { isExecuted, isSingle, type ProgramOperation } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
 
 /** A read, and the write that the same client based on it. */
 interface Step {

@@ -8,12 +8,12 @@
  * @module
  */
 
-import { actorOf } from '../../../../../src/contract/calls/recorded-call.js';
-import { isUnknown } from '../../../search/unknown-command.js';
-import type { Ruling } from '../../rules.js';
-import { sendsAgain } from '../client-library.js';
-import { changesText } from '../describe.js';
-import { designOf, weightOf } from '../designs/designs.js';
+import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
+import { isUnknown } from '../../../search/unknown-command.ts';
+import type { Ruling } from '../../rules.ts';
+import { sendsAgain } from '../client-library.ts';
+import { changesText } from '../describe.ts';
+import { designOf, weightOf } from '../designs/designs.ts';
 import {
   alikeIn,
   isDeletion,
@@ -25,9 +25,9 @@ import {
   requestsIn,
   shareKey,
   storedBy,
-} from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { effectsOf, replayAtOnce } from '../replay.js';
+} from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { effectsOf, replayAtOnce } from '../replay.ts';
 
 /** Maximum number of repetitions to examine. Each one needs a replay, and more findings would not help the user. */
 const MAX_LOOKS = 50;

@@ -4,13 +4,13 @@
  * @module
  */
 
-import { isSameReply, recordedOver } from '../../../../../src/contract/calls/recorded-reply.js';
-import type { Ruling } from '../../rules.js';
-import { commandText } from '../describe.js';
-import { designOf, weightOf } from '../designs/designs.js';
-import type { ProgramOperation } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { storeAfter } from '../replay.js';
+import { isSameReply, recordedOver } from '../../../../../src/contract/calls/recorded-reply.ts';
+import type { Ruling } from '../../rules.ts';
+import { commandText } from '../describe.ts';
+import { designOf, weightOf } from '../designs/designs.ts';
+import type { ProgramOperation } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { storeAfter } from '../replay.ts';
 
 /** Returns reads that may be stale, each with the last write to the same key that another node had acknowledged before. */
 function readsElsewhere(record: ProgramRecord): readonly (readonly [ProgramOperation, ProgramOperation])[] {

@@ -4,16 +4,16 @@
  * @module
  */
 
-import { plainCount } from '../../../../../src/base/text/count.js';
-import { EVENT_MS } from '../../../../../src/contract/calls/client-fault.js';
-import { actorOf } from '../../../../../src/contract/calls/recorded-call.js';
-import { errorCodeOf } from '../../../../../src/contract/calls/recorded-reply.js';
-import { groupBy } from '../../../search/grouping.js';
-import type { Ruling } from '../../rules.js';
-import { retryProfileOf } from '../client-library.js';
-import { commandText } from '../describe.js';
-import { type ProgramOperation, waits } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+import { plainCount } from '../../../../../src/base/text/count.ts';
+import { EVENT_MS } from '../../../../../src/contract/calls/client-fault.ts';
+import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
+import { errorCodeOf } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { groupBy } from '../../../search/grouping.ts';
+import type { Ruling } from '../../rules.ts';
+import { retryProfileOf } from '../client-library.ts';
+import { commandText } from '../describe.ts';
+import { type ProgramOperation, waits } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
 
 const WINDOW_MS = 1_000;
 /** Maximum number of attempts per connection within the window. With increasing delays from 50 ms on, there are six attempts. */

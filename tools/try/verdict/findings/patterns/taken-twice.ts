@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { actorOf } from '../../../../../src/contract/calls/recorded-call.js';
-import { isEmptyReply, isInteger } from '../../../../../src/contract/calls/recorded-reply.js';
-import { REMOVES_NAMED_ELEMENT } from '../../../search/rewrites.js';
-import type { Ruling } from '../../rules.js';
-import { commandText } from '../describe.js';
-import { isExecuted, isNamed, type ProgramOperation, shareKey } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
+import { isEmptyReply, isInteger } from '../../../../../src/contract/calls/recorded-reply.ts';
+import { REMOVES_NAMED_ELEMENT } from '../../../search/rewrites.ts';
+import type { Ruling } from '../../rules.ts';
+import { commandText } from '../describe.ts';
+import { isExecuted, isNamed, type ProgramOperation, shareKey } from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
 
 const DOUBT =
   'two requests read the same element, and the test passed although the second found nothing to remove. That is harmless if the program checks that reply, and wrong if both requests use the element';

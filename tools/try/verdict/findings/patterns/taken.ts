@@ -5,12 +5,12 @@
  * @module
  */
 
-import { replyText } from '../../../../../src/contract/calls/reply-text.js';
-import { wordText } from '../../../../../src/contract/calls/word-text.js';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import { isArrayReply, type Reply } from '../../../../../src/store/kv/replies/reply.js';
-import { isProof, type Ruling } from '../../rules.js';
-import { designOf, weightOf } from '../designs/designs.js';
+import { replyText } from '../../../../../src/contract/calls/reply-text.ts';
+import { wordText } from '../../../../../src/contract/calls/word-text.ts';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { isArrayReply, type Reply } from '../../../../../src/store/kv/replies/reply.ts';
+import { isProof, type Ruling } from '../../rules.ts';
+import { designOf, weightOf } from '../designs/designs.ts';
 import {
   type DataCommand,
   isLost,
@@ -19,9 +19,9 @@ import {
   type ProgramOperation,
   shareKey,
   waits,
-} from '../operation.js';
-import type { ProgramRecord } from '../record.js';
-import { effectsOf } from '../replay.js';
+} from '../operation.ts';
+import type { ProgramRecord } from '../record.ts';
+import { effectsOf } from '../replay.ts';
 
 export const TAKEN_ADVICE =
   'Move elements to a second list with LMOVE, or use a stream with a consumer group, and remove them when the work is done';

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
-import { type KeyChange, membersChangedBy, nameOf, typeOf, valuesChangedBy } from '../change.js';
-import { isDeletion, isNamed, isOverwrite, type ProgramOperation } from '../operation.js';
-import { effectsOf, MAX_WRITES } from '../replay.js';
-import { keyFormOf } from '../text-form.js';
+import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { type KeyChange, membersChangedBy, nameOf, typeOf, valuesChangedBy } from '../change.ts';
+import { isDeletion, isNamed, isOverwrite, type ProgramOperation } from '../operation.ts';
+import { effectsOf, MAX_WRITES } from '../replay.ts';
+import { keyFormOf } from '../text-form.ts';
 
 /** The keys, elements or amounts that a write has changed, by the kind of change. */
 export interface WriteEffects {

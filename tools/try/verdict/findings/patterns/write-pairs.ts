@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { RecordedCall, RecordedEvent } from '../../../../../src/contract/calls/recorded-call.js';
-import { memoized } from '../../../search/grouping.js';
-import { stackOf } from '../../../search/own-calls.js';
-import { fileOf } from '../../acceptance.js';
-import { isExecuted, isSingle, operationsIn, type ProgramOperation, shareKey } from '../operation.js';
-import { storeAfter, temporaryKeys } from '../replay.js';
-import { PAIRINGS, type Pairing, stepsOf, undoneBy, type WriteStep } from './write-effects.js';
+import type { RecordedCall, RecordedEvent } from '../../../../../src/contract/calls/recorded-call.ts';
+import { memoized } from '../../../search/grouping.ts';
+import { stackOf } from '../../../search/own-calls.ts';
+import { fileOf } from '../../acceptance.ts';
+import { isExecuted, isSingle, operationsIn, type ProgramOperation, shareKey } from '../operation.ts';
+import { storeAfter, temporaryKeys } from '../replay.ts';
+import { PAIRINGS, type Pairing, stepsOf, undoneBy, type WriteStep } from './write-effects.ts';
 
 /** Two writes of one operation, which a run without faults sends separately. */
 export interface SeparateWrites {
