@@ -2,7 +2,7 @@
  * Opens connections that only load a server: idle connections and misbehaving ones. Runs as a separate process, which holds the connections
  * until it is ended.
  *
- * Usage: `node crowd-clients.js '{"ports":[5001],"idle":5000,"bad":10}'`. The program prints `ready` when all connections are open.
+ * Usage: `node crowd-clients.ts '{"ports":[5001],"idle":5000,"bad":10}'`. The program prints `ready` when all connections are open.
  *
  * @module
  */

@@ -12,7 +12,6 @@ import type { BenchFlags } from './flags.ts';
 import { say } from './results.ts';
 import { prepareSavedCode } from './saved-code.ts';
 import { scratchFolder } from './scratch.ts';
-import { transpileSources } from './transpile.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -73,10 +72,7 @@ function buildEarlier(reference: string): EarlierBuild {
   try {
     execFileSync('sh', ['-c', 'git archive --format=tar "$0" | tar -x -C "$1"', commit, root], { cwd: ROOT });
     symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
-    // Separate modules would run without saved code and plain fields, and so flatter this build.
-    if (existsSync(join(root, 'scripts/bundle-threads.js')))
-      execFileSync(process.execPath, [join(root, 'scripts/build.js')]);
-    else transpileSources(root);
+    execFileSync(process.execPath, [join(root, 'scripts/build.js')]);
     return { commit: commit.slice(0, 12), folder: join(root, 'dist'), remove };
   } catch (error) {
     remove();

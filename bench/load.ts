@@ -1,7 +1,7 @@
 /**
  * Runs the load generator as a program, which prints one JSON line `LoadResult`.
  *
- * Usage: `node load.js '{"ports":[5001],"command":"set",…}'`.
+ * Usage: `node load.ts '{"ports":[5001],"command":"set",…}'`.
  *
  * @module
  */

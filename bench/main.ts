@@ -12,6 +12,7 @@
 
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
+import { startBundles } from '../src/base/system/entries.ts';
 import { busyText, coresInUse } from './busy-machine.ts';
 import { endChildrenWithProgram } from './child.ts';
 import type { BenchFlags, LoadKind } from './flags.ts';
@@ -238,6 +239,7 @@ if (unknown !== undefined) {
   say(`--readme needs a quiet machine, and ${busy}`);
   process.exitCode = 1;
 } else {
+  startBundles();
   endChildrenWithProgram();
   const load = loadavg()[0] ?? 0;
   if (load > 0.5) say(`note: the load average is ${load.toFixed(2)}; only ratios within this run count`);

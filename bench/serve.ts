@@ -50,7 +50,7 @@ const LIFETIME_MS = 900_000;
 export const settingsOf = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(text.split(',').map(pair => pair.split('=', 2)));
 
-export const THIS_BUILD = fileURLToPath(new URL('../src/cli/main.ts', import.meta.url));
+export const THIS_BUILD = fileURLToPath(new URL('../dist/src/cli/main.js', import.meta.url));
 
 export const ELECTION_TIMEOUT_END_MS = 600;
 

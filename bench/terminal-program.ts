@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const THIS_BUILD = fileURLToPath(new URL('..', import.meta.url));
+export const THIS_BUILD = fileURLToPath(new URL('../dist', import.meta.url));
 const FRAME_START = '\x1b[?2026h';
 
 /** Starts the program in a pseudo-terminal, as a new user. */

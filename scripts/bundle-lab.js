@@ -64,7 +64,7 @@ const withoutNode = {
 const fewWorkloads = {
   name: 'few-workloads',
   setup(build) {
-    const filter = /^\.\/(?:kafka|lin-kv|transactions)\.js$/;
+    const filter = /^\.\/(?:kafka|lin-kv|transactions)\.ts$/;
     build.onResolve({ filter }, ({ path, importer }) =>
       importer.endsWith(join('challenge', 'workloads', 'create-workload.ts'))
         ? { path, namespace: 'left-out' }

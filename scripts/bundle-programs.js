@@ -10,8 +10,10 @@ import protobuf from 'protobufjs';
 import { buildFiles, removeEarlier, writeWhole } from './build-files.js';
 import { licencesOf } from './licences.js';
 import { bundleOf, lineMap, MAP_SETTINGS } from './line-maps.js';
-import { ownPlaces, PROGRAM } from './own-places.js';
+import { ownPlaces } from './own-places.js';
 
+/** Output folder. It also contains the threads that programs start, as `thread-….js`. */
+const PROGRAM = join('dist', 'program');
 const ENTRIES = {
   'raftkv-tui': join('tui', 'raftkv-tui.ts'),
   raftkv: join('src', 'cli', 'raftkv.ts'),
@@ -99,7 +101,7 @@ export async function bundlePrograms() {
       banner: {
         js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
       },
-      define: { 'process.env.NODE_ENV': '"production"' },
+      define: { BUNDLED: 'true', 'process.env.NODE_ENV': '"production"' },
       logOverride: { 'assign-to-define': 'silent' },
       metafile: true,
       plugins: [ownPlaces(PROGRAM), etcdApi, throttleOnly, fasterInk],

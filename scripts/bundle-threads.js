@@ -52,7 +52,7 @@ export async function bundleThreads() {
       // src/cluster/common/threads/thread-program.ts calls this function.
       banner: { js: '(function (exports, require, module, own) {' },
       footer: { js: '})' },
-      define: { 'import.meta.url': 'own.url' },
+      define: { BUNDLED: 'true', 'import.meta.url': 'own.url' },
       // Without comments every character fits into one byte. Each thread then reads, stores and frees only a third of the text.
       minifyWhitespace: true,
       lineLimit: 120,

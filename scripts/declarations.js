@@ -18,14 +18,16 @@ const ENTRIES = {
 };
 
 const STAMP = join('dist', '.declared');
-const NAMED = /(?:from |import\()['"](\.[^'"]+)\.js['"]/g;
+const NAMED = /(?<=(?:from |import\()['"])(\.[^'"]+)\.[jt]s(?=['"])/g;
 
 /** Adds `file` and all declarations that it refers to to `found`. */
 function follow(file, found) {
   if (found.has(file) || !existsSync(file)) return;
   found.add(file);
-  for (const [, path] of readFileSync(file, 'utf8').matchAll(NAMED))
-    follow(join(dirname(file), `${path}.d.ts`), found);
+  const text = readFileSync(file, 'utf8');
+  // The compiler keeps the `.ts` of an import, which older compilers reject.
+  writeFileSync(file, text.replace(NAMED, '$1.js'));
+  for (const [, path] of text.matchAll(NAMED)) follow(join(dirname(file), `${path}.d.ts`), found);
 }
 
 process.chdir(join(import.meta.dirname, '..'));

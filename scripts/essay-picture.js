@@ -13,7 +13,7 @@ const FRAME_MS = 3_500;
 const SIGNATURE_BYTES = 8;
 
 async function screenshots() {
-  const { openBrowser } = await import(new URL('dist/tests/helpers/browser.js', ROOT).href);
+  const { openBrowser } = await import(new URL('tests/helpers/browser.ts', ROOT).href);
   const browser = await openBrowser();
   try {
     const page = await browser.newPage({ viewport: { width: 1_040, height: 720 }, reducedMotion: 'reduce' });

@@ -44,7 +44,7 @@ export const LAYERS = [
   {
     folder: 'src/ops',
     purpose: 'deploy, backup, migrate, metrics',
-    imports: `${CORE} prom-client node:`,
+    imports: `${CORE} @prometheus-io/client node:`,
   },
   {
     folder: 'src/sim',
@@ -64,7 +64,7 @@ export const LAYERS = [
   {
     folder: 'tui',
     purpose: 'the Ink application',
-    imports: `${CORE} src/index chalk ink react node:`,
+    imports: `${CORE} src/index chalk esbuild ink react node:`,
   },
   {
     folder: 'tools/try',

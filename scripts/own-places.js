@@ -1,16 +1,10 @@
 /**
- * Corrects paths in bundles. Modules find other files relative to their own location, which is different in a bundle.
+ * Corrects paths in bundles. Modules find other files relative to their own location, so each keeps the location of its source.
  *
  * @module
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-
-/** Output folder of `bundle-programs.js`. It also contains the threads that programs start, as `thread-….js`. */
-export const PROGRAM = join('dist', 'program');
-const THREAD_PLACE = /new URL\('[./]+\/workers\/([\w-]+)\.js', import\.meta\.url\)/g;
-const UNBUNDLED = join(import.meta.dirname, '..', 'src', 'base', 'system', 'unbundled.ts');
-const IMPORT_CHOICE = `import { chooseEntry as chooseThreadEntry } from ${JSON.stringify(UNBUNDLED)};`;
 
 let filter;
 
@@ -20,7 +14,7 @@ function placedModules() {
     ['src', 'tools', 'tui']
       .flatMap(folder => readdirSync(folder, { recursive: true }).map(name => join(folder, name)))
       .filter(path => /\.tsx?$/.test(path) && readFileSync(path).includes('import.meta.url'))
-      .map(path => `${(sep + path).replace(/\W/g, '\\$&')}$`)
+      .map(path => `${RegExp.escape(sep + path)}$`)
       .join('|'),
   );
   return filter;
@@ -31,18 +25,9 @@ export const ownPlaces = folder => ({
   name: 'own-places',
   setup({ onLoad }) {
     onLoad({ filter: placedModules() }, ({ path }) => {
-      const text = readFileSync(path, 'utf8');
-      const wayTo = file => relative(folder, file).split(sep).join('/') || '.';
-      const url = `new URL('${wayTo(join('dist', relative('.', path)))}', import.meta.url).href`;
-      const threadPlace = name =>
-        `chooseThreadEntry(new URL('${wayTo(PROGRAM)}/thread-${name}.js', import.meta.url), ` +
-        `new URL('${wayTo(join('dist', 'workers'))}/${name}.js', import.meta.url))`;
+      const url = `new URL('${relative(folder, path).replaceAll(sep, '/')}', import.meta.url).href`;
       // No replacement adds or removes a line, so the lines in the source maps stay right.
-      const placed = text
-        .split(THREAD_PLACE)
-        .map((part, index) => (index % 2 === 0 ? part.replaceAll('import.meta.url', url) : threadPlace(part)))
-        .join('');
-      const contents = text.search(THREAD_PLACE) < 0 ? placed : `${placed}\n${IMPORT_CHOICE}`;
+      const contents = readFileSync(path, 'utf8').replaceAll('import.meta.url', url);
       return { contents, loader: 'ts', resolveDir: dirname(path) };
     });
   },

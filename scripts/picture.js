@@ -9,7 +9,7 @@
  * @module
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { clustersOf, textWidth } from '../dist/src/base/display/clusters.js';
+import { clustersOf, textWidth } from '../src/base/display/clusters.ts';
 
 const CELL = { width: 8, height: 17 };
 const MARGIN = 12;

@@ -1,6 +1,5 @@
 /**
- * Tests `npm run build`: unchanged modules are not built again, output of deleted sources is removed, and two builds can run at the same
- * time.
+ * Tests `npm run build`: only a changed source causes a build, and two builds can run at the same time.
  *
  * @module
  */
@@ -34,25 +33,21 @@ const FILES: Readonly<Record<string, string>> = {
   'package.json': '{"name":"small","version":"1.0.0","type":"module"}',
   'package-lock.json': '',
   'tsconfig.json': readFileSync(shippedFile('tsconfig.json'), 'utf8'),
-  'src/stays.ts': "import type { Gone } from './goes.js';\nexport const stays: Gone | string = 'here';\n",
-  'src/goes.ts': 'export type Gone = null;\n',
   'src/cli/main.ts': '',
   'tools/try/test-store/entry/index.ts': "export const entry = 'a test loads it';\n",
   'workers/node.ts': '',
   'tui/main.ts': '',
-  'tests/drawn.test.tsx': 'export const drawn = <b />;\n',
-  'bench/main.ts': '',
-  'scripts/generate/page.ts': '',
+  'tests/some.test.ts': '',
 };
 
-/** Creates a project with the build scripts of this one. The bundles are left out, because their modules are missing. */
+/** Creates a project with the build scripts of this one. The large bundles are left out, because their modules are missing. */
 test.before(() => {
   mkdirSync(at('scripts'));
   for (const name of readdirSync(shippedFile('scripts')).filter(name => name.endsWith('.js'))) {
     const script = readFileSync(shippedFile(`scripts/${name}`), 'utf8');
     const bundles = script.matchAll(/^export async function (bundle\w+)/gm);
     const without = Array.from(bundles, ([, bundle]) => `export const ${bundle} = () => {};\n`).join('');
-    writeFileSync(at('scripts', name), name.startsWith('bundle-') ? without : script);
+    writeFileSync(at('scripts', name), /^bundle-(?!entries)/.test(name) ? without : script);
   }
   for (const [name, contents] of Object.entries(FILES)) {
     mkdirSync(dirname(at(name)), { recursive: true });
@@ -69,35 +64,33 @@ async function build(): Promise<void> {
   assert.equal([status, await said], [0, '']);
 }
 
-/** Returns the time at which the module was last built. */
-const madeMs = (module: string): number => statSync(at('dist', module)).mtimeMs;
+const builtMs = (): number => statSync(at('dist/.built')).mtimeMs;
 
 test('two builds at once make the whole program', async () => {
   await Promise.all([build(), build()]);
   for (const program of PROGRAMS) assert.is(statSync(at('dist', `${program}.js`)).mode & 0o111, 0o111);
-  assert.match(readFileSync(at('dist/tests/drawn.test.js'), 'utf8'), /react\/jsx-runtime/);
   const entry: unknown = createRequire(at('main.cjs'))('./dist/commonjs/tools/try/test-store/entry/index.js');
   assert.is((entry as { entry: string }).entry, 'a test loads it');
   assert.not(existsSync(at('dist/.building')));
 });
 
-test('only what was changed is made again; what was made of a file that is gone goes with it', async () => {
-  const before = madeMs('src/stays.js');
-  writeFileSync(at('src/cli/main.ts'), "export const changed = 'yes';\n");
-  rmSync(at('src/goes.ts'));
+test('a changed source causes a build, and a changed test does not', async () => {
+  const before = builtMs();
+  writeFileSync(at('tests/some.test.ts'), '// changed');
   await build();
-  assert.is(madeMs('src/stays.js'), before);
+  assert.is(builtMs(), before);
+  writeFileSync(at('src/cli/main.ts'), "export const changed = 'yes';\n");
+  await build();
   assert.match(readFileSync(at('dist/src/cli/main.js'), 'utf8'), /changed = "yes"/);
-  assert.not(existsSync(at('dist/src/goes.js')));
 });
 
 test('the lock of a build that was killed keeps nobody waiting', async () => {
   const ended = spawn(process.execPath, ['--version'], { stdio: 'ignore' });
   await new Promise(resolve => ended.once('exit', resolve));
   writeFileSync(at('dist/.building'), String(ended.pid));
-  writeFileSync(at('src/stays.ts'), "export const stays = 'changed';\n");
+  writeFileSync(at('tui/main.ts'), "export const stays = 'changed';\n");
   await build();
-  assert.match(readFileSync(at('dist/src/stays.js'), 'utf8'), /changed/);
+  assert.match(readFileSync(at('dist/tui/main.js'), 'utf8'), /changed/);
 });
 
 test.run();

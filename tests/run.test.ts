@@ -6,22 +6,12 @@
 import * as assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  copyFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { freePorts } from './helpers/free-ports.ts';
 import { HANG_MS } from './helpers/hang-limit.ts';
-import { withSourcePlaces } from './runner/source-places.ts';
 import { TestQueue } from './runner/test-queue.ts';
 import { isTier, LIST, parseTiers } from './runner/tiers.ts';
 import { readTimes, type Times } from './runner/times.ts';
@@ -69,26 +59,26 @@ async function run(
   seed = '',
 ): Promise<Run> {
   // The folder is inside this project, so that uvu is found.
-  const project = mkdtempSync(join(import.meta.dirname, '../tried-'));
-  const directory = join(project, 'dist/tests');
+  const project = mkdtempSync(join(import.meta.dirname, '../dist/tried-'));
+  const directory = join(project, 'tests');
   try {
     mkdirSync(directory, { recursive: true });
-    mkdirSync(join(project, 'tests'));
+    mkdirSync(join(project, 'dist'));
     const tiers = Object.keys(files)
       .filter(name => name !== 'stray')
       .map(name => `${name} ${isTier(name) ? name : 'quick'}\n`);
     writeFileSync(join(project, LIST), tiers.join(''));
-    copyFileSync(join(import.meta.dirname, 'run.ts'), join(directory, 'run.js'));
-    cpSync(join(import.meta.dirname, 'helpers/hang-limit.ts'), join(directory, 'helpers/hang-limit.js'));
+    copyFileSync(join(import.meta.dirname, 'run.ts'), join(directory, 'run.ts'));
+    cpSync(join(import.meta.dirname, 'helpers/hang-limit.ts'), join(directory, 'helpers/hang-limit.ts'));
     cpSync(join(import.meta.dirname, 'runner'), join(directory, 'runner'), {
       recursive: true,
       // The tests of the runner itself do not belong to the run.
       filter: file => !/\.test\.\w+$/.test(file),
     });
-    symlinkSync(join(import.meta.dirname, '../src'), join(project, 'dist/src'));
-    writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, `${name}.test.js`), text);
-    const child = spawn(process.execPath, [join(directory, 'run.js'), ...args], {
+    symlinkSync(join(import.meta.dirname, '../src'), join(project, 'src'));
+    writeFileSync(join(project, 'package.json'), '{"type":"module"}');
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, `${name}.test.ts`), text);
+    const child = spawn(process.execPath, [join(directory, 'run.ts'), ...args], {
       env: {
         ...process.env,
         RAFTKV_LONG_TESTS: undefined,
@@ -114,8 +104,8 @@ test('a file that fails only once fails the run; the second run says which file 
   const once = await run({ passes: summary(4, 4, 1), recovers: RECOVERS });
   assert.equal(once.code, 1);
   assert.equal(once.lastLine, '5 passed, 1 failed, 1 skipped');
-  assert.match(once.output, /^failed: recovers.test.js \(passes alone/m);
-  assert.match((await run({ fails: FAILS })).output, /^failed: fails.test.js \(also fails alone/m);
+  assert.match(once.output, /^failed: recovers.test.ts \(passes alone/m);
+  assert.match((await run({ fails: FAILS })).output, /^failed: fails.test.ts \(also fails alone/m);
 });
 
 test('npm test runs only the quick tier; --all runs every file in its long form', async () => {
@@ -131,7 +121,7 @@ test('npm test runs only the quick tier; --all runs every file in its long form'
 test('the runner records the processor time of each file', async () => {
   const spins = `const before = process.cpuUsage(); while (process.cpuUsage(before).user < 200_000); ${summary(1, 1)}`;
   const { times } = await run({ spins });
-  assert.ok((times.short['spins.test.js']?.processorMs ?? 0) >= 200, JSON.stringify(times));
+  assert.ok((times.short['spins.test.ts']?.processorMs ?? 0) >= 200, JSON.stringify(times));
 });
 
 test('more failed files than an accident explains are not run again', async () => {
@@ -147,7 +137,7 @@ test('the summary counts, not what the tests print; a file without a summary has
   const { code, output, lastLine } = await run({ talks, silent: '' });
   assert.equal(code, 1);
   assert.equal(lastLine, '2 passed, 2 failed, 0 skipped');
-  assert.match(output, /^FAIL silent.test.js .*no test was run/m);
+  assert.match(output, /^FAIL silent.test.ts .*no test was run/m);
 });
 
 test('a file that hangs is given up, and what it has started ends with it', async () => {
@@ -163,15 +153,6 @@ test('a file that hangs is given up, and what it has started ends with it', asyn
     socket.destroy();
     assert.equal(outcome, 'ECONNREFUSED');
   }
-});
-
-test('a stack trace names the line in the source file', () => {
-  const { stack = '' } = new Error('this very line');
-  const [, file = '', line = ''] = /([^\s(]+run\.test\.ts):(\d+):\d+/.exec(withSourcePlaces(stack)) ?? [];
-  assert.match(
-    readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? '',
-    /new Error\('this very line'\)/,
-  );
 });
 
 test('with --no-skips, a skipped test fails the run', async () => {
@@ -222,7 +203,7 @@ test('--tiers and --part choose files, and refuse a mistyped name', async () => 
 
 test('a file that belongs to no tier fails the run', async () => {
   const { code, lastLine } = await run({ quick: summary(1, 1), stray: summary(1, 1) });
-  assert.deepEqual([code, lastLine], [2, 'stray.test.js belongs to no tier: add a line to tests/tiers.txt']);
+  assert.deepEqual([code, lastLine], [2, 'stray.test.ts belongs to no tier: add a line to tests/tiers.txt']);
 });
 
 test('reserved ports are free, and no two callers get the same', async () => {
@@ -234,7 +215,7 @@ test('reserved ports are free, and no two callers get the same', async () => {
 });
 
 test('the longest files start first, then the others with their own process', () => {
-  const [first, second] = ['long.test.js', 'less-long.test.js'];
+  const [first, second] = ['long.test.ts', 'less-long.test.ts'];
   const started = (names: readonly string[]): readonly string[] => {
     const queue = new TestQueue(import.meta.dirname, names, parseTiers('less-long slow 5\nlong slow 50'));
     const found: string[] = [];
@@ -242,11 +223,11 @@ test('the longest files start first, then the others with their own process', ()
       for (let file = next(); file !== undefined; file = next()) found.push(file);
     return found;
   };
-  assert.deepEqual(started(['store/raft/log.test.js', 'run.test.js', second, first]), [
+  assert.deepEqual(started(['store/raft/log.test.ts', 'run.test.ts', second, first]), [
     first,
     second,
-    'run.test.js',
-    'store/raft/log.test.js',
+    'run.test.ts',
+    'store/raft/log.test.ts',
   ]);
 });
 
@@ -271,11 +252,11 @@ test('files that start nothing share a process; one that ends it, or leaves some
     // Even on a busy machine, a process starts in this time.
     8_000,
   );
-  assert.match(output, /^ok {3}a.test.js 1\/1/m);
-  assert.match(output, /^FAIL b.test.js 1\/1 .*killed after 8000 ms/m);
-  assert.match(output, /^FAIL c.test.js .*exit 1/m);
-  assert.match(output, /^FAIL e.test.js 0\/1/m);
-  assert.match(output, /^FAIL waits.test.js .*exit 1/m);
+  assert.match(output, /^ok {3}a.test.ts 1\/1/m);
+  assert.match(output, /^FAIL b.test.ts 1\/1 .*killed after 8000 ms/m);
+  assert.match(output, /^FAIL c.test.ts .*exit 1/m);
+  assert.match(output, /^FAIL e.test.ts 0\/1/m);
+  assert.match(output, /^FAIL waits.test.ts .*exit 1/m);
   assert.equal(lastLine, '5 passed, 4 failed, 0 skipped');
 });
 

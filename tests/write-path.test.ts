@@ -49,7 +49,7 @@ function note(file: string | null): void {
   const paths = calls
     .map(call => call.getFileName() ?? '')
     .filter(url => url.startsWith('file:'))
-    .map(url => relative(join(ROOT, 'dist'), fileURLToPath(url)).replaceAll(sep, '/').replace(/js$/, 'ts'))
+    .map(url => relative(ROOT, fileURLToPath(url)).replaceAll(sep, '/'))
     .filter(path => path.startsWith('src/'));
   // A tick and the record of the witness come with the time and not with a command.
   if (calls.some(call => ['tick', 'recordOwn'].includes(call.getFunctionName() ?? ''))) return;

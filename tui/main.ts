@@ -6,9 +6,9 @@
  * @module
  */
 import { isNodeRecent } from '../src/base/config/node-version.ts';
+import { restartUnderLimit } from '../src/base/system/address-space.ts';
 
 if (isNodeRecent('raftkv-tui')) {
-  void import('../src/base/system/start-program.ts').then(({ startProgram }) =>
-    startProgram(new URL('../dist/program/raftkv-tui.js', import.meta.url), () => import('./raftkv-tui.ts')),
-  );
+  restartUnderLimit();
+  void import('./raftkv-tui.ts');
 }

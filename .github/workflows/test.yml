@@ -67,7 +67,7 @@ jobs:
       - run: npx raftkv run examples\leader-in-minority.chaos
       - run: npx raftkv concurrent-test dynamic --seconds 5
       - name: Kill serve 20 times under writes
-        run: node dist/tests/e2e/crash-history.test.js
+        run: node tests/e2e/crash-history.test.ts
         env:
           RAFTKV_LONG_TESTS: "1"
       - run: npm test

@@ -7,6 +7,7 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { tokenizer } from 'acorn';
@@ -31,7 +32,7 @@ function withoutAssertions(text: string): string {
 
 /** Returns the address of a bundle of the loads. */
 async function bundle(name: string, change: (text: string) => string): Promise<string> {
-  const outfile = join(import.meta.dirname, `assertion-loads-${name}.mjs`);
+  const outfile = join(import.meta.dirname, '../../dist', `assertion-loads-${name}.mjs`);
   await build({
     entryPoints: [join(import.meta.dirname, 'assertion-loads.ts')],
     outfile,
@@ -44,8 +45,8 @@ async function bundle(name: string, change: (text: string) => string): Promise<s
       {
         name,
         setup: plugin =>
-          plugin.onLoad({ filter: /src.store.*\.js$/ }, ({ path }) => ({
-            contents: change(readFileSync(path, 'utf8')),
+          plugin.onLoad({ filter: /src.store.*\.ts$/ }, ({ path }) => ({
+            contents: change(stripTypeScriptTypes(readFileSync(path, 'utf8'))),
           })),
       },
     ],

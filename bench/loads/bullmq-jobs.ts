@@ -1,11 +1,14 @@
 /**
  * Runs jobs through BullMQ, as a separate process: 16 producers add them one by one, and a worker with 16 slots does them.
  *
- * The program prints one JSON line `JobsResult`. Usage: `node bullmq-jobs.js '{"port":5001,"jobs":10000}'`.
+ * The program prints one JSON line `JobsResult`. Usage: `node bullmq-jobs.ts '{"port":5001,"jobs":10000}'`.
  *
  * @module
  */
-import { Queue, Worker } from 'bullmq';
+import { createRequire } from 'node:module';
+
+const testLibrary = createRequire(new URL('../../tests/', import.meta.url));
+const { Queue, Worker } = testLibrary('bullmq') as typeof import('bullmq');
 
 export interface JobsOptions {
   readonly port: number;

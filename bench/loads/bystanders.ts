@@ -4,7 +4,7 @@
  *
  * The program runs until its standard input ends, and then prints one JSON line `Waits`.
  *
- * Usage: `node bystanders.js '{"ports":[5001,5002]}'`.
+ * Usage: `node bystanders.ts '{"ports":[5001,5002]}'`.
  *
  * @module
  */

@@ -4,7 +4,7 @@
  * Each connection sends one command at a time, at its scheduled time. If the previous reply arrives late, the next command follows
  * immediately. Lost connections are opened again. The written data does not grow over time.
  *
- * The program prints one JSON line `SteadyResult`. Usage: `node steady-load.js '{"ports":[5001],…}'`.
+ * The program prints one JSON line `SteadyResult`. Usage: `node steady-load.ts '{"ports":[5001],…}'`.
  *
  * @module
  */

@@ -14,7 +14,7 @@ import { keepResult, say } from '../results.ts';
 import { scratchFolder } from '../scratch.ts';
 import { spreadOf } from '../statistics/spread.ts';
 
-const RAFTKV = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
+const RAFTKV = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
 const MEMORY_INTERVAL_MS = 20;
 const GOAL_MB = 1_536;
 /** The default duration of `concurrent-test`. */

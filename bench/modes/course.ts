@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { BenchFlags } from '../flags.ts';
 import { keepResult, say } from '../results.ts';
 
-const CLI = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
+const CLI = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
 const ROUNDS = 100;
 /** The target for an efficient lab on two cores is five minutes for 100 rounds. */
 const MAX_SECONDS_PER_ROUND = 3;

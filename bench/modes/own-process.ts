@@ -12,9 +12,9 @@ const succeeds = (program: string, ...flags: string[]): boolean =>
     .status === 0;
 
 export async function benchAssertions({ targets }: BenchFlags): Promise<void> {
-  targets.check('cost of the assertions', succeeds('assertions/assertion-cost.js', '--single-threaded'));
+  targets.check('cost of the assertions', succeeds('assertions/assertion-cost.ts', '--single-threaded'));
 }
 
 export async function benchDepartures({ targets }: BenchFlags): Promise<void> {
-  targets.check('each departure is measured', succeeds('departure-gains.js'));
+  targets.check('each departure is measured', succeeds('departure-gains.ts'));
 }

@@ -24,7 +24,7 @@ import { scratchFolder } from '../scratch.ts';
 import { serve } from '../serve.ts';
 import { thousands } from '../statistics/spread.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
 const SIZES = [100_000, 300_000, 1_000_000];
 const SAMPLE_MS = 10;
 const PIECES_A_SAMPLE = 50;

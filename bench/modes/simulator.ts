@@ -5,9 +5,8 @@
  * @module
  */
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { runSeed } from '../../src/sim/campaign/seed-report.ts';
+import { moduleOfBuild } from '../../tests/helpers/build-module.ts';
 import type { BenchFlags } from '../flags.ts';
 import { keepResult, say } from '../results.ts';
 import { spreadOf } from '../statistics/spread.ts';
@@ -26,7 +25,7 @@ interface Work {
 }
 
 async function runSeedOf(build: string): Promise<RunSeed> {
-  const { href } = pathToFileURL(join(build, 'src/sim/campaign/seed-report.js'));
+  const href = moduleOfBuild(build, 'src/sim/campaign/seed-report');
   return ((await import(href)) as { readonly runSeed: RunSeed }).runSeed;
 }
 

@@ -14,7 +14,7 @@ import { keepResult, say } from '../results.ts';
 import { scratchFolder } from '../scratch.ts';
 import { spreadOf } from '../statistics/spread.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../dist/tui/main.js', import.meta.url));
 const NODES = 10;
 const MAX_TO_FRAME_MS = 1_000;
 const MAX_TO_LEADER_MS = 3_000;

@@ -20,7 +20,7 @@ import { DEFAULT_LOAD, measureLoad, warmUp } from '../run-load.ts';
 import { scratchFolder } from '../scratch.ts';
 import { spreadOf, thousands } from '../statistics/spread.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../dist/tui/main.js', import.meta.url));
 const READY_WITHIN_MS = 30_000;
 const LIFETIME_MS = 300_000;
 const MIN_RATIO = 0.9;

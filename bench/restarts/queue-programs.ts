@@ -20,7 +20,7 @@ export interface QueueProgram {
 }
 
 const PYTHON = '/usr/bin/python3';
-const BULLMQ = JSON.stringify(createRequire(import.meta.url).resolve('bullmq'));
+const BULLMQ = JSON.stringify(createRequire(new URL('../../tests/', import.meta.url)).resolve('bullmq'));
 
 const NOTE = `def note(number):
     with open(os.environ['OUTPUT'], 'a') as file: file.write(f'{number}\\n')`;

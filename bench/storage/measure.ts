@@ -1,6 +1,6 @@
 /**
  * Runs one measurement of the storage as a separate process, so that its memory and CPU time can be measured:
- * `measure.js fill|recover|snapshot|undo|catch-up DIRECTORY [COUNT]`. Prints one line of JSON.
+ * `measure.ts fill|recover|snapshot|undo|catch-up DIRECTORY [COUNT]`. Prints one line of JSON.
  *
  * @module
  */

@@ -4,11 +4,9 @@
  *
  * @module
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { connect } from '../../src/base/client/index.ts';
 import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { moduleOfBuild } from '../../tests/helpers/build-module.ts';
 import { startTarget } from '../../tools/try/proxy/start-target.ts';
 import { startRedis } from '../peers/redis-server.ts';
 import { DEFAULT_LOAD, measureLoad } from '../run-load.ts';
@@ -26,8 +24,6 @@ const LOADS = [
   { title: 'first SET, 64 clients', command: 'set', connections: 64, pipeline: 1, keys: NEW_KEYS },
   { title: 'first SET, pipelines of 16', command: 'set', connections: 1, pipeline: 16, keys: NEW_KEYS },
 ] as const;
-/** Where the builds of this project have `startTarget`. */
-const START_MODULES = ['tools/try/proxy/start-target.js', 'src/relay/start-target.js'];
 
 export interface RestoringOptions {
   /** The first of three ports. */
@@ -96,9 +92,8 @@ export function restoringTable(rows: readonly RestoringRow[]): readonly string[]
 }
 
 async function startTargetIn(folder: string): Promise<typeof startTarget> {
-  const path = START_MODULES.map(module => join(folder, module)).find(existsSync);
-  if (path === undefined) throw new Error(`${folder} has no gateway for --target`);
-  return ((await import(pathToFileURL(path).href)) as { startTarget: typeof startTarget }).startTarget;
+  const href = moduleOfBuild(folder, 'tools/try/proxy/start-target');
+  return ((await import(href)) as { startTarget: typeof startTarget }).startTarget;
 }
 
 async function openWay(start: typeof startTarget, redisPort: number, takesBack: boolean): Promise<Way> {

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { TryResult } from '../../tools/try/session/try-result.ts';
 import { scratchFolder } from '../scratch.ts';
 
-export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
+export const RAFTKV = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url));
 
 interface Setting {
   readonly folder: string;

@@ -6,16 +6,16 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { processorMs } from '../../dist/tests/runner/processor-time.js';
+import { processorMs } from '../../tests/runner/processor-time.ts';
 import { runTest } from './run-test.js';
 import { areaOf } from './scope.js';
 import { digestOf, recall, remember } from './workspace.js';
 
 const LIMITS = { processorMs: 300_000, elapsedMs: 600_000 };
 
-/** Returns the built modules that one process or thread has loaded, with the blocks of each module in scope. */
+/** Returns the modules that one process or thread has loaded, with the blocks of each module in scope. */
 function readRecording(workspace, path) {
-  const prefix = `${pathToFileURL(workspace.dist).href}/`;
+  const prefix = `${pathToFileURL(workspace.root).href}/`;
   // A process that was killed while it wrote leaves half a file.
   const scripts = tryJson(readFileSync(path, 'utf8'))?.result ?? [];
   return scripts

@@ -106,7 +106,7 @@ async function judge(workspace, mutant, tests, budgetMs) {
   return { mutant, isCaught: false, how };
 }
 
-const placeOf = ({ id, module, line }) => `${id} ${module.replace(/\.js$/, '.ts')}:${line}`;
+const placeOf = ({ id, module, line }) => `${id} ${module}:${line}`;
 
 function printSummary(verdicts) {
   for (const { mutant, how } of verdicts.filter(({ isCaught }) => !isCaught))

@@ -4,8 +4,6 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import { SourceMap } from 'node:module';
-import { join } from 'node:path';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { parse } from 'acorn';
 import { digestOf, recall, remember } from './workspace.js';
@@ -45,7 +43,7 @@ async function strykerChanges(module, text, lineStarts) {
     }));
 }
 
-async function findMutants(module, text, sourceMap) {
+async function findMutants(module, text) {
   const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
   const nodes = [...nodesOf(parse(text, { ecmaVersion: 'latest', sourceType: 'module' }))];
   const exempt = nodes.filter(isExempt);
@@ -66,16 +64,14 @@ async function findMutants(module, text, sourceMap) {
       const kind = digestOf(module, original, changed);
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
       const id = digestOf(kind, counts.get(kind)).slice(0, 8);
-      const line = sourceMap.findEntry(row, start - lineStarts[row]).originalLine + 1;
-      return { id, module, line, start, end, replacement, original, changed };
+      return { id, module, line: row + 1, start, end, replacement, original, changed };
     });
 }
 
 export async function mutantsOf(workspace, module) {
   const text = workspace.read(module);
-  const map = readFileSync(join(workspace.dist, `${module}.map`), 'utf8');
-  const name = `mutants-${digestOf(THIS_FILE, module, text, map)}`;
-  return recall(name) ?? remember(name, await findMutants(module, text, new SourceMap(JSON.parse(map))));
+  const name = `mutants-${digestOf(THIS_FILE, module, text)}`;
+  return recall(name) ?? remember(name, await findMutants(module, text));
 }
 
 /** Draws `count` mutants. Each mutant has the same chance, and the same seed draws the same ones as long as their lines stay. */

@@ -15,7 +15,7 @@ const FAILURE_MARK = '✘';
  */
 export function runTest(workspace, file, limits, env = {}) {
   const script = `ulimit -c 0; ulimit -t ${Math.ceil(limits.processorMs / 1000)}; exec "$@"`;
-  const child = spawn('sh', ['-c', script, 'sh', process.execPath, join(workspace.dist, file)], {
+  const child = spawn('sh', ['-c', script, 'sh', process.execPath, join(workspace.root, file)], {
     cwd: workspace.root,
     // A test that is killed cannot remove its temporary files, so they go with the workspace.
     env: {

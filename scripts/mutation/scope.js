@@ -1,5 +1,5 @@
 /**
- * The code that guards data, and the tests that may notice a change in it. All paths are those of built files, relative to `dist/`.
+ * The code that guards data, and the tests that may notice a change in it.
  *
  * @module
  */
@@ -34,14 +34,14 @@ const AREAS = [
 
 /** Modules of these areas that only describe a node, check it, keep its cores awake, or imitate a disk. */
 const GUARD_NO_DATA = [
-  /^src\/store\/raft\/status\.js$/,
-  /^src\/store\/node\/(status|trace)\/.*\.js$/,
-  /^src\/store\/storage\/(explain|inspect|disk\/(faulty|memory|dry-run)-disk)\.js$/,
-  /^src\/cluster\/data\/(inspect-data|file-reasons|stored-size)\.js$/,
-  /^src\/cluster\/hosts\/(refusal-log|host-report|fault-sync|fault-table|host-clients)\.js$/,
-  /^src\/cluster\/node-worker\/(awake-cores|idle-cores|message-trace|reply-text)\.js$/,
-  /^src\/cluster\/(router\/message-tap|supervisor\/lifecycle-detail)\.js$/,
-  /invariants\.js$/,
+  /^src\/store\/raft\/status\.ts$/,
+  /^src\/store\/node\/(status|trace)\/.*\.ts$/,
+  /^src\/store\/storage\/(explain|inspect|disk\/(faulty|memory|dry-run)-disk)\.ts$/,
+  /^src\/cluster\/data\/(inspect-data|file-reasons|stored-size)\.ts$/,
+  /^src\/cluster\/hosts\/(refusal-log|host-report|fault-sync|fault-table|host-clients)\.ts$/,
+  /^src\/cluster\/node-worker\/(awake-cores|idle-cores|message-trace|reply-text)\.ts$/,
+  /^src\/cluster\/(router\/message-tap|supervisor\/lifecycle-detail)\.ts$/,
+  /invariants\.ts$/,
 ];
 
 /** Tests of several areas. */
@@ -56,13 +56,13 @@ export const AREA_NAMES = AREAS.map(({ name }) => name);
 
 /** Returns undefined if the module guards no data. */
 export function areaOf(module) {
-  if (!module.endsWith('.js') || GUARD_NO_DATA.some(pattern => pattern.test(module))) return undefined;
+  if (!module.endsWith('.ts') || GUARD_NO_DATA.some(pattern => pattern.test(module))) return undefined;
   return AREAS.find(({ modules }) => modules.test(module));
 }
 
 /** @param area leaves out the tests of the other areas */
 export function isTest(file, area) {
-  if (!file.endsWith('.test.js') || file.endsWith('.long.test.js')) return false;
+  if (!file.endsWith('.test.ts') || file.endsWith('.long.test.ts')) return false;
   const areas = AREAS.filter(({ name }) => name === (area ?? name));
   return [...areas.map(({ tests }) => tests), ...SHARED_TESTS].some(pattern => pattern.test(file));
 }

@@ -10,13 +10,13 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -41,7 +41,6 @@ export function remember(name, value) {
 
 export class Workspace {
   root = mkdtempSync(join(tmpdir(), 'mutation-'));
-  dist = join(this.root, 'dist');
   temporary = join(this.root, 't');
   #digests = new Map();
 
@@ -54,37 +53,35 @@ export class Workspace {
     const files = listed.split('\0').filter(file => file !== '' && existsSync(join(PROJECT, file)));
     for (const path of [...files, 'dist'])
       cpSync(join(PROJECT, path), join(this.root, path), { recursive: true });
-    // Without their bundles, programs and threads load the single modules, and so they run the mutant.
-    for (const bundles of ['program', 'threads']) rmSync(join(this.dist, bundles), { recursive: true });
     symlinkSync(join(PROJECT, 'node_modules'), join(this.root, 'node_modules'));
     mkdirSync(this.temporary);
-    /** The built modules and tests, relative to `dist/`. */
-    this.files = ['src', 'tests']
-      .flatMap(folder =>
-        readdirSync(join(this.dist, folder), { recursive: true }).map(file => `${folder}/${file}`),
-      )
-      .sort();
+    this.files = files.sort();
   }
 
+  /** Returns the code as Node.js runs it: blanks replace the types. */
   read(file) {
-    return readFileSync(join(this.dist, file), 'utf8');
+    return stripTypeScriptTypes(readFileSync(join(this.root, file), 'utf8'));
   }
 
-  /** Returns one digest of the content of built files. */
+  /** Returns one digest of the content of files. */
   digest(files) {
     for (const file of files.filter(each => !this.#digests.has(each)))
-      this.#digests.set(file, existsSync(join(this.dist, file)) ? digestOf(this.read(file)) : '');
+      this.#digests.set(
+        file,
+        existsSync(join(this.root, file)) ? digestOf(readFileSync(join(this.root, file), 'utf8')) : '',
+      );
     return digestOf(files.map(file => this.#digests.get(file)));
   }
 
   /** Runs `action` while a mutant replaces its module. */
   async withMutant({ module, start, end, replacement }, action) {
+    const source = readFileSync(join(this.root, module));
     const text = this.read(module);
-    writeFileSync(join(this.dist, module), text.slice(0, start) + replacement + text.slice(end));
+    writeFileSync(join(this.root, module), text.slice(0, start) + replacement + text.slice(end));
     try {
       return await action();
     } finally {
-      writeFileSync(join(this.dist, module), text);
+      writeFileSync(join(this.root, module), source);
     }
   }
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import { isNodeRecent } from '../base/config/node-version.ts';
+import { restartUnderLimit } from '../base/system/address-space.ts';
 
 // Linux drops a signal that the first process of a container does not handle, and a command installs its handlers only after it has loaded.
 if (process.pid === 1) {
@@ -16,7 +17,6 @@ if (process.pid === 1) {
 }
 
 if (isNodeRecent('raftkv')) {
-  void import('../base/system/start-program.ts').then(({ startProgram }) =>
-    startProgram(new URL('../../dist/program/raftkv.js', import.meta.url), () => import('./raftkv.ts')),
-  );
+  restartUnderLimit();
+  void import('./raftkv.ts');
 }

@@ -6,9 +6,9 @@
 
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { OperationFailed, UnusableFile } from '../base/console/cli-error.ts';
 import { print } from '../base/console/terminal.ts';
+import { programPath } from '../base/system/entries.ts';
 import { messageOf } from '../base/text/errors.ts';
 import { type Readers, writeOutputFile } from '../base/text/output-file.ts';
 import { nameOfFile } from '../base/text/read-text.ts';
@@ -62,7 +62,7 @@ const unusableIfDamaged = async <Result>(made: Promise<Result>): Promise<Result>
  * @throws OperationFailed if it is missing, because `raftkv deploy` installs only the files that a server needs
  */
 export function terminalProgram(): string {
-  const program = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+  const program = programPath('raftkv-tui');
   if (existsSync(program)) return program;
   throw new OperationFailed('this installation has no terminal UI, which replays recordings');
 }

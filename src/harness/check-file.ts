@@ -7,6 +7,7 @@
 
 import { availableParallelism } from 'node:os';
 import type { Piscina } from 'piscina';
+import { threadEntry } from '../base/system/entries.ts';
 import type { CheckResult, Verdict } from './check.ts';
 import { type CheckProgress, SharedProgress } from './check-progress.ts';
 import {
@@ -164,7 +165,7 @@ async function runShards(
   { onProgress, onViolation, signal }: CheckFileOptions,
 ): Promise<readonly ShardResult[]> {
   const pool = openThreadPool<ShardTask, ShardResult>({
-    filename: new URL('../../workers/check.ts', import.meta.url).href,
+    filename: threadEntry('check').href,
     maxThreads: Math.min(threads, tasks.length),
     minThreads: 1,
   });

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Piscina } from 'piscina';
 import type { NodeAddress } from '../base/client/index.ts';
+import { threadEntry } from '../base/system/entries.ts';
 import type { Access } from '../contract/faults/controls.ts';
 import type { CheckResult } from './check.ts';
 import { checkHistoryFile } from './check-file.ts';
@@ -48,7 +49,7 @@ class HistoryChecker {
   async lostWrites(): Promise<readonly LostWrite[]> {
     if (this.#isInThisThread) return findLostWrites(this.#path);
     this.#pool ??= openThreadPool({
-      filename: new URL('../../workers/check.ts', import.meta.url).href,
+      filename: threadEntry('check').href,
       maxThreads: 1,
     });
     return this.#pool.run(this.#path, { name: 'lostWrites' });

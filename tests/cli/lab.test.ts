@@ -2,16 +2,17 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../src/base/system/entries.ts';
 import { momentOf } from '../../tools/lab/experiment/link.ts';
 
 const test = suite('raftkv lab');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-lab-test-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
-const MAIN = resolve(import.meta.dirname, '../../src/cli/main.ts');
+const MAIN = programPath('raftkv');
 const lab = (...args: readonly string[]) =>
   spawnSync(process.execPath, [MAIN, 'lab', ...args], { encoding: 'utf8' });
 

@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../src/base/system/entries.ts';
 import { loadCommands } from '../../src/cli/registry.ts';
 import { HistoryFile } from '../../tui/prompt/history-file.ts';
 import { freePorts } from '../helpers/free-ports.ts';
@@ -20,7 +21,7 @@ const test = suite('passwords in output');
 /** Either end of a password. Base64 contains neither. */
 const MARK = /zq[78][-%]|(?:[&;]|%26)zq8/i;
 const PASSWORD = 'Zq7-marked+pass&zq8';
-const TUI = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const TUI = programPath('raftkv-tui');
 const CLIENT = fileURLToPath(import.meta.resolve('ioredis'));
 
 const port = await freePorts(8);

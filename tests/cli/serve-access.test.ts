@@ -7,10 +7,10 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ClientConnection, type ClientReply, connect, plain } from '../../src/base/client/index.ts';
+import { programPath } from '../../src/base/system/entries.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
@@ -27,7 +27,7 @@ import {
 const test = suite('serve: access and limits');
 const PORT = await freePorts(10);
 const METRICS_PORT = await freePorts(10);
-const TUI = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const TUI = programPath('raftkv-tui');
 const space = workspace(3, PORT, [PATIENT_REQUESTS, ...LASTING_LEADER]);
 const environment = { ...process.env, RAFTKV_PASSWORD: 'from-environment' };
 let server: Server;

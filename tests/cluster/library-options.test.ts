@@ -3,10 +3,11 @@
  *
  * @module
  */
-import { type Cluster, NodeGone, startCluster } from 'raftkv-tui';
+
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fittingTimes } from '../../src/cluster/library/cluster-options.ts';
+import { type Cluster, NodeGone, startCluster } from '../../src/index.ts';
 import { PATIENTLY } from '../helpers/hang-limit.ts';
 
 const test = suite('the library');

@@ -1,5 +1,5 @@
 /**
- * A debugger for `node --import`. It attaches to every thread of the process, and prints each built file that a thread loads. It also
+ * A debugger for `node --import`. It attaches to every thread of the process, and prints each bundle and each entry that a thread loads. It also
  * sets a breakpoint in `stepMessage`, and prints where a thread has paused and the type of the message there.
  *
  * @module
@@ -8,7 +8,7 @@ import { readFileSync, writeSync } from 'node:fs';
 import { type Debugger, Session } from 'node:inspector';
 import { shippedFile } from '../../src/base/config/load-config.ts';
 
-const STEP = 'dist/src/store/raft/step.js';
+const STEP = 'src/store/raft/step.ts';
 const DECLARATION = readFileSync(shippedFile(STEP), 'utf8')
   .split('\n')
   .findIndex(line => line.includes('function stepMessage('));
@@ -19,7 +19,7 @@ const print = (line: string): void => void writeSync(2, `\ndebugger: ${line}\n`)
 const printed = new Set<string>();
 
 function noteScript({ url }: Debugger.ScriptParsedEventDataType): void {
-  const [, file] = /\/dist\/((?:program|threads|workers)\/[^/]+|.*\/raftkv(?:-tui)?\.js)$/.exec(url) ?? [];
+  const [, file] = /\/((?:dist\/program|dist\/threads|workers)\/[^/]+)$/.exec(url) ?? [];
   if (file === undefined || printed.has(file)) return;
   printed.add(file);
   print(`loaded ${file}`);
@@ -50,5 +50,4 @@ session.on('NodeWorker.receivedMessageFromWorker', ({ params: { sessionId, messa
   send(sessionId, 'Debugger.resume');
 });
 session.post('Debugger.enable');
-// Node.js 20.20 can crash if a thread of ES modules waits for the debugger and then pauses at its start.
 session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });

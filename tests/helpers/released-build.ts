@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { transpileSources } from '../../bench/transpile.ts';
+import { transpileSources } from './transpile.ts';
 
 const REPOSITORY = fileURLToPath(new URL('../../', import.meta.url));
 const MAIN = join('dist', 'src', 'cli', 'main.js');

@@ -7,10 +7,10 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '../../src/base/system/entries.ts';
 import { HANG_MS } from './hang-limit.ts';
 
-export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
+export const RAFTKV = programPath('raftkv');
 
 /** Maximum lifetime of a test server, whatever happens to the test. */
 const LIFETIME_MS = 600_000;

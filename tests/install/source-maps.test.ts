@@ -49,21 +49,6 @@ test('real frames of the programs and of their threads name the line of the call
     assert.match(sourceLineOf(frame), '.filter', frame);
 });
 
-test('the package starts from its bundles although the modules are requested', () => {
-  const start = (variable: string): string => {
-    project.write(
-      'start.mjs',
-      `process.env.${variable} = '1'; await import('./${HOME}/dist/src/cli/main.js');`,
-    );
-    return project.node('.', ['start.mjs', '--version']).text;
-  };
-  assert.match(
-    start('RAFTKV_UNBUNDLED'),
-    /^\d+\.\d+\.\d+[\s\S]*RAFTKV_UNBUNDLED has no effect: only a clone/,
-  );
-  assert.match(start('NODE_V8_COVERAGE'), /^\d+\.\d+\.\d+/);
-});
-
 test('every built file has its map, and the maps add at most a third', () => {
   const dist = project.at(`${HOME}/dist`);
   const files = readdirSync(dist, { recursive: true, encoding: 'utf8' });

@@ -7,6 +7,7 @@
  * @module
  */
 import { readSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { forgetSecrets } from '../../src/base/text/secrets.ts';
 import { processorMs } from './processor-time.ts';
@@ -36,6 +37,8 @@ async function run(file: string): Promise<void> {
   isRunning = true;
   begunMs = processorMs();
   await import(pathToFileURL(file).href);
+  // Other processes need the same modules, and should not wait until this one ends.
+  flushCompileCache();
   if ((shared.UVU_QUEUE[0]?.length ?? 0) > 1) await exec();
   isRunning = false;
 }

@@ -9,7 +9,7 @@ import { judge } from './result.ts';
 import { forbidSkips } from './skips.ts';
 
 const test = suite('skipped tests in CI');
-const LISTED = 'tools/try/proxy/same-findings.test.js';
+const LISTED = 'tools/try/proxy/same-findings.test.ts';
 
 function fails(file: string, ...reasons: readonly string[]): boolean {
   const output = `${reasons.map(reason => `skipped: ${reason}\n`).join('')}  Total: 1\n  Passed: 1\n  Skipped: 1\n`;
@@ -23,7 +23,7 @@ test('a listed file may skip for its listed reason', () => {
 test('another reason, no reason, or another file fails the run', () => {
   assert.is(fails(LISTED, 'needs walrus 0.9.7', 'needs huey 2.6.0'), true);
   assert.is(fails(LISTED), true);
-  assert.is(fails('other.test.js', 'needs walrus 0.9.7'), true);
+  assert.is(fails('other.test.ts', 'needs walrus 0.9.7'), true);
 });
 
 test.run();

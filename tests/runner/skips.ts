@@ -9,15 +9,15 @@ import type { Result } from './result.ts';
 /** What a machine may lack although CI has installed all programs: the files, each with the reason that it prints after "skipped: ". */
 const MAY_SKIP: Readonly<Record<string, string>> = {
   // A container may lack these.
-  'e2e/damaged-disks.test.js': 'mounting a small file system needs root',
-  'e2e/rebuild-space.test.js': 'mounting a small file system needs root',
-  'e2e/endurance/full-volume.long.test.js': 'mounting a small file system needs root',
-  'e2e/deployment/hosts.test.js': 'needs network namespaces',
-  'e2e/deployment/nat.test.js': 'needs network namespaces',
-  'e2e/deployment/small-container.long.test.js': 'needs root and control groups for memory',
-  'ops/metrics/alerts.test.js': 'needs network namespaces',
+  'e2e/damaged-disks.test.ts': 'mounting a small file system needs root',
+  'e2e/rebuild-space.test.ts': 'mounting a small file system needs root',
+  'e2e/endurance/full-volume.long.test.ts': 'mounting a small file system needs root',
+  'e2e/deployment/hosts.test.ts': 'needs network namespaces',
+  'e2e/deployment/nat.test.ts': 'needs network namespaces',
+  'e2e/deployment/small-container.long.test.ts': 'needs root and control groups for memory',
+  'ops/metrics/alerts.test.ts': 'needs network namespaces',
   // Neither Debian nor conda-forge has this library.
-  'tools/try/proxy/same-findings.test.js': 'needs walrus',
+  'tools/try/proxy/same-findings.test.ts': 'needs walrus',
 };
 
 export const FORBIDDEN_SKIP = 'skipped a test, but is not listed in tests/runner/skips.ts';

@@ -14,6 +14,8 @@ import { FILES_FD, judge, NEXT_MARK, type Result } from './result.ts';
 /** A file that keeps printing is killed after this multiple of the timeout. */
 const MAX_LIMITS = 5;
 const RUN_FILES = join(import.meta.dirname, 'run-files.ts');
+/** Node.js keeps each module here without its types. Code from this cache has no counters for coverage. */
+const COMPILE_CACHE = join(import.meta.dirname, '../../node_modules/.cache/compiled');
 
 const running = new Set<ChildProcess>();
 
@@ -64,6 +66,7 @@ export function runInProcess(
         TEST_REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
         TEST_NO_SKIPS: undefined,
         RAFTKV_BUG_LOG: bugFile,
+        NODE_COMPILE_CACHE: process.env.NODE_V8_COVERAGE === undefined ? COMPILE_CACHE : undefined,
       },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       // Creates a separate process group. Windows has none, and would open a console window for each program that a test starts. There,

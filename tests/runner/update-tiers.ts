@@ -1,5 +1,5 @@
 /**
- * `node dist/tests/runner/update-tiers.js`: writes the durations of the last runs into `tests/tiers.txt`, and prints what each tier costs.
+ * `node tests/runner/update-tiers.ts`: writes the durations of the last runs into `tests/tiers.txt`, and prints what each tier costs.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { isLongOnly, LIST, placementOf, readTiers, TIERS, testFilesIn, withDurat
 import { readTimes } from './times.ts';
 
 const root = join(import.meta.dirname, '..');
-const project = join(root, '../..');
+const project = join(root, '..');
 const times = readTimes(root);
 const timeOf = (file: string) => times[isLongOnly(file) ? 'long' : 'short'][file];
 

@@ -7,6 +7,7 @@ import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
+import { startBundles } from '../../src/base/system/entries.ts';
 import { onInterrupt } from '../../src/base/system/interrupts.ts';
 import { failureText, summaryText } from './runner/report.ts';
 import { shareTime } from './runner/share-time.ts';
@@ -61,6 +62,7 @@ const { minutes = repeats ? MAX_MINUTES : DEFAULT_MINUTES, jobs = repeats ? 1 : 
   flags;
 const shares = rows.reduce((sum, row) => sum + (row.shares ?? 1), 0);
 
+startBundles();
 const stop = new AbortController();
 setMaxListeners(jobs, stop.signal);
 // The start of this process counts too.

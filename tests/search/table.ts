@@ -1,7 +1,7 @@
 /**
  * All searches. To add one, add a row:
  *
- * - `load: () => import('./rows/NAME.js')`, if that module exports `run(seed)`, and for a finite sweep also `cases` (`search.ts`);
+ * - `load: () => import('./rows/NAME.ts')`, if that module exports `run(seed)`, and for a finite sweep also `cases` (`search.ts`);
  * - `load: testFile('PATH')`, if a test file draws its inputs from `testSeed()`.
  *
  * @module

@@ -16,7 +16,7 @@ async function runFile(path: string, seed: number): Promise<void> {
   process.env.TEST_SEED = String(seed);
   const { verdict, skipped, output } = await new Promise<Result>(resolve => {
     // A cut kills the row's process group. Outside that group, Redis would survive, because it overwrites its environment.
-    void runInProcess(ROOT, oneAfterTheOther([`${path}.test.js`]), 3 * HANG_MS, resolve, false);
+    void runInProcess(ROOT, oneAfterTheOther([`${path}.test.ts`]), 3 * HANG_MS, resolve, false);
   });
   if (verdict !== '') throw new Error(`${path}: ${verdict}\n${output}`);
   // The tests that did run may not be the ones that use the seed.

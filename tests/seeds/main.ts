@@ -57,7 +57,7 @@ function runProgram(path: string): boolean {
 
 const PARTS = new Map<string, () => boolean | Promise<boolean>>([
   ['lab', updateLab],
-  ['figures', () => runProgram('tests/tools/lab/essay.test.js')],
+  ['figures', () => runProgram('tests/tools/lab/essay.test.ts')],
   ['scenarios', () => updateSeeds(SCENARIO_TABLE, SCENARIOS.map(scenarioRun))],
 ]);
 

@@ -5,7 +5,6 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/connection.ts';
@@ -15,6 +14,7 @@ import { HANG_MS } from '../helpers/hang-limit.ts';
 import { needsPosix } from '../helpers/needs-posix.ts';
 import { runCommand } from '../helpers/run-command.ts';
 import { eventually, startServer, workspace } from '../helpers/serve.ts';
+import { startRedis } from '../helpers/start-redis.ts';
 
 const test = suite('the products of the README');
 const posixTest = needsPosix(test, 'try and challenge need process groups');

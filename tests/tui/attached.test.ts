@@ -9,9 +9,9 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../src/base/system/entries.ts';
 import { type Cluster, startCluster } from '../../src/index.ts';
 import { PATIENTLY } from '../helpers/hang-limit.ts';
 import { inLongForm } from '../helpers/long-form.ts';
@@ -26,7 +26,7 @@ const isPossible = process.platform === 'linux' && hasTmux() && hasProgram('open
 const check = isPossible ? test : test.skip;
 if (!isPossible) process.stdout.write('no tmux or no openssl here: skipped\n');
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 const PASSWORD = 'a long enough secret';
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-attached-'));
 

@@ -10,10 +10,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '../../src/base/system/entries.ts';
 import { TmuxTerminal } from './tmux-terminal.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 const COLUMNS = 140;
 const ROWS = 45;
 

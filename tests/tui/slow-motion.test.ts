@@ -7,14 +7,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
+import { programPath } from '../../src/base/system/entries.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
 import { hasTmux, TmuxTerminal } from './tmux-terminal.ts';
 
 const test = suite('slow motion in a terminal');
-const PROGRAM = fileURLToPath(new URL('../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 
 (hasTmux() ? test : test.skip)(
   'timers run out, votes are counted in one line, and all of it can be seen again',

@@ -6,6 +6,7 @@
 
 import { MessageChannel } from 'node:worker_threads';
 import { type OptionNames, rejectUnknown } from '../../src/base/config/given-options.ts';
+import { threadEntry } from '../../src/base/system/entries.ts';
 import { InvalidValue } from '../../src/base/text/invalid-value.ts';
 import { RpcClient } from '../../src/cluster/common/rpc/rpc.ts';
 import type { Cluster } from '../../src/cluster/library/cluster.ts';
@@ -22,8 +23,6 @@ import type { ClientCalls, ClientPort } from './protocol/client-port.ts';
 import { idOf } from './protocol/message.ts';
 import type { ProtocolError } from './protocol/protocol-errors.ts';
 import type { WorkloadOptions, WorkloadResult } from './workloads/run-workload.ts';
-
-const ENTRY = new URL('../../workers/own-nodes.ts', import.meta.url);
 
 /** The cluster options that apply to own nodes. Without a data directory, the nodes' files are removed at the end. */
 export interface OwnNodesOptions
@@ -162,7 +161,9 @@ async function startProgram(
     logDirectory: options.logDirectory ?? null,
     clientPort: port2,
   };
-  const cluster = await openCluster(spec, { ...options, waitForLeader: false }, ENTRY, [port2]);
+  const cluster = await openCluster(spec, { ...options, waitForLeader: false }, threadEntry('own-nodes'), [
+    port2,
+  ]);
   const calls = new RpcClient<ClientCalls>(port1, 'the nodes', CALL_LIMIT_MS);
   void cluster.ended.then(gone =>
     calls.end(gone ?? new OwnNodeError('node-ended', 'the cluster was stopped')),

@@ -32,14 +32,9 @@ export interface LoadedConfig {
   readonly setsNodes?: boolean;
 }
 
-/** Returns the path of a file in the package. Works from any folder into which this module was compiled. */
-export const shippedFile = (name: string): string => {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) {
-    folder = dirname(folder);
-  }
-  return join(folder, name);
-};
+/** Returns the path of a file in the package. */
+export const shippedFile = (name: string): string =>
+  join(fileURLToPath(new URL('../../..', import.meta.url)), name);
 
 /** Returns the absolute path of a file. Standard input has none and is returned unchanged. */
 const placeOf = (path: string): string => (isStandardInput(path) ? path : resolve(fromHome(path)));

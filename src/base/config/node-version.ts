@@ -1,5 +1,5 @@
 /**
- * Checks whether this version of Node.js can run the programs. The first file of each program imports only this module, and loads the rest after the
+ * Checks whether this version of Node.js can run the programs. The first file of each program loads the rest after the
  * check. Otherwise an old version would fail on newer syntax before this check could run.
  *
  * @module

@@ -20,7 +20,7 @@ import type { DeployTarget, HostResult } from '../../ops/deploy/deployment.ts';
 import { listedHosts } from '../../ops/deploy/listed-hosts.ts';
 import { type HostState, hostLogs, hostStates, stopHosts } from '../../ops/deploy/operate.ts';
 import { PROGRAM_ARCHIVE, packProgram } from '../../ops/deploy/pack.ts';
-import { collectProgram, programEntry } from '../../ops/deploy/program-files.ts';
+import { collectProgram, PROGRAM_ENTRY } from '../../ops/deploy/program-files.ts';
 import { demandSameCluster } from '../../ops/deploy/same-cluster.ts';
 import { systemdUnit, unitNameOf } from '../../ops/deploy/systemd-units.ts';
 import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
@@ -291,7 +291,7 @@ const writeSystemd = (target: DeployTarget, folder: string): void => {
   }
   if (!isAbsolute(node))
     throw new InvalidOperation(`--write-systemd: expected an absolute --node, found ${node}`);
-  const entry = programEntry();
+  const entry = PROGRAM_ENTRY;
   const units = hosts.map(host => {
     const member = target.listed?.find(other => other !== host);
     const options = { config, host, member, directory: directory.replaceAll('%h', host), node, entry };

@@ -4,6 +4,7 @@
  * @module
  */
 import { availableParallelism } from 'node:os';
+import { threadEntry } from '../../base/system/entries.ts';
 import type { ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { runOnNewCluster } from './script-run.ts';
@@ -39,7 +40,7 @@ export async function searchSeeds(file: ScriptFile, first: number, count: number
   const { openThreadPool } = await import('../../harness/thread-pool.ts');
   const threads = Math.min(availableParallelism(), count);
   const pool = openThreadPool<SeedTask, SeedResult>({
-    filename: new URL('../../../workers/script-seed.ts', import.meta.url).href,
+    filename: threadEntry('script-seed').href,
     name: 'runSeed',
     minThreads: threads,
     maxThreads: threads,

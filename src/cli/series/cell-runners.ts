@@ -7,6 +7,7 @@
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { threadEntry } from '../../base/system/entries.ts';
 import { writeOutputFile } from '../../base/text/output-file.ts';
 import type { Threads } from '../../cluster/common/threads/threads.ts';
 import { ClusterThreads } from '../../cluster/library/cluster-threads.ts';
@@ -93,7 +94,7 @@ const MAX_THREADS = 8;
 export function simulatedRunner(load: SeriesLoad, folders: RunnerFolders, runs: number): OpenRunner {
   const threads = Math.min(availableParallelism(), MAX_THREADS, runs);
   const pool = openThreadPool<RunTask, RunResult>({
-    filename: new URL('../../../workers/series.ts', import.meta.url).href,
+    filename: threadEntry('series').href,
     name: 'runSimulatedCell',
     minThreads: 0,
     maxThreads: threads,

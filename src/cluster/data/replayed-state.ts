@@ -6,6 +6,7 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { threadEntry } from '../../base/system/entries.ts';
 import { THREAD_FLAGS } from '../../base/system/thread-flags.ts';
 import { codeOf, messageOf } from '../../base/text/errors.ts';
 import { encodeTimeTick } from '../../store/kv/batch/batch.ts';
@@ -17,7 +18,6 @@ import { APPLYING, isUndo, type StoredState } from './replay.ts';
 import { entryLines, type StoredEntry, storedEntry } from './stored-entry.ts';
 import { storedState } from './stored-state.ts';
 
-const ENTRY = new URL('../../../workers/replay.ts', import.meta.url);
 /** Share of the process's memory at which the replay stops. The system would otherwise kill the process before it names the entry. */
 const MAX_MEMORY = 0.9;
 const MEMORY_CHECK_MS = 20;
@@ -67,7 +67,7 @@ export async function replayedState(...[path, options]: ReplayTask): Promise<Rep
   const nodes =
     options?.node === undefined ? [] : DataDirectory.existing(path).nodes.filter(node => !node.isRemoved);
   const { heapMb, processMb } = planMemory(Math.max(nodes.length, 1));
-  const worker = new Worker(ENTRY, {
+  const worker = new Worker(threadEntry('replay'), {
     workerData: [path, { ...options, applying }] satisfies ReplayTask,
     execArgv: THREAD_FLAGS,
     resourceLimits: { stackSizeMb: THREAD_STACK_MB, maxOldGenerationSizeMb: heapMb },

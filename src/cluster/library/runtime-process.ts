@@ -6,6 +6,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { codeRange } from '../../base/system/address-space.ts';
+import { threadEntry } from '../../base/system/entries.ts';
 import { whenAskedToStop } from '../../base/system/interrupts.ts';
 import { addBug, orElse } from '../../base/text/bug-log.ts';
 import { knownSecrets } from '../../base/text/secrets.ts';
@@ -14,7 +15,6 @@ import type { ClusterStatus } from '../../contract/status/status.ts';
 import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
 import { NodeGone, RpcClient } from '../common/rpc/rpc.ts';
-import { threadEntry } from '../common/threads/thread-entry.ts';
 import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.ts';
 import {
   DRAIN_LIMIT_MS,
@@ -33,7 +33,7 @@ import type {
 } from '../runtime/runtime-protocol.ts';
 import { limitsOfNodes } from '../supervisor/node-limits.ts';
 
-const ENTRIES = { many: threadEntry('runtime'), one: threadEntry('one-thread') };
+const ENTRIES = { many: 'runtime', one: 'one-thread' };
 /** Default timeout of calls, long enough for a snapshot. */
 const CALL_TIMEOUT_MS = 120_000;
 const STOP_TIME_LIMIT_MS = 3_000;
@@ -60,7 +60,7 @@ export class RuntimeProcess {
     spec: RuntimeSpec,
     onStatus: (status: ClusterStatus) => void,
     onNotice: (notice: Notice) => void,
-    entry: URL = ENTRIES[spec.threads],
+    entry: URL = threadEntry(ENTRIES[spec.threads]),
     ports: readonly MessagePort[] = [],
     startTask: StartTask = inNewThread,
   ) {

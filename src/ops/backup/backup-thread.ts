@@ -6,6 +6,7 @@
  */
 
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { threadEntry } from '../../base/system/entries.ts';
 import { codeOf } from '../../base/text/errors.ts';
 import { nameOfFile } from '../../base/text/read-text.ts';
 import { NodeGone, RpcClient } from '../../cluster/common/rpc/rpc.ts';
@@ -20,8 +21,6 @@ import type { DataSize } from './data-size.ts';
 import type { Founding } from './found-cluster.ts';
 import { tooLarge } from './load-memory.ts';
 import type { RdbDescription } from './rdb-file.ts';
-
-const ENTRY = new URL('../../../workers/backup.ts', import.meta.url);
 
 export interface BackupFacts {
   readonly backup: BackupDescription;
@@ -83,7 +82,7 @@ export async function withLoadedBackup<Result>(
   };
   const resourceLimits = limitsOfNodes(plan);
   const worker = startThread(
-    { entry: ENTRY, name: 'backup', resourceLimits, data, ports: [port2] },
+    { entry: threadEntry('backup'), name: 'backup', resourceLimits, data, ports: [port2] },
     { onError },
   );
   /** An unhandled rejection ends the thread only after its answer, so a second call must succeed too. */

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import { hasLeftWithHost } from '../../cluster/control/status/host-states.ts';
 import type { ClusterStatus, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
 import { histogramsOf } from './histograms.ts';

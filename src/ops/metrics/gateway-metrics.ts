@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import type { CallDurations } from '../../contract/status/durations.ts';
 import type { GatewayCounters } from '../../contract/status/status.ts';
 import { histogramsOf } from './histograms.ts';

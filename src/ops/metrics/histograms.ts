@@ -1,5 +1,5 @@
 /**
- * Writes durations as histograms in the text format of Prometheus. prom-client's `Histogram` cannot take the counts of another thread.
+ * Writes durations as histograms in the text format of Prometheus. @prometheus-io/client's `Histogram` cannot take the counts of another thread.
  *
  * @module
  */

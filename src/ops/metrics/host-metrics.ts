@@ -1,13 +1,13 @@
 /**
  * Metrics of this process and its data directory. They need no cluster, so a starting host has them too.
  *
- * prom-client's default metrics would wake the process every 10 ms, and describe the heap of the main thread, in which no node runs.
+ * @prometheus-io/client's default metrics would wake the process every 10 ms, and describe the heap of the main thread, in which no node runs.
  *
  * @module
  */
 
 import { statfs } from 'node:fs/promises';
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import { listProc } from '../../base/system/proc-files.ts';
 import { memoryUsage, openFilesLimit } from '../../base/system/this-process.ts';
 import { bugCount } from '../../base/text/bug-log.ts';

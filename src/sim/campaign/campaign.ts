@@ -8,6 +8,7 @@
  */
 
 import type { Piscina } from 'piscina';
+import { threadEntry } from '../../base/system/entries.ts';
 import { openThreadPool } from '../../harness/thread-pool.ts';
 import { drawPlan, type PlanOptions } from '../plan/draw-plan.ts';
 import { FAULT_NAMES } from '../plan/plan.ts';
@@ -61,7 +62,7 @@ export async function withThreads<Result>(
 
 function openPool(threads: number): Piscina {
   const pool = openThreadPool({
-    filename: new URL('../../../workers/simulate.ts', import.meta.url).href,
+    filename: threadEntry('simulate').href,
     name: 'runSeed',
     minThreads: threads,
     maxThreads: threads,

@@ -27,7 +27,7 @@ const PROGRAM = `
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { startRedis } from 'raftkv-tui/test';
-import { choosePorts } from './dist/src/base/client/index.js';
+import { choosePorts } from './src/base/client/index.ts';
 const other = createServer(socket => socket.destroy()).listen(0, '127.0.0.1');
 await once(other, 'listening');
 const { port } = other.address();

@@ -5,17 +5,15 @@
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { parse } from 'acorn';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../src/base/config/load-config.ts';
 import { MIN_NODE } from '../../../src/base/config/node-version.ts';
 
-const built = (file: string): string => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
-
 const PROGRAMS = [
-  ['raftkv', built('src/cli/main.js')],
-  ['raftkv-tui', built('tui/main.js')],
+  ['raftkv', shippedFile('dist/src/cli/main.js')],
+  ['raftkv-tui', shippedFile('dist/tui/main.js')],
 ] as const;
 
 /** Makes this Node.js report another version. */
@@ -42,13 +40,10 @@ for (const [name, path] of PROGRAMS) {
       assert.match(run(recent).stdout, /^\d+\.\d+\.\d+\nhighest format level: \d+\n$/);
   });
 
-  test(`${name} imports nothing but Node.js's own modules before it has looked at the version`, () => {
-    const imports = [...readFileSync(path, 'utf8').matchAll(/^import .* from "(.*)";$/gm)]
-      .map(([, from = '']) => from)
-      .filter(from => !from.startsWith('node:'));
-    assert.is(imports.length, 1);
-    assert.match(imports[0] ?? '', /config\/node-version\.js$/);
-    assert.not.match(readFileSync(built('src/base/config/node-version.js'), 'utf8'), /^import\b/m);
+  test(`${name} loads no newer syntax before it has looked at the version`, () => {
+    const text = readFileSync(path, 'utf8');
+    assert.not.match(text, /^import .* from "(?!node:)/m);
+    assert.not.throws(() => parse(text, { ecmaVersion: 2020, sourceType: 'module', allowHashBang: true }));
   });
 }
 

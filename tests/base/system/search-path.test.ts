@@ -17,7 +17,7 @@ const MODULE = new URL('../../../src/base/system/search-path.ts', import.meta.ur
 /** Root may enter every folder, so the program becomes the user nobody first. */
 const PROGRAM = `
   import { spawnSync } from 'node:child_process';
-  import { inSearchPath, isMissingProgram } from './search-path.mjs';
+  import { inSearchPath, isMissingProgram } from './search-path.mts';
   if (process.getuid() === 0) process.setuid(65534);
   const isMissing = name => isMissingProgram(name, spawnSync(name).error ?? null);
   console.log(JSON.stringify([inSearchPath('tool', process.env.PATH), ...['absent', 'tool', 'text', './text'].map(isMissing)]));`;
@@ -30,7 +30,7 @@ test('a closed folder or a file in PATH hides no program, and a missing program 
     mkdirSync(closed, { mode: 0 });
     writeFileSync(join(folder, 'tool'), '#!/bin/sh\n', { mode: 0o755 });
     writeFileSync(join(folder, 'text'), '');
-    copyFileSync(MODULE, join(folder, 'search-path.mjs'));
+    copyFileSync(MODULE, join(folder, 'search-path.mts'));
     const PATH = [join(closed, 'bin'), join(folder, 'text'), folder].join(delimiter);
     const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', PROGRAM], {
       cwd: folder,

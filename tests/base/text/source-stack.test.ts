@@ -42,7 +42,6 @@ const BUILT = {
     filesIn('dist/commonjs/tools/try/test-store/entry', /\.js$/),
     /(?<=\bfunction )[a-z]+[A-Z]\D+?(?=\()/g,
   ],
-  'separate modules': [filesIn('dist/src/store/raft', /\.js$/), FUNCTIONS],
 } as const;
 
 for (const [kind, [files, pattern]] of Object.entries(BUILT)) {

@@ -10,7 +10,7 @@ import { test } from 'uvu';
 
 const LOADER = `export async function load(url, context, next) {
   const loaded = await next(url, context);
-  if (!/(kv.level|segment-header)\\.js$/.test(url)) return loaded;
+  if (!/(kv.level|segment-header)\\.ts$/.test(url)) return loaded;
   return { ...loaded, source: String(loaded.source).replace(/(NEWEST_(LEVEL|FORMAT) = )/, '$1 1 + ') };
 }`;
 register(`data:text/javascript,${encodeURIComponent(LOADER)}`);

@@ -9,7 +9,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { threadEntry } from '../../../src/cluster/common/threads/thread-entry.ts';
+import { threadEntry } from '../../../src/base/system/entries.ts';
 import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.ts';
 import type { Cluster, ClusterOptions } from '../../../src/index.ts';
 import { HANG_MS } from '../../helpers/hang-limit.ts';

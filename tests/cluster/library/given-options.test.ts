@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startRedis } from 'raftkv-tui/test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { checkLinearizable } from '../../../src/harness/check.ts';
 import { type ClusterOptions, startCluster } from '../../../src/index.ts';
+import { startRedis } from '../../helpers/start-redis.ts';
 
 const start = (options: object) => startCluster({ nodes: 1, threads: 'one', ...options });
 const failureOf = (options: object): Promise<string> =>

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync } from 'node:
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { programEntry } from '../../../src/ops/deploy/program-files.ts';
+import { PROGRAM_ENTRY } from '../../../src/ops/deploy/program-files.ts';
 import { DeployedSite } from '../../helpers/deployed-site.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import { eventually } from '../../helpers/serve.ts';
@@ -96,7 +96,7 @@ for (const name of COMMANDS) {
 }
 
 test('a truncated release is copied again, also after a failed upload and a failed tar', async () => {
-  truncateSync(join(directory, 'current', programEntry()));
+  truncateSync(join(directory, 'current', PROGRAM_ENTRY));
   failConnection(3, 'head -c 1000 | sh -c "$*"; exit');
   assert.match(await site.refused(), 'cannot fill');
   failCommand('tar');

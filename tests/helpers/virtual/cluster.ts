@@ -21,7 +21,7 @@ import { sharedProgress } from '../../../src/store/kv/progress.ts';
 import { DEFAULT_SEED, LIMIT_MS, timeOfTest } from './clock.ts';
 
 if (clusterSetTimeout !== setTimeout)
-  throw new Error('the first import of a test in virtual time must be helpers/virtual/clock.js');
+  throw new Error('the first import of a test in virtual time must be helpers/virtual/clock.ts');
 
 const CALL_TIMEOUT_MS = 120_000;
 

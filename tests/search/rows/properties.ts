@@ -8,6 +8,6 @@ const ROOT = join(import.meta.dirname, '../..');
 
 export const { cases, run } = testFiles(
   testFilesIn(ROOT)
-    .filter(file => readFileSync(join(ROOT, file), 'utf8').includes('helpers/properties.js'))
-    .map(file => file.replace('.test.js', '')),
+    .filter(file => readFileSync(join(ROOT, file), 'utf8').includes('helpers/properties.ts'))
+    .map(file => file.replace('.test.ts', '')),
 );

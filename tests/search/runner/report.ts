@@ -5,7 +5,6 @@
  */
 import { plainCount } from '../../../src/base/text/count.ts';
 import { shellCommand } from '../../../src/base/text/shell.ts';
-import { withSourcePlaces } from '../../runner/source-places.ts';
 import type { Run } from './protocol.ts';
 import type { Tally } from './tally.ts';
 
@@ -21,7 +20,7 @@ function repeatCommand({ row, sweep }: Tally, run: Run | null): string {
 
 export function failureText(tally: Tally): string {
   const { run = null, text = '', folder } = tally.failure ?? {};
-  return `FAIL ${tally.row.name}\n${withSourcePlaces(text)}\ntemporary files: ${folder}\nrepeat: ${repeatCommand(tally, run)}\n`;
+  return `FAIL ${tally.row.name}\n${text}\ntemporary files: ${folder}\nrepeat: ${repeatCommand(tally, run)}\n`;
 }
 
 function amountText({ passed, sweep, unavailable, verdict, spentMs }: Tally): string {

@@ -26,7 +26,7 @@ async function blockInTestFile(seed: number): Promise<void> {
   const path = join(tmpdir(), 'server');
   const pidFile = `${path}.pid`;
   writeFileSync(
-    `${path}.test.js`,
+    `${path}.test.ts`,
     `const { pid } = require('node:child_process').spawn('sleep', ['600'], { env: { PATH: process.env.PATH } });
      require('node:fs').writeFileSync(${JSON.stringify(pidFile)}, String(pid));
      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`,

@@ -2,7 +2,7 @@
  * The replies of a real Redis, stored in files so that tests can compare them without an installed Redis. They are the replies of Redis 7
  * to `AGREED_COMMANDS`, and of Redis 8.8 to later commands.
  *
- * After a change of the commands run `node dist/tests/store/kv/record-replies.js`, with a redis-server of one or both versions.
+ * After a change of the commands run `node tests/store/kv/record-replies.ts`, with a redis-server of one or both versions.
  *
  * @module
  */

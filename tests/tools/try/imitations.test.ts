@@ -8,10 +8,10 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { ExploreError, type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
+import { ExploreError, type RedisServer, startRedis } from '../../helpers/start-redis.ts';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
 import { freePort } from './proxy/redis-setup.ts';
 

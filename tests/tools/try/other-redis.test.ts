@@ -1,13 +1,13 @@
 /** Tests that `try` runs a program only once if it uses another Redis. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
 import { RAFTKV } from '../../helpers/serve.ts';
+import { type RedisServer, startRedis } from '../../helpers/start-redis.ts';
 
 const test = suite('a program that uses another Redis');
 const CLIENT = JSON.stringify(fileURLToPath(import.meta.resolve('ioredis')));

@@ -11,11 +11,11 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { ExploreError, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
 import { casesOf } from '../../helpers/long-form.ts';
+import { ExploreError, startRedis } from '../../helpers/start-redis.ts';
 import { tryResult } from '../../helpers/try-result.ts';
 import { isRedisInstalled } from '../../store/kv/redis-process.ts';
 

@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../../src/base/system/entries.ts';
 import { parseArguments } from '../../../tui/start/arguments.ts';
 import { until } from '../../cluster/echo-process.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
@@ -13,7 +13,7 @@ import { inLongForm } from '../../helpers/long-form.ts';
 
 const test = suite('without a terminal');
 
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-headless-'));
 const PORT = await freePorts(40);
 

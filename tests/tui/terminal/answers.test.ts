@@ -7,16 +7,16 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../../src/base/system/entries.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import { hasTmux, TmuxTerminal } from '../tmux-terminal.ts';
 
 const test = suite('answers of a terminal');
 const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
 
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-answers-'));
 let terminal: TmuxTerminal | null = null;
 

@@ -6,9 +6,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../../src/base/system/entries.ts';
 import { SCENE_NAMES } from '../../../src/explain/tour/scenes.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
@@ -17,7 +17,7 @@ import { hasTmux, TmuxTerminal } from '../tmux-terminal.ts';
 
 const test = suite('first minutes');
 const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 /** A separate port. Programs that search for a cluster at the default ports could write to this one. */
 const PORT = await freePorts(70);
 

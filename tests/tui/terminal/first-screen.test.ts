@@ -6,15 +6,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../../src/base/system/entries.ts';
 import { loadView } from '../../../tui/prompt/view-file.ts';
 import { hasTmux, TmuxTerminal } from '../tmux-terminal.ts';
 
 const test = suite('first screen');
 const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
-const PROGRAM = fileURLToPath(new URL('../../../tui/main.ts', import.meta.url));
+const PROGRAM = programPath('raftkv-tui');
 
 check('a write reaches each replica, an isolated one keeps its value, and V is remembered', async () => {
   const home = mkdtempSync(join(tmpdir(), 'raftkv-first-'));

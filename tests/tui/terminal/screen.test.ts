@@ -13,7 +13,7 @@ import { eventually } from '../../helpers/serve.ts';
 import { eventsOf, stateWith, statusOf } from '../fixtures.ts';
 import { FakeTerminal, type RunningApp, runApp, screenLines } from '../screen-lines.ts';
 
-// These modules load Ink, which `screen-lines.js` must do first.
+// These modules load Ink, which `screen-lines.ts` must do first.
 const { renderToString } = await import('ink');
 const { createElement } = await import('react');
 const { Spans } = await import('../../../tui/ink-workarounds/spans.tsx');

@@ -6,7 +6,7 @@
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '../../../src/base/system/entries.ts';
 import type { Bug } from '../../../src/base/text/bug.ts';
 import { addBug, noteBug } from '../../../src/base/text/bug-log.ts';
 import { bugText } from '../../../src/base/text/bug-text.ts';
@@ -49,7 +49,7 @@ export interface GradeOptions extends RunLimits {
   readonly scratch: string;
 }
 
-const MAIN = fileURLToPath(new URL('../../../src/cli/main.ts', import.meta.url));
+const MAIN = programPath('raftkv');
 const MAX_REASON = 400;
 
 /** Says what `grade` has decided for the student: the names of files, and which program ran. */

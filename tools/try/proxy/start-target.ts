@@ -4,6 +4,7 @@
  * @module
  */
 import { MessageChannel } from 'node:worker_threads';
+import { threadEntry } from '../../../src/base/system/entries.ts';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.ts';
 import { asControlError } from '../../../src/cluster/common/rpc/control-failure.ts';
 import { RpcClient } from '../../../src/cluster/common/rpc/rpc.ts';
@@ -14,8 +15,6 @@ import { openCluster } from '../../../src/cluster/library/start-cluster.ts';
 import type { TargetServer } from './open-server.ts';
 import { lockFor } from './store-lock.ts';
 import type { ServerChoice, SharedData, StoreCalls, TargetSpec } from './target-spec.ts';
-
-const ENTRY = new URL('../../../workers/redis-target.ts', import.meta.url);
 
 /** The cluster options that apply to an existing server. */
 export type TargetOptions = ServerChoice &
@@ -66,7 +65,9 @@ export async function startTarget(options: TargetOptions): Promise<RunningTarget
     takesBack: options.takesBack ?? false,
     storePort: port2,
   };
-  const cluster = await openCluster(spec, { ...options, waitForLeader: false }, ENTRY, [port2]);
+  const cluster = await openCluster(spec, { ...options, waitForLeader: false }, threadEntry('redis-target'), [
+    port2,
+  ]);
   // Each command to the server has a time limit. A limit for the whole call would end a long restore halfway.
   const calls = new RpcClient<StoreCalls>(port1, 'the proxy', LONGEST_TIMER_MS);
   void cluster.ended.then(gone => calls.end(gone ?? new ControlError('node-down', 'the proxy is stopped')));

@@ -6,6 +6,7 @@
 
 import { Worker } from 'node:worker_threads';
 import { codeRange } from '../../../src/base/system/address-space.ts';
+import { threadEntry } from '../../../src/base/system/entries.ts';
 import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.ts';
 import type { Bug } from '../../../src/base/text/bug.ts';
 import { addBug } from '../../../src/base/text/bug-log.ts';
@@ -60,7 +61,7 @@ export class LiveCheck {
       isApart: options.isApart,
       problem: '',
     };
-    this.#worker = new Worker(new URL('../../../workers/live-load.ts', import.meta.url), {
+    this.#worker = new Worker(threadEntry('live-load'), {
       resourceLimits: codeRange(),
       name: 'live-load',
       workerData: options,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { threadEntry } from '../../../base/system/entries.ts';
 import type { Cluster } from '../../library/cluster.ts';
 import type { ClusterOptions } from '../../library/cluster-options.ts';
 import { resolveOptions } from '../../library/cluster-options.ts';
@@ -11,8 +12,6 @@ import { openCluster } from '../../library/start-cluster.ts';
 import { EtcdClusterError } from './etcd-cluster-error.ts';
 import type { EtcdClusterSpec } from './etcd-cluster-spec.ts';
 import { MAX_MEMBERS } from './member-plan.ts';
-
-const ENTRY = new URL('../../../../workers/etcd-runtime.ts', import.meta.url);
 
 /** The cluster options that apply to etcd. Without a data directory, the members' data is removed at the end. */
 export interface EtcdClusterOptions
@@ -50,7 +49,7 @@ export async function startEtcdCluster(options: EtcdClusterOptions): Promise<Clu
     const text = `etcd's members all run on this machine: expected one server in the config, found ${servers}`;
     throw new EtcdClusterError('bad-options', text);
   }
-  return openCluster(spec, options, ENTRY);
+  return openCluster(spec, options, threadEntry('etcd-runtime'));
 }
 
 const LAST_PORT = 65_535;

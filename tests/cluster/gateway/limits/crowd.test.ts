@@ -3,7 +3,7 @@
  * cannot use unlimited resources.
  *
  * `bench/crowd.ts` measures how much slower the busy connections become; this test only checks that everything works.
- * `CROWD=5000,500 node dist/tests/cluster/gateway/limits/crowd.test.js` runs the long version with that many connections.
+ * `CROWD=5000,500 node tests/cluster/gateway/limits/crowd.test.ts` runs the long version with that many connections.
  *
  * @module
  */

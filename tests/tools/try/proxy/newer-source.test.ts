@@ -1,7 +1,6 @@
 /** Tests that `--from` and `migrate` read a server whose dumps have a version and encodings that this store does not know. */
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectSocket, createServer } from 'node:net';
-import { startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.ts';
@@ -11,6 +10,7 @@ import { KIND } from '../../../../src/store/kv/rdb/value-kinds.ts';
 import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.ts';
 import { readSource } from '../../../../tools/try/proxy/source/read-source.ts';
 import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { startRedis } from '../../../helpers/start-redis.ts';
 import { dumpOfVersion } from '../../../store/kv/rdb/newer-dump.ts';
 
 const test = suite('a source of a newer version');

@@ -2,7 +2,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startTarget } from '../../../../tools/try/proxy/start-target.ts';
@@ -10,6 +9,7 @@ import { lockFor } from '../../../../tools/try/proxy/store-lock.ts';
 import { freePorts } from '../../../helpers/free-ports.ts';
 import { HANG_MS } from '../../../helpers/hang-limit.ts';
 import { RAFTKV, startServer, workspace } from '../../../helpers/serve.ts';
+import { startRedis } from '../../../helpers/start-redis.ts';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 
 const test = suite('stores with the data of a protected server');

@@ -3,7 +3,7 @@
  * each installed server.
  *
  * The short form tries one program on two stores. The long form tries it on all stores, and every other program on the stores in turn.
- * All programs on all stores take several minutes: `RAFTKV_PROGRAMS=all node dist/tests/tools/try/proxy/same-findings.test.js`. In place of `all`,
+ * All programs on all stores take several minutes: `RAFTKV_PROGRAMS=all node tests/tools/try/proxy/same-findings.test.ts`. In place of `all`,
  * `lock,rsmq` chooses programs by their names. The libraries of `examples/found` need `npm ci --prefix examples/found/node`.
  *
  * @module

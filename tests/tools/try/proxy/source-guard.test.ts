@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.ts';
@@ -20,6 +19,7 @@ import { MAY_HAVE_USED_SOURCE } from '../../../../tools/try/session/start-proble
 import { freePorts } from '../../../helpers/free-ports.ts';
 import { HANG_MS } from '../../../helpers/hang-limit.ts';
 import { eventually, hasProgram, RAFTKV } from '../../../helpers/serve.ts';
+import { type RedisServer, startRedis } from '../../../helpers/start-redis.ts';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 
 const test = suite('the guard of --from');

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type RedisOptions, startRedis } from 'raftkv-tui/test';
+
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.ts';
 import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.ts';
@@ -13,6 +13,7 @@ import { encode, RawClient, until } from '../../../cluster/gateway/helpers.ts';
 import { HANG_MS } from '../../../helpers/hang-limit.ts';
 import { casesOf } from '../../../helpers/long-form.ts';
 import { eventually } from '../../../helpers/serve.ts';
+import { type RedisOptions, startRedis } from '../../../helpers/start-redis.ts';
 import { tryOut } from '../../../helpers/try-out.ts';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 import { freePort } from './redis-setup.ts';

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { startRedis } from 'raftkv-tui/test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../tools/try/suite/store-snapshot.ts';
 import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { startRedis } from '../../../helpers/start-redis.ts';
 
 test('a restore undoes changed, deleted and added keys, and a changed TTL', async () => {
   const server = await startRedis();

@@ -5,11 +5,11 @@
  */
 import { rejects } from 'node:assert/strict';
 import { Redis } from 'ioredis';
-import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { triesOf } from '../../../helpers/long-form.ts';
 import { manualFiles } from '../../../helpers/packed-project.ts';
+import { type RedisServer, startRedis } from '../../../helpers/start-redis.ts';
 
 interface Job {
   readonly id: string;

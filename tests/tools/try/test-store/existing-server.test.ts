@@ -4,9 +4,9 @@
  * @module
  */
 import { Redis } from 'ioredis';
-import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { type RedisServer, startRedis } from '../../../helpers/start-redis.ts';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.ts';
 import { keepCopiesApart } from '../proxy/copies-folder.ts';
 import { freePort } from '../proxy/redis-setup.ts';

@@ -5,9 +5,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { type ExploreError, type ExploreOptions, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { type ExploreError, type ExploreOptions, startRedis } from '../../../helpers/start-redis.ts';
 
 const test = suite('expiry');
 const server = await startRedis();

@@ -7,9 +7,14 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { ExploreError, type ExploreOptions, type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import {
+  ExploreError,
+  type ExploreOptions,
+  type RedisServer,
+  startRedis,
+} from '../../../helpers/start-redis.ts';
 
 const test = suite('explore');
 const GAP_MS = 700;

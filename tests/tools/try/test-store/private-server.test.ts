@@ -6,11 +6,11 @@
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, type PlainReply, plain } from '../../../../src/base/client/index.ts';
 import { HANG_MS } from '../../../helpers/hang-limit.ts';
+import { type RedisServer, startRedis } from '../../../helpers/start-redis.ts';
 import { isRedisInstalled } from '../../../store/kv/redis-process.ts';
 
 const test = suite('a test with a private real server');

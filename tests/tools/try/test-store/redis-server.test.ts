@@ -4,9 +4,9 @@
  * @module
  */
 import { Redis } from 'ioredis';
-import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { type RedisServer, startRedis } from '../../../helpers/start-redis.ts';
 
 const test = suite('a store for tests');
 let server: RedisServer;

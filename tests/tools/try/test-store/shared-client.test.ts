@@ -6,11 +6,11 @@
 import { spawnSync } from 'node:child_process';
 import { mock } from 'node:test';
 import { Redis } from 'ioredis';
-import { startRedis } from 'raftkv-tui/test';
 import { createClientPool } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../../src/base/config/load-config.ts';
+import { startRedis } from '../../../helpers/start-redis.ts';
 
 const test = suite('explore with a shared client');
 

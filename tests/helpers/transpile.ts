@@ -1,10 +1,10 @@
 /**
- * Transpiles the sources of an earlier commit without checking types. The types were checked when the commit was made.
+ * Transpiles the sources of a release without checking types. The types were checked when the commit was made.
  *
  * @module
  */
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 
 /** Transpiles `src` and `workers` below `root` into `root/dist`. */
@@ -14,7 +14,7 @@ export function transpileSources(root: string): void {
     .flatMap(folder =>
       readdirSync(join(root, folder), { recursive: true }).map(name => join(folder, String(name))),
     );
-  buildSync({
+  const { outputFiles } = buildSync({
     absWorkingDir: root,
     entryPoints: files.filter(file => file.endsWith('.ts')),
     outdir: 'dist',
@@ -24,5 +24,11 @@ export function transpileSources(root: string): void {
     target: 'node26',
     tsconfigRaw: { compilerOptions: { target: 'es2025', verbatimModuleSyntax: true } },
     logLevel: 'error',
+    write: false,
   });
+  for (const { path, text } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true });
+    // This package has been renamed since.
+    writeFileSync(path, text.replace('"prom-client"', '"@prometheus-io/client"'));
+  }
 }

@@ -1,0 +1,48 @@
+/**
+ * Bundles the files that users name: the two programs' `main.js`, and the entry for tests.
+ *
+ * @module
+ */
+import { chmodSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { buildFiles, writeWhole } from './build-files.js';
+
+const SETTINGS = { bundle: true, charset: 'utf8', sourcemap: true, sourcesContent: false };
+const EXECUTABLE = 0o755;
+const PROGRAMS = { 'src/cli/main': 'raftkv', 'tui/main': 'raftkv-tui' };
+
+/** An old Node.js must be able to read `main.js`, so the program itself stays in its own files. */
+async function bundleMain([main, program]) {
+  const path = posix.relative(posix.dirname(main), `program/${program}.js`);
+  const setup = ({ onResolve }) =>
+    onResolve({ filter: new RegExp(`^\\./${program}\\.ts$`) }, () => ({ path, external: true }));
+  const outfile = join('dist', `${main}.js`);
+  await buildFiles({
+    ...SETTINGS,
+    entryPoints: [`${main}.ts`],
+    outfile,
+    format: 'esm',
+    target: 'node12.20',
+    supported: { 'node-colon-prefix-import': true },
+    plugins: [{ name: 'program', setup }],
+  });
+  // Links that npx created for an earlier version of this folder point to this file.
+  chmodSync(outfile, EXECUTABLE);
+}
+
+/** The entry for tests is CommonJS, because some test runners have their own module loader. */
+async function bundleTestEntry() {
+  const entry = join('tools', 'try', 'test-store', 'entry', 'index.ts');
+  const folder = join('dist', 'commonjs');
+  writeWhole(join(folder, 'package.json'), Buffer.from('{ "type": "commonjs" }\n'));
+  await buildFiles({
+    ...SETTINGS,
+    entryPoints: [entry],
+    outdir: join(folder, dirname(entry)),
+    format: 'cjs',
+  });
+}
+
+export async function bundleEntries() {
+  await Promise.all([...Object.entries(PROGRAMS).map(bundleMain), bundleTestEntry()]);
+}
