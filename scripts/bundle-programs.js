@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import protobuf from 'protobufjs';
 import { buildFiles, removeEarlier, writeWhole } from './build-files.js';
 import { licencesOf } from './licences.js';
-import { bundleOf, lineMap, MAP_SETTINGS } from './line-maps.js';
+import { MAP_SETTINGS, withLineMap } from './line-maps.js';
 import { ownPlaces } from './own-places.js';
 
 /** Output folder. It also contains the threads that programs start, as `thread-….js`. */
@@ -78,9 +78,6 @@ const fasterInk = {
   },
 };
 
-const contentsOf = (file, outputFiles) =>
-  file.path.endsWith('.map') ? lineMap(file, bundleOf(file, outputFiles)) : file.contents;
-
 /** Bundles the programs. Code that a program loads later stays in separate files. */
 export async function bundlePrograms() {
   const threads = THREADS.map(name => [`thread-${name}`, join('workers', `${name}.ts`)]);
@@ -106,7 +103,7 @@ export async function bundlePrograms() {
       metafile: true,
       plugins: [ownPlaces(PROGRAM), etcdApi, throttleOnly, fasterInk],
     },
-    contentsOf,
+    withLineMap,
   );
   writeWhole(join(PROGRAM, LICENCES), Buffer.from(licencesOf([built.metafile])));
   removeEarlier(PROGRAM, [built, { outputFiles: [{ path: LICENCES }] }]);

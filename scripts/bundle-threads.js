@@ -8,9 +8,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { buildFiles, removeEarlier } from './build-files.js';
-import { bundleOf, lineMap, MAP_SETTINGS } from './line-maps.js';
+import { MAP_SETTINGS, withLineMap } from './line-maps.js';
 import { ownPlaces } from './own-places.js';
-import { privateRenames, withPlainFields } from './plain-fields.js';
 
 /** The program of each thread. */
 const THREADS = { node: 'node', runtime: 'runtime', 'one-thread': 'runtime', 'test-store': 'test-store' };
@@ -25,23 +24,11 @@ const SETTINGS = {
   external: ['piscina'],
 };
 
-/** A program's name must change with its text and its map, and esbuild's hash does not cover the rewriting. */
-const REWRITER = crc32(
-  ['plain-fields.js', 'line-maps.js'].map(file => readFileSync(new URL(file, import.meta.url))).join(''),
-).toString(36);
+/** A program's name must change with its map, and esbuild's hash does not cover the reduction to lines. */
+const REWRITER = crc32(readFileSync(new URL('line-maps.js', import.meta.url))).toString(36);
 
-/** Only the node's program gets plain fields. The other programs pass many more kinds of objects between threads. */
-const renamesIn = program => {
-  program.renames ??= basename(program.path).startsWith('node-') ? privateRenames(program.text) : [];
-  return program.renames;
-};
-
-function contentsOf(file, outputFiles) {
-  if (existsSync(file.path)) return readFileSync(file.path);
-  const program = bundleOf(file, outputFiles);
-  if (file !== program) return lineMap(file, program, renamesIn(program));
-  return Buffer.from(withPlainFields(program.text, renamesIn(program)));
-}
+const contentsOf = (file, outputFiles) =>
+  existsSync(file.path) ? readFileSync(file.path) : withLineMap(file, outputFiles);
 
 export async function bundleThreads() {
   const programs = await buildFiles(

@@ -14,15 +14,13 @@ const FRAME =
   /^([ \t]+at (?:async )?)(?:([^(\n]+) \((?=.*\d\)(?: \{|,)?$))?(.+\.c?js):(\d+):(\d+)(?=\)?(?: \{|,)?$)/gm;
 const BUILT_FILE = /^(.*[\\/])dist[\\/]/;
 const IDENTIFIER = /[\w$]+/g;
-/** A private member after `scripts/plain-fields.js` has renamed it. */
-const PLAIN_FIELD = /\b\w+\$\d+\b/g;
 
 interface FileMap {
   /** The folder of the installation. */
   readonly root: string;
   readonly folder: string;
   readonly places: SourceMap;
-  /** The source's name for each function, class and private member that the build has renamed. */
+  /** The source's name for each function and class that the build has renamed. */
   readonly names: ReadonlyMap<string, string>;
 }
 
@@ -34,22 +32,15 @@ const maps = new Map<string, FileMap>();
  * where the code of the line begins. Frames of other programs and frames without a readable map stay as they are.
  */
 export function sourceStack(stack: string): string {
-  const used = new Set<FileMap>();
-  const translated = stack.replace(
+  return stack.replace(
     FRAME,
     (frame, at: string, name: string | undefined, file: string, line: string, column: string) => {
       const map = mapOf(file);
       const place = map === null ? null : placeIn(map, Number(line), Number(column));
       if (map === null || place === null) return frame;
-      used.add(map);
       if (name === undefined) return `${at}${place}`;
       return `${at}${name.replace(IDENTIFIER, word => map.names.get(word) ?? word)} (${place}`;
     },
-  );
-  // V8 also quotes fields in messages, as in "this.log$12 is not iterable".
-  return translated.replace(
-    PLAIN_FIELD,
-    field => [...used].find(({ names }) => names.has(field))?.names.get(field) ?? field,
   );
 }
 

@@ -36,7 +36,6 @@ const BUILT = {
   'the thread of a runtime': [filesIn('dist/threads', /^runtime-.*\.js$/), FUNCTIONS],
   'the thread of a test store': [filesIn('dist/threads', /^test-store-.*\.js$/), FUNCTIONS],
   'the thread of a node': [[NODE], FUNCTIONS],
-  'the renamed fields of a node': [[NODE], /(?<=\.)\w+\$\d+/g],
   'the starters of threads': [filesIn('dist/threads', /\.cjs$/), FUNCTIONS],
   'the entry for tests': [
     filesIn('dist/commonjs/tools/try/test-store/entry', /\.js$/),
@@ -76,11 +75,9 @@ test('every form of a frame keeps its form', () => {
   }
 });
 
-test('classes and private members have the names of the source, also in the message', () => {
-  const [frame = ''] = framesAt(NODE, /(?<=this\.)\w+\$\d+/g);
-  const [, field = '', name = ''] = /at ((\w+)\$\d+)/.exec(frame) ?? [];
-  const stack = `TypeError: this.${field} is not a function\n${frame.replace('at ', 'at _OrderedMap.')}`;
-  assert.match(sourceStack(stack), `this.#${name} is not a function\n    at OrderedMap.#${name} (src/`);
+test('a class has the name of the source', () => {
+  const [frame = ''] = framesAt(NODE, /(?<=function )stepMessage/g);
+  assert.match(sourceStack(frame.replace('at ', 'at _OrderedMap.')), 'at OrderedMap.stepMessage (src/');
 });
 
 /** Returns a frame of a package whose one file has this map. */
