@@ -9,6 +9,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { threadMemory } from '../../src/cluster/common/threads/thread-memory.ts';
 import { appendCommand } from '../../src/store/kv/admission.ts';
 import { AppliedState } from '../../src/store/kv/applied-state.ts';
 import { stampTime } from '../../src/store/kv/batch/batch.ts';
@@ -90,8 +91,7 @@ async function usedBytes(): Promise<number> {
     collect();
     await nextTurn();
   }
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
+  return threadMemory().usedBytes;
 }
 
 /** Returns the bytes that one key with its elements needs beyond its texts. */

@@ -12,6 +12,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { collectGarbage } from '../../src/base/system/collect-garbage.ts';
 import { exportRdb } from '../../src/cluster/common/rdb-export.ts';
+import { threadMemory } from '../../src/cluster/common/threads/thread-memory.ts';
 import { isLockFile } from '../../src/cluster/data/directory-lock.ts';
 import { readBackup } from '../../src/ops/backup/backup-file.ts';
 import { InputFile } from '../../src/ops/backup/input-file.ts';
@@ -110,8 +111,7 @@ async function liveCost(file: string): Promise<Cost & Pick<Row, 'fileBytes'>> {
     // Buffers are freed after the collection that has found them.
     collectGarbage();
     collectGarbage();
-    const { heapUsed, external } = process.memoryUsage();
-    return heapUsed + external;
+    return threadMemory().usedBytes;
   };
   const [before, cpu] = [live(), process.cpuUsage()];
   let [peakBytes, fileBytes, pieces] = [0, 0, 0];

@@ -9,8 +9,8 @@
  */
 
 import { constants, PerformanceObserver } from 'node:perf_hooks';
-import { getHeapStatistics } from 'node:v8';
 import { collectGarbage } from '../../base/system/collect-garbage.ts';
+import { threadMemory } from '../common/threads/thread-memory.ts';
 
 /** Memory use of a node without data. */
 export const BASE_BYTES = 25 * 1024 * 1024;
@@ -39,12 +39,12 @@ export class LiveMemory {
   isAtLeast(bytes: number, counted: number): boolean {
     // The estimate can be too high. So the limit only counts as reached if the total memory in use, including garbage,
     // is also above it.
-    return this.#estimate(counted) >= bytes && inUse() >= bytes;
+    return this.#estimate(counted) >= bytes && threadMemory().usedBytes >= bytes;
   }
 
   /** Returns the most bytes for which `isAtLeast` holds. This is too slow for each write. */
   usedBytes(counted: number): number {
-    return Math.min(this.#estimate(counted), inUse());
+    return Math.min(this.#estimate(counted), threadMemory().usedBytes);
   }
 
   #estimate(counted: number): number {
@@ -58,17 +58,11 @@ export class LiveMemory {
   }
 
   #measure(): void {
-    this.#bytes = inUse();
+    this.#bytes = threadMemory().usedBytes;
     this.#counted = this.#countedBytes();
     const factor = (this.#bytes - BASE_BYTES) / Math.max(1, this.#counted);
     this.#factor = Math.min(FACTOR_MAX, Math.max(1, factor));
   }
-}
-
-/** Memory in use. Long strings and buffers are stored outside the heap, so external memory counts too. */
-function inUse(): number {
-  const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
-  return heap + external;
 }
 
 const isFull = (collection: object): boolean => {

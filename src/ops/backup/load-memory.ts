@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { getHeapStatistics } from 'node:v8';
 import { collectGarbage } from '../../base/system/collect-garbage.ts';
 import type { MemoryPlan } from '../../cluster/common/threads/memory-plan.ts';
+import { type ThreadMemory, threadMemory } from '../../cluster/common/threads/thread-memory.ts';
 import { BASE_BYTES } from '../../cluster/node-worker/live-memory.ts';
 import { limitsOfNodes } from '../../cluster/supervisor/node-limits.ts';
 import { BackupFileError } from './backup-error.ts';
@@ -21,15 +21,15 @@ const FULL_FROM = 0.8;
 export class LoadMemory {
   readonly #heapRoom: number;
   readonly #room: number;
-  readonly #start: { readonly heap: number; readonly all: number };
+  readonly #start: ThreadMemory;
 
   constructor(plan: MemoryPlan) {
     // V8's limit includes the young generation, one and a half times. `--max-old-space-size` overrides the plan.
     const youngBytes = 1.5 * (limitsOfNodes(plan).maxYoungGenerationSizeMb ?? 0) * MIB;
-    this.#heapRoom = Math.min(plan.heapMb * MIB, getHeapStatistics().heap_size_limit - youngBytes);
+    this.#heapRoom = Math.min(plan.heapMb * MIB, threadMemory().heapLimitBytes - youngBytes);
     this.#room = plan.processMb * MIB;
     collectGarbage();
-    this.#start = inUse();
+    this.#start = threadMemory();
   }
 
   /** @param done share of the file that is loaded; null if its size is unknown @throws BackupFileError `not-loadable` */
@@ -37,7 +37,7 @@ export class LoadMemory {
     if (!this.#isAbove(COLLECT_FROM)) return;
     const { memoryBytes } = this.measure();
     if (!this.#isAbove(FULL_FROM)) return;
-    const isHeap = inUse().heap > FULL_FROM * this.#heapRoom;
+    const isHeap = threadMemory().heapBytes > FULL_FROM * this.#heapRoom;
     const room = isHeap ? `a heap of ${sizeText(this.#heapRoom)}` : sizeText(this.#room);
     const whole = BASE_BYTES + (memoryBytes - BASE_BYTES) / (done ?? 1);
     const need =
@@ -52,16 +52,16 @@ export class LoadMemory {
     // Buffers are freed after the collection that has found them.
     collectGarbage();
     collectGarbage();
-    const { heap, all } = inUse();
+    const { heapBytes, usedBytes } = threadMemory();
     return {
-      memoryBytes: BASE_BYTES + Math.max(0, all - this.#start.all),
-      heapBytes: BASE_BYTES + Math.max(0, heap - this.#start.heap),
+      memoryBytes: BASE_BYTES + Math.max(0, usedBytes - this.#start.usedBytes),
+      heapBytes: BASE_BYTES + Math.max(0, heapBytes - this.#start.heapBytes),
     };
   }
 
   #isAbove(share: number): boolean {
-    const { heap, all } = inUse();
-    return heap > share * this.#heapRoom || all > share * this.#room;
+    const { heapBytes, usedBytes } = threadMemory();
+    return heapBytes > share * this.#heapRoom || usedBytes > share * this.#room;
   }
 }
 
@@ -71,9 +71,4 @@ export function tooLarge(name: string, why: string): BackupFileError {
     ? 'raise or remove --max-old-space-size in NODE_OPTIONS'
     : 'use a machine with more memory';
   return new BackupFileError('not-loadable', `${name} does not fit into memory: ${why}; ${advice}`);
-}
-
-function inUse(): { readonly heap: number; readonly all: number } {
-  const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
-  return { heap, all: heap + external };
 }

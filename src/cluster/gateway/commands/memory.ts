@@ -7,6 +7,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { memoryUsage } from '../../../base/system/this-process.ts';
 import { OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import { threadMemory } from '../../common/threads/thread-memory.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
 import { dispatch } from './subcommands.ts';
 
@@ -24,10 +25,11 @@ interface MemoryFigures {
 }
 
 export function memoryFigures(): MemoryFigures {
-  const { rss, heapUsed, heapTotal, external, arrayBuffers } = memoryUsage();
+  const { rss, arrayBuffers } = memoryUsage();
+  const { usedBytes, reservedHeapBytes, externalBytes: external } = threadMemory();
   return {
-    allocated: heapUsed + external,
-    active: heapTotal + external,
+    allocated: usedBytes,
+    active: reservedHeapBytes + external,
     resident: rss,
     peak: process.resourceUsage().maxRSS * 1024,
     external,

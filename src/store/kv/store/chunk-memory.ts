@@ -25,12 +25,23 @@ const { WebAssembly: assembly } = globalThis as {
  */
 let isOffered = assembly !== undefined;
 
+let mappedBytes = 0;
+const collected = new FinalizationRegistry<number>(bytes => {
+  mappedBytes -= bytes;
+});
+
+/** Returns the WebAssembly memory of this thread's chunks, which V8 does not count. A chunk counts until the turn after its collection. */
+export const mappedChunkBytes = (): number => mappedBytes;
+
 /** Allocates zeroed memory. `bytes` is a multiple of the page size, or smaller for a small store. */
 export function chunkMemory(bytes: number): ArrayBuffer {
   if (isOffered && assembly !== undefined && bytes % PAGE_BYTES === 0 && bytes > PAGE_BYTES) {
     const pages = bytes / PAGE_BYTES;
     try {
-      return new assembly.Memory({ initial: pages, maximum: pages }).buffer;
+      const { buffer } = new assembly.Memory({ initial: pages, maximum: pages });
+      mappedBytes += bytes;
+      collected.register(buffer, bytes);
+      return buffer;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       isOffered = false;
