@@ -38,6 +38,7 @@ export type { WaitOptions } from './cluster/control/status/status-waits.ts';
 export { DataDirectoryError } from './cluster/data/data-directory-error.ts';
 export { DirectoryLocked } from './cluster/data/directory-lock.ts';
 export { Cluster } from './cluster/library/cluster.ts';
+export type { Nodes } from './cluster/library/cluster-actions.ts';
 export type { ClusterOptions } from './cluster/library/cluster-options.ts';
 export { startCluster } from './cluster/library/start-cluster.ts';
 export type { TextEncoding } from './cluster/library/text-encoding.ts';

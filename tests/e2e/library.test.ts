@@ -63,8 +63,8 @@ test('the text example gets back what it put in', () => {
   assert.is(runExample('text'), '東京, 6 bytes\n');
 });
 
-test('text that latin1 does not have is refused with the remedy; what programs encode themselves is stored as ever', async () => {
-  const cluster = await startCluster({ nodes: 1 });
+test('with latin1, other text is refused with the remedy, and each character is one byte', async () => {
+  const cluster = await startCluster({ nodes: 1, encoding: 'latin1' });
   try {
     for (const call of [() => cluster.put('city', '東京'), () => cluster.get('京')]) {
       const refused = await call().then(
@@ -72,7 +72,7 @@ test('text that latin1 does not have is refused with the remedy; what programs e
         (error: unknown) => error as { code?: string; message?: string },
       );
       assert.is(refused?.code, 'bad-value');
-      assert.match(String(refused?.message), "{ encoding: 'utf8' }");
+      assert.match(String(refused?.message), 'without the option encoding');
     }
     const encoded = Buffer.from('東京').toString('latin1');
     await cluster.put('city', encoded);

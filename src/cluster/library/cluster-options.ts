@@ -60,7 +60,7 @@ export interface ClusterOptions {
   readonly matrix?: Matrix;
   /**
    * Encoding of the strings in `put`, `get` and `command` and in their replies. `utf8` supports any text, `latin1` uses
-   * one character per byte. Default: `latin1`.
+   * one character per byte. Default: `utf8`.
    */
   readonly encoding?: TextEncoding;
   /** Default: the supervisor restarts a crashed node. */

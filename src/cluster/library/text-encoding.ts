@@ -13,9 +13,9 @@ import { ControlError } from '../common/rpc/control-error.ts';
 /** `latin1`: one character per byte, so only characters up to U+00FF are supported. `utf8`: any text. */
 export type TextEncoding = 'latin1' | 'utf8' | 'utf-8';
 
-/** Accepts the names that Node.js has for both encodings. The default is `latin1`. @throws RangeError */
+/** Accepts the names that Node.js has for both encodings. The default is `utf8`. @throws RangeError */
 export function encodingNamed(name: string | null | undefined): TextEncoding {
-  if (name === null || name === undefined) return 'latin1';
+  if (name === null || name === undefined) return 'utf8';
   if (/^utf-?8$/i.test(name)) return 'utf8';
   if (/^(?:latin1|binary|ascii)$/i.test(name)) return 'latin1';
   throw new InvalidValue(`encoding: expected utf8 or latin1, found ${name}`);
@@ -34,7 +34,7 @@ export function encodeArgument(given: string | Uint8Array, encoding: TextEncodin
   const shown = given.length > SHOWN_LENGTH ? `${given.slice(0, SHOWN_LENGTH)}…` : given;
   throw new ControlError(
     'bad-value',
-    `"${shown}" has characters beyond latin1: start the cluster with { encoding: 'utf8' }, and text goes in and comes out as it is`,
+    `"${shown}" has characters beyond latin1: start the cluster without the option encoding, or pass bytes`,
   );
 }
 

@@ -60,9 +60,9 @@ export interface KvResult {
   readonly text: string;
   /** The reply as data. `Cluster.command` returns all of it; other calls may truncate it. Absent if the store has not replied. */
   readonly reply?: RecordedReply;
-  /** String reply of the store: one character per byte, or text under the library's `encoding: 'utf8'`. Null for nil and for all other types of reply. */
+  /** String reply of the store: text, or one character per byte under the library's `encoding: 'latin1'`. Null for nil and for all other types of reply. */
   readonly value: string | null;
-  /** Original bytes of `value`. Only in clusters that were started with `encoding: 'utf8'`. */
+  /** Original bytes of `value`. Missing under the library's `encoding: 'latin1'`. */
   readonly bytes?: Uint8Array;
   readonly index: number | null;
   readonly term: number | null;

@@ -28,6 +28,10 @@ const CONTROL_CODES: ReadonlySet<string> = new Set<ControlErrorCode>([
 
 const isControlCode = (code: string): code is ControlErrorCode => CONTROL_CODES.has(code);
 
+/** Converts the code of a failed line. */
+export const controlCodeOf = (code: string): ControlErrorCode =>
+  isControlCode(code) || code === 'bug' ? code : 'refused';
+
 /** Replaces any rejection by a ControlError. @throws ControlError */
 export async function asControlError<Result>(result: Promise<Result>): Promise<Result> {
   try {
