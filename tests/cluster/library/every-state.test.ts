@@ -6,7 +6,7 @@ import { MAX_UNANSWERED_CALLS } from '../../../src/cluster/common/rpc/rpc.ts';
 import type { Cluster } from '../../../src/cluster/library/cluster.ts';
 import { withVirtualCluster } from '../../helpers/virtual/cluster.ts';
 
-type Method = Exclude<keyof Cluster, 'clients' | 'ended' | 'unresolvedPops' | 'subscribe' | 'stop'>;
+type Method = Exclude<keyof Cluster & string, 'clients' | 'ended' | 'unresolvedPops' | 'subscribe' | 'stop'>;
 
 /** The arguments of each method, and its error on a running cluster that node 0 leads. */
 const CALLS: { readonly [Name in Method]: readonly [unknown[], string?] } = {
