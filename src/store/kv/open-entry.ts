@@ -152,6 +152,7 @@ export class OpenEntry {
     const ttlMs = context.locks.end(shared.changeCount - this.#changeCount);
     if (ttlMs !== null && !hasPublished) this.locks.push({ record: this.replies.length, ttlMs });
     if (hasPublished) this.hasPublished = true;
+    shared.observer?.recordExecuted?.();
     if (waiters.dispatcher.hasReady) {
       this.#isServing = true;
       waiters.dispatcher.serve();

@@ -157,6 +157,7 @@ export class Databases {
    */
   swap(one: number, other: number, renewsVersions: boolean): void {
     const [first, second] = [this.at(one), this.at(other)];
+    this.shared.observer?.willChangeAll?.([one, other]);
     this.shared.undo?.save(this);
     this.#stores[one] = second;
     this.#stores[other] = first;

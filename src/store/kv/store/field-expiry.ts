@@ -13,7 +13,7 @@ import type { Shared } from './shared.ts';
 import { isUnixDeadline } from './unix-deadline.ts';
 
 /** Redis's name of the keyspace event for expired fields. */
-const FIELDS_EXPIRED = 'hexpired';
+export const FIELDS_EXPIRED = 'hexpired';
 const EARLIEST_DEADLINE = 'the index has the earliest deadline of each hash';
 
 /** The part of a store that removes expired fields. */

@@ -79,6 +79,14 @@ export class HeldEvents implements ChangeObserver {
     return this.observer.scriptRead;
   }
 
+  get willChange(): ChangeObserver['willChange'] {
+    return this.observer.willChange;
+  }
+
+  get willChangeAll(): ChangeObserver['willChangeAll'] {
+    return this.observer.willChangeAll;
+  }
+
   /** Passes all events on, in their order. */
   release(keepAlive: () => void): void {
     if (this.#bytes > HELD_BYTES_MAX) {

@@ -524,6 +524,7 @@ export class Store {
 
   /** Removes all keys at once. */
   clear(): void {
+    this.#shared.observer?.willChangeAll?.([this.database]);
     const undo = this.#tracked();
     if (undo?.unclear === null) {
       const restoreFields = this.fields.saveBeforeClear();
@@ -635,6 +636,7 @@ export class Store {
   /** Gives a new entry the last slot. */
   #append(ref: number, deadlineMs: number): void {
     const { slots, log, hash } = this.#table;
+    this.#shared.observer?.willChange?.(this.database, this.#table.keyOf(ref), null);
     this.#tracked();
     this.#shared.watchVersions.created(this.database, this.#table, ref, this.#shared.undo);
     log.setSlot(ref, slots.length);
@@ -651,6 +653,7 @@ export class Store {
 
   #beforeChange(ref: number): void {
     const table = this.#table;
+    this.#shared.observer?.willChange?.(this.database, table.keyOf(ref), this.#shared.cause);
     if (this.#isSeen) this.#captureBefore(table.log.slotOf(ref));
     table.uncount(ref);
   }
