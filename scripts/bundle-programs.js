@@ -32,6 +32,7 @@ const THREADS = [
   'series',
   'script-seed',
   'simulate',
+  'undo',
 ];
 const LICENCES = 'LICENCES.txt';
 

@@ -43,7 +43,7 @@ export const LAYERS = [
   },
   {
     folder: 'src/ops',
-    purpose: 'deploy, backup, migrate, metrics',
+    purpose: 'deploy, backup, undo, migrate, metrics',
     imports: `${CORE} @prometheus-io/client node:`,
   },
   {

@@ -126,6 +126,14 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
     common: '--config --connect --data',
   },
   restore: { examples: ['store.backup --data new-data', 'dump.rdb --data new-data --nodes 3'] },
+  undo: {
+    examples: [
+      '4953.7 --data raftkv-data',
+      '4953.7 --data raftkv-data --apply',
+      "--match 'price:*' --since 14:00 --until 14:05 --data raftkv-data",
+    ],
+    common: '--data --match --since --until --apply --keep-newer --overwrite',
+  },
   'restore-keys': { examples: ['FILE'] },
   migrate: {
     examples: [

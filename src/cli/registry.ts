@@ -45,6 +45,7 @@ const COMMANDS: ReadonlyMap<string, () => Promise<CommandFactory>> = new Map([
   ['backup', async () => (await import('./commands/backup.ts')).backupCommand],
   ['restore', async () => (await import('./commands/restore.ts')).restoreCommand],
   ['restore-keys', async () => (await import('../../tools/try/commands/restore-keys.ts')).restoreKeysCommand],
+  ['undo', async () => (await import('./commands/undo.ts')).undoCommand],
   ['migrate', async () => (await import('./commands/migrate.ts')).migrateCommand],
 ]);
 
@@ -54,7 +55,7 @@ const GROUPS: ReadonlyMap<string, readonly string[]> = new Map([
   ['Test your program:', ['try', 'restore-keys']],
   ['Test a store:', ['test', 'concurrent-test', 'run', 'replay', 'check', 'sim', 'bench']],
   ['Learn and teach:', ['lab', 'challenge', 'grade']],
-  ['Manage data:', ['backup', 'restore', 'inspect', 'repair', 'readdress', 'migrate']],
+  ['Manage data:', ['backup', 'restore', 'inspect', 'undo', 'repair', 'readdress', 'migrate']],
 ]);
 
 function withHelp(command: Command): Command {

@@ -45,7 +45,7 @@ export interface ClusterConfig {
   readonly maxClients: number;
   /** After this many log entries, a node takes a snapshot and truncates its log. */
   readonly snapshotEntries: number;
-  /** Maximum MiB of old log and snapshots that a host keeps for an hour, so that `backup --before` can go back. 0: none. */
+  /** Maximum MiB of old log and snapshots that a host keeps for an hour, so that `raftkv undo` can go back. 0: none. */
   readonly historyMb: number;
   /** Maximum size of the entries in one AppendEntries message, in bytes. A single larger entry is still sent. */
   readonly messageBytes: number;

@@ -4,37 +4,37 @@
  * @module
  */
 
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
+import { mayFailAfterWriting } from '../../base/client/cluster-client.ts';
 import { type ClientConnection, ClientError, connect, findNode, plain } from '../../base/client/index.ts';
 import { objectOfReply } from '../../base/client/json-reply.ts';
-import { type ClientAccess, clientAccess } from '../../base/config/client-access.ts';
-import type { ClusterConfig } from '../../base/config/cluster-config.ts';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
 import { print, printError } from '../../base/console/terminal.ts';
 import { plainCount } from '../../base/text/count.ts';
 import { codeOf, messageOf } from '../../base/text/errors.ts';
-import { localTime, parseTime } from '../../base/text/local-time.ts';
+import { localTime } from '../../base/text/local-time.ts';
 import { isDisputed, otherClusterText } from '../../cluster/control/status/other-clusters.ts';
 import { DirectoryLocked } from '../../cluster/data/directory-lock.ts';
-import { isUndo, type ReplayOptions } from '../../cluster/data/replay.ts';
+import { type LogPlace, type Moment, placeText } from '../../cluster/data/log-place.ts';
+import { isUndo } from '../../cluster/data/replay.ts';
 import { EntryCrashes } from '../../cluster/data/replayed-state.ts';
-import { entryLines } from '../../cluster/data/stored-entry.ts';
+import { entryLines, textOfArgument } from '../../cluster/data/stored-entry.ts';
 import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.ts';
 import type { ClusterStatus } from '../../contract/status/status.ts';
-import { addressOf, configOf, wholeNumber } from '../../flags/arguments.ts';
+import { addressOf, configOf } from '../../flags/arguments.ts';
 import { isStandardOutput } from '../../ops/backup/backup-file.ts';
 import { exportData } from '../../ops/backup/export-data.ts';
 import { fetchBackup } from '../../ops/backup/fetch-backup.ts';
 import { readersText, type Saved } from '../../ops/backup/save-backup.ts';
+import { keyLines } from '../key-lines.ts';
+import { pastMomentOf, placeOf } from '../log-flags.ts';
+import { type AccessFlags, accessOf, withAccessOptions } from '../remote/access-flags.ts';
 import { findServing } from '../remote/connection.ts';
 
 interface BackupFlags extends AccessFlags {
-  readonly connect?: string;
-  readonly port?: number;
-  readonly config?: string;
   readonly data?: string;
-  readonly skipEntry?: readonly number[];
-  readonly before?: NonNullable<ReplayOptions['before']>;
+  readonly skipEntry?: readonly LogPlace[];
+  readonly before?: Moment;
   readonly unchecked?: true;
   readonly json?: true;
 }
@@ -55,10 +55,7 @@ export const backupCommand = (): Command =>
       .argument(
         '<file>',
         'new file for the backup; a name with .rdb gets the format of Redis; - is standard output',
-      )
-      .option('--connect <host:port>', 'node to connect to')
-      .option('--port <port>', 'the same as --connect localhost:PORT', wholeNumber(1, 65_535))
-      .option('--config <file>', 'config file of the cluster (default: ./config.txt)'),
+      ),
   )
     .option(
       '--data <directory>',
@@ -66,16 +63,13 @@ export const backupCommand = (): Command =>
     )
     .option(
       '--before <entry>',
-      'with --data: save the state before this entry of the log: an index, a time such as 14:05, or an ISO time',
-      momentOf,
+      'with --data: save the state before this ENTRY or ENTRY.COMMAND of the log, or before a time such as 14:05 or 10m (ago)',
+      pastMomentOf,
     )
     .option(
-      '--skip-entry <index>',
-      'with --data: leave out this entry, and execute the later ones again (repeatable)',
-      (text: string, earlier: readonly number[] = []) => [
-        ...earlier,
-        wholeNumber(1, Number.MAX_SAFE_INTEGER)(text),
-      ],
+      '--skip-entry <entry>',
+      'with --data: leave out this ENTRY or ENTRY.COMMAND, and execute the later ones again (repeatable)',
+      (text: string, earlier: readonly LogPlace[] = []) => [...earlier, placeOf(text)],
     )
     .option(
       '--unchecked',
@@ -84,17 +78,6 @@ export const backupCommand = (): Command =>
     .option('--json', 'print JSON')
     .addHelpText('after', '\nIf the cluster has users, log in as an admin.')
     .action(run);
-
-function momentOf(text: string): NonNullable<BackupFlags['before']> {
-  if (/^\d+$/.test(text)) return { index: wholeNumber(1, Number.MAX_SAFE_INTEGER)(text) };
-  const timeMs = parseTime(text, Date.now());
-  if (timeMs === null)
-    throw new InvalidArgumentError(
-      'expected an index, or a time such as 14:05, 14:05:30 or 2027-01-31T14:05',
-    );
-  if (timeMs > Date.now()) throw new InvalidArgumentError(`it is only ${localTime(Date.now())}`);
-  return { timeMs };
-}
 
 /** Prints the result, but never into the backup. */
 const report = (
@@ -187,8 +170,13 @@ const leaderInPlaceOf = async (
 
 /** Exports from files. Standard error lists data that may be missing, and data that the backup may contain although it was never acknowledged. */
 const fromFiles = async (directory: string, file: string, flags: BackupFlags): Promise<void> => {
-  const { skipEntry: skip = [], before } = flags;
-  const options = { skip, ...(before && { before }), isChecked: flags.unchecked !== true };
+  const { skipEntry = [], before } = flags;
+  const options = {
+    skip: skipEntry.filter(({ command }) => command === undefined).map(({ index }) => index),
+    skipCommands: skipEntry.filter(({ command }) => command !== undefined),
+    ...(before && { before }),
+    isChecked: flags.unchecked !== true,
+  };
   const exported = await exportData(directory, file, options).catch((error: unknown) => {
     if (codeOf(error) === 'state-differs') {
       throw new OperationFailed(
@@ -204,7 +192,7 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
     throw new OperationFailed(`${error.message}: to back up a running cluster, use --config or --connect`);
   });
   const { backup, keys, node, commit, voters, wholeVoters, skipped, checkedIndex, differentNodes } = exported;
-  const { expiredKeys, timeMs } = exported;
+  const { expiredKeys, timeMs, affectedKeys = [] } = exported;
   const time = before === undefined || timeMs === 0 ? '' : `, ${localTime(timeMs)}`;
   const check =
     checkedIndex === null
@@ -223,6 +211,7 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
       wholeVoters,
       backup,
       skipped,
+      affectedKeys: affectedKeys.map(({ database, key }) => ({ database, key: textOfArgument(key) })),
       checkedIndex,
       differentNodes,
       rdbVersion: exported.rdbVersion,
@@ -232,10 +221,18 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
   for (const other of differentNodes)
     printError(`warning: the data of node ${other} differs from that of its peers, and was not used`);
   for (const entry of skipped)
-    printError([`left out entry ${entry.index}:`, ...entryLines(entry)].join('\n    '));
+    printError([`left out entry ${placeText(entry)}:`, ...entryLines(entry)].join('\n    '));
   if (skipped.length > 0)
     printError(
       'later commands ran again, and may have had other results: a transaction after WATCH may be missing',
+    );
+  if (affectedKeys.length > 0) {
+    const head = `later commands ran with another state on ${plainCount(affectedKeys.length, 'key')}. A pop may have taken an element that no client received. To revert a mistake, use raftkv undo`;
+    printError([head, ...keyLines(affectedKeys)].join('\n'));
+  }
+  if (skipped.some(({ commands }) => commands?.some(mayFailAfterWriting)))
+    printError(
+      'a skipped script may also have changed keys that its call does not name. Those are not listed',
     );
   if (isUndo(options) && expiredKeys > 0) {
     printError(
@@ -251,37 +248,3 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
     );
   }
 };
-
-/** Options with which a command identifies itself to a cluster. Passwords are never accepted on the command line. */
-export interface AccessFlags {
-  readonly user?: string;
-  readonly passwordFile?: string;
-  readonly tls?: true;
-  readonly ca?: string;
-}
-
-const withAccessOptions = (command: Command): Command =>
-  command
-    .option('--user <name>', 'log in as this user (default: RAFTKV_USER, else default)')
-    .option('--password-file <file>', 'file with the password (default: RAFTKV_PASSWORD, else the config)')
-    .option('--tls', 'encrypt the connection and check the certificate')
-    .option('--ca <file>', "PEM file of the authority that signed the cluster's certificate; implies --tls");
-
-/**
- * Options take precedence over environment variables, and these over the config.
- * @throws ConfigError if a named file cannot be read
- */
-function accessOf(
-  flags: AccessFlags,
-  config: ClusterConfig | null,
-  environment: NodeJS.ProcessEnv = process.env,
-): ClientAccess {
-  const { user, passwordFile, tls, ca } = flags;
-  return clientAccess(config, {
-    ...environment,
-    ...(user === undefined ? {} : { RAFTKV_USER: user }),
-    ...(passwordFile === undefined ? {} : { RAFTKV_PASSWORD: '', RAFTKV_PASSWORD_FILE: passwordFile }),
-    ...(tls === undefined ? {} : { RAFTKV_TLS: '1' }),
-    ...(ca === undefined ? {} : { RAFTKV_TLS_CA: ca }),
-  });
-}

@@ -25,7 +25,12 @@ import {
   isDataDirectory,
   problemsOf,
 } from '../../cluster/data/inspect-data.ts';
-import { type HistoryRange, historyRanges, rangesText } from '../../cluster/data/log-timeline.ts';
+import {
+  type HistoryRange,
+  historyRanges,
+  rangesText,
+  spanBetween,
+} from '../../cluster/data/log-timeline.ts';
 import { entryLines, type FoundEntry, searchLog, textOfArgument } from '../../cluster/data/stored-entry.ts';
 import { withLoadedBackup } from '../../ops/backup/backup-thread.ts';
 import { fitOf, sizeLines } from '../../ops/backup/fit.ts';
@@ -34,8 +39,9 @@ import { describeRedisFolder } from '../../ops/backup/wrong-file.ts';
 import { DiskError } from '../../store/storage/disk/disk.ts';
 import type { EntryRun, SegmentReport, SnapshotReport } from '../../store/storage/inspect.ts';
 import { StorageError } from '../../store/storage/storage-error.ts';
+import { momentOf, mustBeInOrder, type PeriodFlags, pastMomentOf } from '../log-flags.ts';
 
-interface InspectFlags {
+interface InspectFlags extends PeriodFlags {
   readonly log?: true;
   readonly match?: string;
   readonly json?: true;
@@ -50,8 +56,14 @@ export const inspectCommand = (): Command =>
       '<path>',
       'data directory of a cluster or of one node, backup, or RDB file; - reads standard input',
     )
-    .option('--log', 'list the index, time and commands of each entry in the log of a data directory')
+    .option('--log', 'list the commands in the log of a data directory, each with its ENTRY.COMMAND and time')
     .option('--match <pattern>', "with --log: only commands whose name or key matches, such as 'user:*'")
+    .option(
+      '--since <time>',
+      'with --log: from this entry or time on, such as 14:00 or 10m (ago)',
+      pastMomentOf,
+    )
+    .option('--until <time>', 'with --log: up to this entry or time', momentOf)
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -60,7 +72,9 @@ export const inspectCommand = (): Command =>
     .action(run);
 
 const run = async (path: string, flags: InspectFlags): Promise<void> => {
-  if (flags.match !== undefined && !flags.log) throw new InvalidOperation('--match needs --log');
+  for (const name of ['match', 'since', 'until'] as const)
+    if (flags[name] !== undefined && !flags.log) throw new InvalidOperation(`--${name} needs --log`);
+  mustBeInOrder(flags);
   const stats = isStandardInput(path) ? null : statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new OperationFailed(`${path} does not exist`);
   if (stats?.isDirectory() !== true) {
@@ -76,12 +90,13 @@ const run = async (path: string, flags: InspectFlags): Promise<void> => {
 };
 
 /** Prints each entry as it is found, because a log can have millions. */
-async function listLog(directory: string, { match = '*', json }: InspectFlags): Promise<void> {
+async function listLog(directory: string, { match = '*', since, until, json }: InspectFlags): Promise<void> {
   const { stdout } = process;
   const log = HostLog.at(directory);
+  const span = spanBetween(log, since, until);
   let count = 0;
   if (json) stdout.write('{"entries":[');
-  for (const entry of searchLog(log, match)) {
+  for (const entry of searchLog(log, match, span)) {
     const text = json
       ? `${count === 0 ? '' : ','}\n${jsonFor(stdout, jsonOf(entry), 0)}`
       : textFor(stdout, foundText(entry));
@@ -104,13 +119,12 @@ const jsonOf = (entry: FoundEntry): object => ({
 });
 
 function foundText(entry: FoundEntry): string {
-  const { index, timeMs, database, otherCommands, isCommitted } = entry;
-  const head = `${index}  ${localTime(timeMs)}  ${database === 0 ? '' : `db ${database}  `}`;
-  const notes = [
-    ...(otherCommands === 0 ? [] : [`(and ${plainCount(otherCommands, 'other command')})`]),
-    ...(isCommitted ? [] : ['(not known to be committed)']),
-  ];
-  return [...entryLines(entry), ...notes].map(line => `${head}${line}\n`).join('');
+  const { places, timeMs, database, isCommitted } = entry;
+  const head = `${localTime(timeMs)}  ${database === 0 ? '' : `db ${database}  `}`;
+  const note = isCommitted ? '' : '  (not known to be committed)';
+  return entryLines(entry)
+    .map((line, at) => `${places[at]}  ${head}${line}${note}\n`)
+    .join('');
 }
 
 const historyLine = (history: readonly HistoryRange[]): string => `history: ${rangesText(history)}`;

@@ -10,6 +10,7 @@ import { OPCODE_CLOCK } from '../../store/kv/commands/log-commands.ts';
 import { visitCommands } from '../../store/kv/describe-batch.ts';
 import { aheadMsIn, CLOCK_WITHIN_BYTES } from '../../store/kv/snapshot/snapshot-format.ts';
 import type { HostEntry, HostLog } from './host-log.ts';
+import type { LogSpan, Moment } from './log-place.ts';
 
 export interface TimedEntry extends HostEntry {
   /** Null if the entry has no batch, such as the first entry of a leader. */
@@ -28,6 +29,8 @@ export interface HistoryRange {
 export function* timeline(log: HostLog): Generator<TimedEntry, void> {
   let previous = 0;
   let aheadMs = 0;
+  // Log time never goes back, although a new leader may stamp an earlier time.
+  let logTimeMs = 0;
   for (const { entry, node, isCommitted } of log.entries()) {
     const { index, type, data } = entry;
     if (index !== previous + 1) aheadMs = aheadMsAfter(log, index - 1) ?? aheadMs;
@@ -36,8 +39,39 @@ export function* timeline(log: HostLog): Generator<TimedEntry, void> {
     const header = type === 'normal' && isWellFormed(data, view) ? readHeader(data, view) : null;
     if (header !== null && header.count > 0 && view.getUint16(BATCH_HEADER_BYTES, true) === OPCODE_CLOCK)
       visitCommands(data, (_opcode, [value]) => (aheadMs = Number(value)));
-    yield { entry, node, isCommitted, timeMs: header === null ? null : header.timeMs - aheadMs };
+    logTimeMs = Math.max(logTimeMs, header?.timeMs ?? 0);
+    yield { entry, node, isCommitted, timeMs: header === null ? null : logTimeMs - aheadMs };
   }
+}
+
+/** Thrown if the log has passed a time more than once. */
+class AmbiguousTime extends Error {
+  override readonly name = 'AmbiguousTime';
+  readonly code = 'ambiguous-time';
+}
+
+/** Returns the index of the first entry from a time on. After the last entry, that is the index of the next one. @throws AmbiguousTime */
+export function indexAt(log: HostLog, atMs: number): number {
+  let last = log.snapshots.at(-1)?.index ?? 0;
+  let first: number | undefined;
+  let again: number | undefined;
+  for (const { entry, timeMs } of timeline(log)) {
+    last = Math.max(last, entry.index);
+    if (timeMs === null) continue;
+    if (timeMs >= atMs) first ??= entry.index;
+    else if (first !== undefined) again = entry.index + 1;
+  }
+  if (again === undefined) return first ?? last + 1;
+  throw new AmbiguousTime(
+    `a clock has jumped, so the log reaches ${localTime(atMs)} twice: at entry ${first} and at entry ${again}. Name an entry in place of the time`,
+  );
+}
+
+/** Returns the part of the log between two moments, which are both included. @throws AmbiguousTime */
+export function spanBetween(log: HostLog, since: Moment = { index: 1 }, until?: Moment): LogSpan {
+  const first = 'index' in since ? since : { index: indexAt(log, since.timeMs) };
+  if (until === undefined) return { first, last: { index: Number.POSITIVE_INFINITY } };
+  return { first, last: 'index' in until ? until : { index: indexAt(log, until.timeMs + 1) - 1 } };
 }
 
 /** Returns log time minus Unix time in the first readable snapshot from `index` on. */

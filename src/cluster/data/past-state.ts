@@ -1,5 +1,5 @@
 /**
- * Rebuilds the state before an entry, or without some entries. The replay begins at the newest snapshot before them, which may be in the
+ * Rebuilds the state before an entry, or without some commands. The replay begins at the newest snapshot before them, which may be in the
  * history of any node. The nodes may run meanwhile.
  *
  * @module
@@ -9,8 +9,17 @@ import type { StateMachine } from '../../store/kv/state-machine.ts';
 import { loadMachine } from '../../store/node/load-machine.ts';
 import type { DataDirectory } from './data-directory.ts';
 import { HostLog } from './host-log.ts';
-import { historyRanges, rangesText, timeline } from './log-timeline.ts';
-import { Replay, type ReplayOptions, StateDiffers, type StoredState } from './replay.ts';
+import { type LogPlace, type Moment, placeText } from './log-place.ts';
+import { historyRanges, indexAt, rangesText } from './log-timeline.ts';
+import {
+  cutOf,
+  Replay,
+  type ReplayOptions,
+  StateDiffers,
+  type StoredState,
+  skippedPlaces,
+} from './replay.ts';
+import { storedEntries } from './stored-entry.ts';
 import type { HashEvidence } from './stored-hashes.ts';
 
 /** Thrown if the host lacks what the replay needs. */
@@ -20,7 +29,7 @@ class NoSuchEntry extends Error {
 }
 
 type Replayed =
-  | Pick<StoredState, 'node' | 'machine' | 'commit' | 'checkedIndex'>
+  | Pick<StoredState, 'node' | 'machine' | 'commit' | 'checkedIndex' | 'affectedKeys'>
   | { readonly node: number | undefined; readonly differsAt: number };
 
 /** @throws NoSuchEntry, StateDiffers */
@@ -47,18 +56,21 @@ export function pastState(
 }
 
 function replayPast(log: HostLog, level: number, evidence: HashEvidence, options: ReplayOptions): Replayed {
-  const { skip = [], before } = options;
-  const end = before === undefined ? Number.POSITIVE_INFINITY : indexOf(log, before);
-  const first = Math.min(end, ...skip);
-  const refusal = (what: string): NoSuchEntry =>
-    new NoSuchEntry(`${what}: the history of this host has ${rangesText(historyRanges(log))}`);
-  const cannotGoBack = (): NoSuchEntry =>
-    refusal(before === undefined || first < end ? `entry ${first} cannot be skipped` : cannotReach(before));
-  for (const index of skip) {
-    if (index >= end) throw new NoSuchEntry(`entry ${index} cannot be skipped: the backup ends before it`);
-    const [found] = log.entries({ index: index - 1, term: 0 });
-    if (found?.entry.index !== index) throw refusal(`entry ${index} cannot be skipped`);
-  }
+  const { before } = options;
+  const skipped = skippedPlaces(options);
+  const cut = cutOf(options);
+  const limit =
+    before === undefined ? Infinity : 'index' in before ? before.index : indexAt(log, before.timeMs);
+  /** Index of the first entry of which nothing is applied. */
+  const end = cut === null ? limit : limit + 1;
+  const first = Math.min(limit, skipped[0]?.index ?? limit);
+  const refusal = (what: string): Error => outOfReach(log, what);
+  const cannotGoBack = (): Error =>
+    refusal(before === undefined || first < limit ? `entry ${first} cannot be skipped` : cannotReach(before));
+  const late = skipped.find(({ index }) => index >= end);
+  if (late !== undefined)
+    throw new NoSuchEntry(`entry ${placeText(late)} cannot be skipped: the backup ends before it`);
+  mustExist(log, [...(options.skipCommands ?? []), ...(cut === null ? [] : [cut])]);
   let { machine, node } = stateBefore(log, first, level);
   let commit = machine.lastApplied;
   const replay = new Replay(machine, evidence, options);
@@ -80,35 +92,43 @@ function replayPast(log: HostLog, level: number, evidence: HashEvidence, options
   if (before === undefined) {
     if (log.wholeNodes.size === 0)
       throw new NoSuchEntry('the log of no node can be read to its end: raftkv inspect names the damage');
-    if (Math.max(log.snapshots.at(-1)?.index ?? 0, ...skip) > machine.lastApplied) throw cannotGoBack();
+    const beyond = skipped.find(({ index }) => index < 1 || index > machine.lastApplied);
+    if (beyond !== undefined) throw refusal(`entry ${placeText(beyond)} cannot be skipped`);
+    if ((log.snapshots.at(-1)?.index ?? 0) > machine.lastApplied) throw cannotGoBack();
   } else if (machine.lastApplied !== end - 1 || ('timeMs' in before && !isBefore(machine, before.timeMs))) {
     throw refusal(cannotReach(before));
   }
-  return { node: node ?? 0, machine, commit, checkedIndex: replay.checkedIndex };
+  const { checkedIndex, affectedKeys } = replay;
+  return { node: node ?? 0, machine, commit, checkedIndex, affectedKeys };
 }
 
 /** False if the time lies before the snapshot with which the replay began, or before the first batch of the cluster. */
 const isBefore = ({ logTimeMs, aheadMs }: StateMachine, timeMs: number): boolean =>
   logTimeMs > 0 && logTimeMs - aheadMs < timeMs;
 
-type Moment = NonNullable<ReplayOptions['before']>;
-
 const cannotReach = (moment: Moment): string =>
-  `cannot go back to ${'index' in moment ? `entry ${moment.index}` : localTime(moment.timeMs)}`;
+  `cannot go back to ${'index' in moment ? `entry ${placeText(moment)}` : localTime(moment.timeMs)}`;
 
-/** For a time after the last entry, returns the index that the next entry will have. */
-function indexOf(log: HostLog, moment: Moment): number {
-  if ('index' in moment) return moment.index;
-  let last = log.snapshots.at(-1)?.index ?? 0;
-  for (const { entry, timeMs } of timeline(log)) {
-    if (timeMs !== null && timeMs >= moment.timeMs) return entry.index;
-    last = Math.max(last, entry.index);
-  }
-  return last + 1;
+/** Returns the error for something that the history of the host does not have. */
+export const outOfReach = (log: HostLog, what: string): Error =>
+  new NoSuchEntry(`${what}: the history of this host has ${rangesText(historyRanges(log))}`);
+
+/** @throws NoSuchEntry unless the log has a command of a client at each place */
+export function mustExist(log: HostLog, places: readonly LogPlace[]): void {
+  const missing = storedEntries(log, places).find(({ commands }) => (commands ?? []).length === 0);
+  if (missing === undefined) return;
+  if (missing.commands === null) throw outOfReach(log, cannotReach(missing));
+  throw new NoSuchEntry(
+    `the log has no command ${placeText(missing)}: raftkv inspect --log lists the commands`,
+  );
 }
 
 /** Loads the newest readable snapshot before the entry. Without one, returns the empty state of a new cluster. */
-function stateBefore(log: HostLog, index: number, level: number): { machine: StateMachine; node?: number } {
+export function stateBefore(
+  log: HostLog,
+  index: number,
+  level: number,
+): { machine: StateMachine; node?: number } {
   for (const snapshot of log.snapshots.filter(each => each.index < index).reverse()) {
     const machine = log.readSnapshot(snapshot, reader => loadMachine({ openSnapshot: () => reader }, level));
     if (machine !== null) return { machine, node: snapshot.node };

@@ -6,9 +6,10 @@
 
 import { codeOf } from '../../base/text/errors.ts';
 import { DirectoryLock, DirectoryUnusable } from '../../cluster/data/directory-lock.ts';
-import { isUndo, type ReplayOptions, type StoredState } from '../../cluster/data/replay.ts';
+import { HostLog } from '../../cluster/data/host-log.ts';
+import { isUndo, type ReplayOptions, type StoredState, skippedPlaces } from '../../cluster/data/replay.ts';
 import { replayedState } from '../../cluster/data/replayed-state.ts';
-import { type StoredEntry, storedEntry } from '../../cluster/data/stored-entry.ts';
+import { type StoredEntry, storedEntries } from '../../cluster/data/stored-entry.ts';
 import type { BackupDescription } from './backup-file.ts';
 import { type Saved, saveBackup } from './save-backup.ts';
 
@@ -19,7 +20,7 @@ export interface ExportedData extends Omit<StoredState, 'machine'>, Saved {
   readonly expiredKeys: number;
   /** Unix time of the last batch in the backup. */
   readonly timeMs: number;
-  /** The entries whose commands were not executed. */
+  /** The entries and commands that were not executed. */
   readonly skipped: readonly StoredEntry[];
 }
 
@@ -30,12 +31,13 @@ export interface ExportedData extends Omit<StoredState, 'machine'>, Saved {
 export async function exportData(
   directory: string,
   file: string,
-  options: Pick<ReplayOptions, 'skip' | 'before' | 'isChecked'> = { isChecked: true },
+  options: Pick<ReplayOptions, 'skip' | 'skipCommands' | 'before' | 'isChecked'> = { isChecked: true },
 ): Promise<ExportedData> {
   const lock = isUndo(options) ? null : await lockUnlessReadOnly(directory);
   try {
     const { state, ...facts } = await replayedState(directory, options);
-    const skipped = (options.skip ?? []).map(index => storedEntry(directory, null, index));
+    const places = skippedPlaces(options);
+    const skipped = places.length === 0 ? [] : storedEntries(HostLog.at(directory), places);
     const backup: BackupDescription = {
       level: state.level,
       clusterId: facts.clusterId,

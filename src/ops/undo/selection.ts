@@ -1,0 +1,69 @@
+/**
+ * Decides which commands are the mistake. A command must meet all conditions that the user has given.
+ *
+ * @module
+ */
+import { bytesOfText } from '../../base/stored-text.ts';
+import {
+  isInSpan,
+  type LogPlace,
+  type LogSpan,
+  type Moment,
+  placeText,
+} from '../../cluster/data/log-place.ts';
+import type { StoredCommand } from '../../cluster/data/stored-entry.ts';
+import { commandNamed } from '../../store/kv/commands/all-commands.ts';
+import { globMatcher } from '../../store/kv/glob.ts';
+import { isUndoKey, markerIn } from './marker.ts';
+
+export interface Selection {
+  readonly places: readonly LogPlace[];
+  /** Names of commands, markers of earlier undos, and patterns of keys. */
+  readonly patterns: readonly string[];
+  readonly since?: Moment | undefined;
+  readonly until?: Moment | undefined;
+  /** Identifies the selection as it was typed. A time such as `10m` means another moment in each run. */
+  readonly id: string;
+}
+
+/** Which of its changes belong to the mistake, for one command. */
+export type KeyFilter = (key: string) => boolean;
+
+export const ALL_KEYS: KeyFilter = () => true;
+const NO_KEYS: KeyFilter = () => false;
+
+/** A glob would make `s*` select each SET, so a name must be whole. */
+const isName = (pattern: string): boolean => isUndoKey(pattern) || commandNamed(pattern)?.access === 'write';
+
+/** The commands of an undo count only by its marker. Otherwise a second `--match del` would select what the first one has deleted. */
+function namesOf(commands: readonly StoredCommand[]): readonly string[] {
+  const marker = markerIn(commands);
+  return marker === null ? commands.map(([name = '']) => name) : [marker];
+}
+
+export class Selector {
+  readonly #span: LogSpan;
+  readonly #places: ReadonlySet<string>;
+  readonly #names: ReadonlySet<string>;
+  readonly #keys: KeyFilter;
+
+  constructor({ places, patterns }: Selection, span: LogSpan) {
+    this.#span = span;
+    this.#places = new Set(places.map(placeText));
+    this.#names = new Set(patterns.filter(isName).map(name => name.toLowerCase()));
+    const globs = patterns.filter(each => !isName(each)).map(each => globMatcher(bytesOfText(each)));
+    if (globs.length > 0) this.#keys = key => globs.some(matches => matches(key));
+    else this.#keys = patterns.length === 0 ? ALL_KEYS : NO_KEYS;
+  }
+
+  /** @param place lacks `command` for the changes of blocked clients, which the log does not have as commands */
+  keysOf(place: LogPlace, commands: () => readonly StoredCommand[]): KeyFilter {
+    const { index, command = 0 } = place;
+    if (!isInSpan(this.#span, index, command)) return NO_KEYS;
+    const places = this.#places;
+    if (places.size > 0 && !(command > 0 && (places.has(placeText(place)) || places.has(String(index)))))
+      return NO_KEYS;
+    const hasName = this.#names.size > 0 && namesOf(commands()).some(name => this.#names.has(name));
+    return hasName ? ALL_KEYS : this.#keys;
+  }
+}
