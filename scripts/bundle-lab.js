@@ -6,10 +6,12 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { BROWSER_SETTINGS, checkFeatures } from './browsers.js';
 import { writeWhole } from './build-files.js';
+import { checkGlobals, LAB_GLOBALS, labModules } from './lab-platform.js';
 import { licencesOf } from './licences.js';
 
 const SOURCE = join('tools', 'lab');
@@ -22,43 +24,6 @@ const TO_ESSAY = `<!doctype html>
 <title>raftkv lab</title>
 <a href="lab.html#essay">The essay</a>
 `;
-
-/** Modules of Node.js that the page replaces with its own versions. */
-const OWN = {
-  'node:events': { file: 'events.ts', names: ['EventEmitter'] },
-  'node:zlib': { file: 'zlib.ts', names: ['crc32'] },
-  'node:timers/promises': { file: 'timers-promises.ts', names: ['setTimeout', 'setImmediate'] },
-  'node:net': { file: 'net.ts', names: ['createServer', 'createConnection', 'isIP'] },
-  'node:buffer': { file: 'buffer.ts', names: ['Buffer', 'constants', 'isUtf8'] },
-};
-
-/** Replaces anything that is missing: it works as a function, a class and an object, and keeps what is assigned to it. */
-const ABSENT = `const absent = new Proxy(function () {}, {
-  get: (target, name) => (name === 'prototype' || Object.keys(target).includes(name) ? target[name] : name === Symbol.toPrimitive ? () => '' : typeof name === 'symbol' ? undefined : absent),
-  apply: () => absent,
-  construct: () => ({}),
-});
-export default absent;`;
-
-/**
- * Replaces the remaining modules of Node.js. The simulator's modules import certificates, files and sockets, but the page never calls them.
- */
-const withoutNode = {
-  name: 'without-node',
-  setup(build) {
-    build.onResolve({ filter: /^node:/ }, ({ path }) => ({ path, namespace: 'absent' }));
-    build.onLoad({ filter: /.*/, namespace: 'absent' }, async ({ path }) => {
-      const { file, names: own } = OWN[path] ?? { file: null, names: [] };
-      const all = Object.keys(await import(path)).filter(name => /^(?!default$)\w+$/.test(name));
-      const missing = all.filter(name => !own.includes(name)).map(name => `${name} = absent`);
-      const given = file === null ? '' : `export { ${own} } from './${file}';`;
-      return {
-        contents: `${ABSENT}\n${given}\nexport const ${missing};`,
-        resolveDir: resolve(SOURCE, 'browser'),
-      };
-    });
-  },
-};
 
 /** Leaves out the workloads that the editor does not have. Their judges are large. */
 const fewWorkloads = {
@@ -83,13 +48,22 @@ const SETTINGS = {
   metafile: true,
   format: 'iife',
   platform: 'browser',
-  target: ['chrome111', 'firefox113', 'safari16.4'],
+  ...BROWSER_SETTINGS,
   charset: 'ascii',
   logLevel: 'warning',
-  // Only code that reads files uses it, and the page calls none.
-  define: { 'import.meta.url': '""' },
-  plugins: [withoutNode],
+  logOverride: { 'import-is-undefined': 'error' },
+  define: LAB_GLOBALS,
+  plugins: [labModules],
 };
+
+/** @throws Error if the code needs Node.js, or a newer browser */
+export async function bundleForLab(entry, settings = {}) {
+  const { outputFiles, metafile } = await build({ ...SETTINGS, entryPoints: [entry], ...settings });
+  const text = outputFiles[0].text.trim();
+  checkGlobals(text, metafile);
+  checkFeatures(entry, text);
+  return { text, metafile };
+}
 
 const hashOf = text => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
@@ -129,17 +103,17 @@ export async function bundleLab() {
     return;
   }
   const metafiles = [];
-  const textOf = async (entry, settings = {}) => {
-    const { outputFiles, metafile } = await build({ ...SETTINGS, entryPoints: [entry], ...settings });
+  const textOf = async (entry, settings) => {
+    const { text, metafile } = await bundleForLab(entry, settings);
     metafiles.push(metafile);
-    return outputFiles[0].text.trim();
+    return text;
   };
   const [worker, nodeWorker, script, look, palette] = await Promise.all([
     textOf(join(PAGE, 'worker.ts')),
-    textOf(join(PAGE, 'editor', 'thread.ts'), { charset: 'utf8', plugins: [fewWorkloads, withoutNode] }),
+    textOf(join(PAGE, 'editor', 'thread.ts'), { charset: 'utf8', plugins: [fewWorkloads, labModules] }),
     textOf(join(PAGE, 'main.ts')),
-    textOf(join(PAGE, 'lab.css')),
-    textOf(join('src', 'harness', 'report', 'palette.ts'), { format: 'esm' }),
+    textOf(join(PAGE, 'lab.css'), { inject: [] }),
+    textOf(join('src', 'harness', 'report', 'palette.ts'), { format: 'esm', inject: [] }),
   ]);
   const { PALETTE_CSS: colours } = await import(`data:text/javascript,${encodeURIComponent(palette)}`);
   const style = `${colours}${look}`;

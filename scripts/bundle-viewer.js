@@ -4,13 +4,14 @@
  * @module
  */
 import { join } from 'node:path';
+import { BROWSER_SETTINGS, checkFeatures } from './browsers.js';
 import { buildFiles } from './build-files.js';
 
 const SOURCE = join('src', 'explain', 'page', 'viewer');
 const REPORT = join('src', 'harness', 'report', 'browser');
 
 export async function bundleViewer() {
-  await buildFiles({
+  const { outputFiles } = await buildFiles({
     entryPoints: [
       { in: join(SOURCE, 'main.ts'), out: 'viewer' },
       { in: join(SOURCE, 'style.css'), out: 'style' },
@@ -25,7 +26,8 @@ export async function bundleViewer() {
     bundle: true,
     minify: true,
     format: 'iife',
-    target: ['chrome100', 'firefox100', 'safari15.4'],
+    ...BROWSER_SETTINGS,
     charset: 'ascii',
   });
+  for (const { path, text } of outputFiles) checkFeatures(path, text);
 }

@@ -79,7 +79,7 @@ export const LAYERS = [
   {
     folder: 'tools/lab',
     purpose: '`raftkv lab`: the simulator in a browser tab',
-    imports: `${CORE} src/sim ${COMMAND_LINE} tools/challenge acorn buffer/ events node:`,
+    imports: `${CORE} src/sim ${COMMAND_LINE} tools/challenge acorn buffer/ dequal events node:`,
   },
 ];
 

@@ -20,7 +20,7 @@ import { RequestParser } from '../src/cluster/gateway/resp/parser.ts';
 import { resolveOptions } from '../src/cluster/library/cluster-options.ts';
 import { launchInThread } from '../src/cluster/node-worker/one-thread/launch-in-thread.ts';
 import { ClusterRuntime } from '../src/cluster/runtime/cluster-runtime.ts';
-import { openPlacement } from '../src/cluster/runtime/placement.ts';
+import { openPlacement } from '../src/cluster/runtime/open-placement.ts';
 import { BatchBuilder } from '../src/store/kv/batch/batch-builder.ts';
 import { EntryLog } from '../src/store/kv/store/entry-log.ts';
 import { RaftLog } from '../src/store/raft/log/log.ts';

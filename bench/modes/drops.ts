@@ -7,7 +7,7 @@
 
 import { realRunner } from '../../src/cli/series/cell-runners.ts';
 import { warmUpText } from '../../src/cli/series/warm-up.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import type { RunResult, SeriesLoad } from '../../src/harness/series/cell-run.ts';
 import { cellName, cellsOf } from '../../src/harness/series/cells.ts';
 import { type ClientPlace, parseParameters } from '../../src/harness/series/parameters.ts';

@@ -8,7 +8,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { startTarget } from '../../tools/try/proxy/start-target.ts';
 import { withEarlierBuild } from '../earlier-build.ts';
 import type { BenchFlags } from '../flags.ts';

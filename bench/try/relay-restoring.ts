@@ -5,7 +5,7 @@
  * @module
  */
 import { connect } from '../../src/base/client/index.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { moduleOfBuild } from '../../tests/helpers/build-module.ts';
 import { startTarget } from '../../tools/try/proxy/start-target.ts';
 import { startRedis } from '../peers/redis-server.ts';

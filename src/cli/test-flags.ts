@@ -10,7 +10,7 @@ import { withoutPassword } from '../base/console/without-password.ts';
 import { found } from '../base/text/found.ts';
 import { shellCommand } from '../base/text/shell.ts';
 import type { Threads } from '../cluster/common/threads/threads.ts';
-import { LOCAL_CONFIG } from '../cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../cluster/library/local-config.ts';
 import { withRealTimes } from '../cluster/node-worker/driver-settings.ts';
 import { namesIn } from '../flags/arguments.ts';
 import type { ExperimentName } from '../harness/experiments.ts';

@@ -7,6 +7,8 @@
  *
  * @module
  */
+
+import { catchUncaught } from '../base/text/bug-outlet.ts';
 import { setSmallThresholds } from '../store/thresholds.ts';
 import { Violation } from './checks/violation.ts';
 import { FaultRunner } from './fault-runner.ts';
@@ -43,8 +45,6 @@ const STORM_EVENTS = 200_000;
 const STORM_WINDOW_MS = 500;
 const GRACE_MS = 10_000;
 const GRACE_STEP_MS = 500;
-/** Such an error would end the thread of a real node. */
-const UNCAUGHT = ['uncaughtException', 'unhandledRejection'];
 
 export class Simulation {
   readonly machine: Machine;
@@ -74,11 +74,10 @@ export class Simulation {
 
   async run(): Promise<SimulationResult> {
     const { plan, time, coverage, failWith } = this.machine;
-    for (const name of UNCAUGHT) process.on(name, failWith);
+    using _uncaught = catchUncaught(failWith);
     await time.within(() => this.#runPhases()).catch(failWith);
     // Node.js reports unhandled rejections only when its event loop runs.
     await new Promise(resolve => setImmediate(resolve));
-    for (const name of UNCAUGHT) process.off(name, failWith);
     this.end();
     const violation = this.machine.violation?.data ?? null;
     return {

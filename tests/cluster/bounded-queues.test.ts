@@ -3,6 +3,7 @@ import '../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
+import { THIS_SYSTEM } from '../../src/cluster/common/threads/this-system.ts';
 import { CallRecorder } from '../../src/cluster/control/clients/call-recorder.ts';
 import type { CallReport } from '../../src/cluster/control/clients/node-clients.ts';
 import { Batches } from '../../src/cluster/gateway/batching/batches.ts';
@@ -32,7 +33,14 @@ test('a silent connection keeps many small messages in few pieces, and sends the
 
 test('a gateway refuses commands when too many of them wait, however small they are', () =>
   inVirtualTime(async () => {
-    const settings = settingsOf({ node: 0, host: '127.0.0.1', port: 0, nodes: [], limits: { clients: 10 } });
+    const settings = settingsOf({
+      system: THIS_SYSTEM,
+      node: 0,
+      host: '127.0.0.1',
+      port: 0,
+      nodes: [],
+      limits: { clients: 10 },
+    });
     const batches = new Batches(new MemoryEngine(), settings, new GatewayMetrics());
     const submit = () => batches.submit({ segment: new Segment(), consistency: 'stale', settle: () => {} });
     assert.equal(Array.from({ length: 20_000 }, submit).filter(Boolean).length, 10 + 16_384);

@@ -10,7 +10,8 @@ import { shippedFile } from '../../src/base/config/load-config.ts';
 import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
 import { readScripts, type ScriptFile } from '../../src/cluster/chaos/script/script-files.ts';
 import type { Cluster } from '../../src/cluster/library/cluster.ts';
-import { type ClusterOptions, LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import type { ClusterOptions } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 
 const FOLDER = shippedFile('examples');
 

@@ -6,7 +6,7 @@ import { shippedFile } from '../../src/base/config/load-config.ts';
 import { withSettings } from '../../src/base/config/with-settings.ts';
 import { runOnNewCluster } from '../../src/cli/run/script-run.ts';
 import { parseScript } from '../../src/cluster/chaos/script/script.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { readProjectText } from '../helpers/project-text.ts';
 import { EXAMPLES } from './run-example.ts';
 

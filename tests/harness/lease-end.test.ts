@@ -4,7 +4,7 @@ import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { LIFT_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
 import { holdLease } from '../../src/cluster/chaos/remote/hold-lease.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { activeFaultsOf, lineOf } from '../../src/contract/faults/active-faults.ts';
 import type { TestControls } from '../../src/contract/faults/controls.ts';
 import { SEQUENTIAL } from '../../src/harness/test-kinds.ts';

@@ -7,7 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/connection.ts';
 import { eventOf } from '../../src/cluster/common/events/event-text.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { lifecycleDetail } from '../../src/cluster/supervisor/lifecycle-detail.ts';
 import type { TestControls } from '../../src/contract/faults/controls.ts';
 import { runExperiment } from '../../src/harness/experiments.ts';

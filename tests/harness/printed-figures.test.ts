@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { killLeaderTable } from '../../src/harness/experiment-tables.ts';
 import {
   EXPERIMENTS,

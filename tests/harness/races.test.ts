@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/connection.ts';
 import { LoadRandom } from '../../src/base/load-random.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import type { GuaranteeVerdict } from '../../src/harness/guarantees/guarantees.ts';
 import { formatOperation, type Operation, parseHistory } from '../../src/harness/history/history.ts';
 import { runNote } from '../../src/harness/history/run-notes.ts';

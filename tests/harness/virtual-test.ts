@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '../../src/base/client/connection.ts';
 import { type PlainReply, plain } from '../../src/base/client/reply.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import type { ClusterUnderTest } from '../../src/harness/cluster-under-test.ts';
 import { type ExperimentOptions, runExperiment } from '../../src/harness/experiments.ts';
 import type { TestKind } from '../../src/harness/test-kinds.ts';

@@ -7,7 +7,7 @@ import { connect } from '../../src/base/client/index.ts';
 import { withSettings } from '../../src/base/config/with-settings.ts';
 import type { WriteFate } from '../../src/cluster/common/actions/write-fate.ts';
 import type { Cluster } from '../../src/cluster/library/cluster.ts';
-import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../src/cluster/library/local-config.ts';
 import { wantedDetails } from '../../tui/actions/open-explanation.ts';
 import { readFates } from '../../tui/activities/fate-watch.ts';
 import { readDetails } from '../../tui/activities/read-details.ts';

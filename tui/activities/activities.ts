@@ -226,7 +226,7 @@ export class Activities {
     const { nodes, seed, settings } = script;
     this.#context.show({ isStarting: true });
     try {
-      const { LOCAL_CONFIG } = await import('../../src/cluster/library/cluster-options.ts');
+      const { LOCAL_CONFIG } = await import('../../src/cluster/library/local-config.ts');
       const config = withSettings(settings, name, LOCAL_CONFIG);
       const options = { nodes: nodes ?? TOUR_NODES, ...(seed === null ? {} : { seed }), config };
       await this.#invite(options, name, isGuided ? 'nodes' : 'session');

@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { appendFileSync } from 'node:fs';
 import { type Arrival, type Bug, type Bugs, causesOf, isBug, type Thrown } from './bug.ts';
+import { logBug, sourceStack, warnOfBug } from './bug-outlet.ts';
 import { bugText, bugTextWithStack } from './bug-text.ts';
 import { hideSecrets } from './secrets.ts';
-import { sourceStack } from './source-stack.ts';
 
 export type BugSink = (bug: Bug) => void;
 
@@ -31,7 +30,7 @@ let last: Bug | null = null;
 /** What the watches since the last bug wait for. */
 let next: NextBug | null = null;
 let ignoring = 0;
-let sink: BugSink = onceEach(bug => process.emitWarning(bugTextWithStack(bug), { code: 'RAFTKV_BUG' }));
+let sink: BugSink = onceEach(bug => warnOfBug(bugTextWithStack(bug)));
 
 /** Records the error if it is a bug, and if nobody has recorded it yet. Returns null if the error is no bug. */
 export function noteBug(error: unknown, arrival: Arrival = 'caught', node?: number): Bug | null {
@@ -44,9 +43,7 @@ export function noteBug(error: unknown, arrival: Arrival = 'caught', node?: numb
   const innermost = causes.at(-1) ?? { message: error };
   const bug = bugOf(innermost, node);
   withVerdict(innermost, bug);
-  // The tests of this project read that file, so that they also notice a bug in a child process.
-  const file = process.env.RAFTKV_BUG_LOG;
-  if (file) appendFileSync(file, `${bugTextWithStack(bug)}\n`);
+  logBug(bugTextWithStack(bug));
   addBug(bug);
   return bug;
 }
@@ -54,7 +51,7 @@ export function noteBug(error: unknown, arrival: Arrival = 'caught', node?: numb
 function bugOf({ name = 'Error', message, stack }: Thrown, node: number | undefined): Bug {
   const heading = `${String(name)}: ${String(message)}`;
   const text = typeof stack === 'string' ? stack : heading;
-  // The frames come last, so a long message must not push them out. They also tell how to translate the fields that the message names.
+  // The frames come last, so a long message must not push them out.
   const frames = text.match(/^[ \t]+at .*/gm) ?? [];
   const whole = hideSecrets(sourceStack([hideSecrets(heading).slice(0, MAX_MESSAGE), ...frames].join('\n')));
   return {

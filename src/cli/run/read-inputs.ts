@@ -11,7 +11,7 @@ import { InvalidOperation } from '../../base/console/cli-error.ts';
 import { found } from '../../base/text/found.ts';
 import type { ScriptSetting } from '../../cluster/chaos/script/script.ts';
 import { type NodeCount, readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.ts';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
 import { configOf } from '../../flags/arguments.ts';
 
 export interface InputFlags {

@@ -7,7 +7,7 @@ import { DEFAULT_CONFIG } from '../../base/config/cluster-config.ts';
 import { loadConfig } from '../../base/config/load-config.ts';
 import { fromHome } from '../../base/text/home-path.ts';
 import { isStandardInput, readText } from '../../base/text/read-text.ts';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
 import { FAULT_SHARE } from '../../harness/nemesis.ts';
 import { shownValueOf, timeLabel, timeoutLabel } from '../../harness/series/labels.ts';
 import type { SeriesPlan } from '../../harness/series/series.ts';

@@ -8,7 +8,7 @@ import { RefusedOption } from '../../base/console/cli-error.ts';
 import { messageOf } from '../../base/text/errors.ts';
 import { etcdVersion } from '../../cluster/external/etcd/etcd-program.ts';
 import { checkTimings, MAX_MEMBERS } from '../../cluster/external/etcd/member-plan.ts';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
 import type { ExperimentName } from '../../harness/experiments.ts';
 import type { SeriesLoad } from '../../harness/series/cell-run.ts';
 import { type Cell, cellName } from '../../harness/series/cells.ts';

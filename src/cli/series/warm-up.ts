@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../base/text/errors.ts';
 import { writeOutputFile } from '../../base/text/output-file.ts';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
 import { Load, type LoadThreads } from '../../harness/load/load.ts';
 import { WARM_UP_PHASE } from '../../harness/load/measure.ts';
 import type { SeriesLoad } from '../../harness/series/cell-run.ts';

@@ -10,6 +10,7 @@ import { OperationFailed } from '../../base/console/cli-error.ts';
 import { CertificateHolder } from '../../cluster/common/certificates/certificate-holder.ts';
 import { gatewayUse } from '../../cluster/common/certificates/certificate-uses.ts';
 import { clientLimits } from '../../cluster/common/threads/client-limits.ts';
+import { THIS_SYSTEM } from '../../cluster/common/threads/this-system.ts';
 import { Gateway } from '../../cluster/gateway/gateway.ts';
 import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.ts';
 import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.ts';
@@ -89,6 +90,7 @@ function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGateway
   const { maxClients, maxValueBytes } = config;
   const maxBytes = (etcd.maxRequestBytes ?? ETCD_DEFAULTS.maxRequestBytes) - REQUEST_MARGIN_BYTES;
   return {
+    system: THIS_SYSTEM,
     node: 0,
     host,
     port,

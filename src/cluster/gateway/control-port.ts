@@ -11,6 +11,7 @@ import { messageOf } from '../../base/text/errors.ts';
 import type { Engine, Outcome } from '../../store/engine/engine.ts';
 import { NEWEST_LEVEL } from '../../store/kv/level.ts';
 import type { SharedCertificates } from '../common/certificates/shared-certificates.ts';
+import { THIS_SYSTEM } from '../common/threads/this-system.ts';
 import { type ControlPort, NO_KEYS } from '../control/control-port.ts';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
 import { Gateway } from './gateway.ts';
@@ -64,6 +65,7 @@ function createGateway(
   if (own === undefined) throw new RangeError('the config has no control port');
   const options = {
     node: 0,
+    system: THIS_SYSTEM,
     ...own,
     listen: config.listen,
     nodes: [],

@@ -6,6 +6,7 @@
 import type { CommandArguments, Engine, ReadConsistency } from '../../store/engine/engine.ts';
 import type { Command } from '../../store/kv/execution/command.ts';
 import type { Reply } from '../../store/kv/replies/reply.ts';
+import type { SystemFacts } from '../common/threads/system-facts.ts';
 import type { ClusterHandle } from '../control/handle.ts';
 import type { BackupSource } from '../node-worker/backups.ts';
 import type { RecordEncoder } from './batching/segment.ts';
@@ -64,6 +65,7 @@ export interface Client extends TapWatcher, Subscriber, CachingClient {
 /** The parts of the gateway that commands can use. */
 export interface GatewayServices {
   readonly settings: Settings;
+  readonly system: SystemFacts;
   readonly engine: Engine;
   readonly admin: GatewayAdmin | null;
   /** Source of snapshots for backups; null if there is none. */

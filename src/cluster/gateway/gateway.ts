@@ -7,7 +7,6 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '../../base/addresses/listen-addresses.ts';
-import { openFilesLimit } from '../../base/system/this-process.ts';
 import type { GatewayCounters } from '../../contract/status/status.ts';
 import type { Engine } from '../../store/engine/engine.ts';
 import type { NodeClients } from '../control/clients/node-clients.ts';
@@ -101,6 +100,7 @@ export class Gateway {
     });
     this.#services = {
       settings: this.#settings,
+      system: options.system,
       engine,
       admin,
       backups: options.backups ?? null,
@@ -172,7 +172,7 @@ export class Gateway {
       void this.close();
       throw error;
     }
-    if (this.#listener.usesDescriptors) this.#fitClientsTo(openFilesLimit());
+    if (this.#listener.usesDescriptors) this.#fitClientsTo(this.#services.system.openFilesLimit());
   }
 
   #fitClientsTo(openFiles: number): void {

@@ -19,6 +19,7 @@ export const openGateway: OpenNodeGateway = async context => {
   const gateway = new Gateway(
     {
       node: spec.node,
+      system: context.system,
       host: own?.host ?? 'localhost',
       port: own?.port ?? 0,
       listen: spec.config.listen,

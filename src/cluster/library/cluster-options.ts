@@ -6,7 +6,6 @@
 
 import {
   type ClusterConfig,
-  DEFAULT_CONFIG,
   MAX_LOCAL_NODES,
   nodeCountOf,
   withNodeCount,
@@ -30,6 +29,7 @@ import { type Matrix, validateMatrix } from '../router/matrix.ts';
 import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.ts';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
 import { DEFAULT_RESTART_POLICY, type RestartPolicy } from '../supervisor/restart-policy.ts';
+import { LOCAL_CONFIG } from './local-config.ts';
 import { encodingNamed, type TextEncoding } from './text-encoding.ts';
 
 export interface ClusterOptions {
@@ -118,18 +118,6 @@ export interface ClusterOptions {
   /** @internal Module that runs in each node's thread instead of `workers/node.js`. Tests use it to inject faults. */
   readonly testNodeEntry?: URL;
 }
-
-/** Timings for nodes that run as threads of one machine. */
-export const LOCAL_CONFIG: ClusterConfig = {
-  ...DEFAULT_CONFIG,
-  servers: ['127.0.0.1'],
-  nodesPerServer: 3,
-  portStart: 0,
-  heartbeatMs: 50,
-  electionTimeoutMinMs: 150,
-  electionTimeoutMaxMs: 300,
-  rpcTimeoutMs: 2_000,
-};
 
 const NO_PORTS: Partial<ClusterConfig> = { portStart: 0, controlPort: null };
 

@@ -20,7 +20,7 @@ import type { OpenRuntime } from './open-runtime.ts';
 interface HostParts {
   readonly notify: NotifyHost;
   readonly execute: (line: string) => Promise<CommandResult>;
-  readonly launchNode: LaunchNode | undefined;
+  readonly launchNode: LaunchNode;
   /** Default: those of this machine. */
   readonly surroundings?: HostSurroundings;
   readonly time?: ClusterTime;

@@ -21,7 +21,7 @@ import type { CommandResult, Sender } from '../control/handle.ts';
 import { StatusFeed } from '../control/status/status-feed.ts';
 import { GrowingControl } from '../hosts/growing-control.ts';
 import { ClusterRuntime } from '../runtime/cluster-runtime.ts';
-import { openPlacement } from '../runtime/placement.ts';
+import { openPlacement } from '../runtime/open-placement.ts';
 import { RuntimeControl } from '../runtime/runtime-control.ts';
 import type {
   RuntimeApi,
@@ -41,12 +41,11 @@ interface Interpreter {
 
 export type CreateInterpreter = (control: ClusterControl) => Interpreter;
 
-/** @param launchNode default: each node has its own thread */
 export function hostRuntime(
   data: RuntimeWorkerData,
   createInterpreter: CreateInterpreter,
   openControlPort: OpenControlPort,
-  launchNode?: LaunchNode,
+  launchNode: LaunchNode,
 ): void {
   const open = (): Promise<HostedCluster> => openCluster(data, createInterpreter, launchNode);
   exposeCluster(data, open, openControlPort, data.spec.hasGateway);
@@ -153,7 +152,7 @@ async function holdCertificates({
 async function openCluster(
   data: RuntimeWorkerData,
   createInterpreter: CreateInterpreter,
-  launchNode: LaunchNode | undefined,
+  launchNode: LaunchNode,
 ): Promise<HostedCluster> {
   const { spec, statusPort } = data;
   const execute = (line: string): Promise<CommandResult> => interpreter.execute(line, 'gateway');
@@ -179,7 +178,7 @@ async function openCluster(
 async function openRuntime(
   { spec, statusPort }: RuntimeWorkerData,
   execute: (line: string) => Promise<CommandResult>,
-  launchNode: LaunchNode | undefined,
+  launchNode: LaunchNode,
 ): Promise<OpenRuntime> {
   const notify = (code: 'host-problem' | 'host-removed', message: string): void =>
     statusPort.postMessage({ notice: noticeOf(null, { code, message }) });

@@ -11,11 +11,12 @@ import type { GatewayMessage } from '../../store/node/environment.ts';
 import { nodeOf } from '../../store/node/peer-id.ts';
 import { NONE, type RaftId } from '../../store/raft/types/ids.ts';
 import { clientLimits } from '../common/threads/client-limits.ts';
+import { SIMULATED_SYSTEM } from '../common/threads/system-facts.ts';
 import { Backups } from './backups.ts';
 import type { ClusterLimit } from './cluster-limit.ts';
 import { FormerLeader } from './former-leader.ts';
 import { ForwardedReads } from './forwarded-reads.ts';
-import { IdleCores } from './idle-cores.ts';
+import type { IdleCores } from './idle-cores.ts';
 import { KvCalls } from './kv-calls.ts';
 import { type ClientRequests, nodeEngines } from './node-engines.ts';
 import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway.ts';
@@ -36,7 +37,7 @@ export class ClientService {
   /** Null until the port is open. */
   gateway: NodeGateway | null = null;
   readonly #parts: ServiceParts;
-  readonly #cores: IdleCores | null;
+  readonly #cores: IdleCores | null | undefined;
   readonly #forwarded: ForwardedReads;
   readonly #backups: Backups;
   readonly #formerLeader: FormerLeader;
@@ -50,7 +51,7 @@ export class ClientService {
     const now = time.runningMs;
     this.#parts = parts;
     this.#formerLeader = new FormerLeader(spec.config.electionTimeoutMaxMs, () => clock.paced.monotonicMs());
-    this.#cores = IdleCores.open(spec.config.idleCores, why =>
+    this.#cores = place.computer?.idleCores(spec.config.idleCores, why =>
       place.emit({ kind: 'event', detail: { code: 'cores-sleep', message: why } }),
     );
     this.engines = nodeEngines({
@@ -89,6 +90,7 @@ export class ClientService {
     this.gateway = await openNodeGateway({
       engine: this.engines.open(),
       spec: place.spec,
+      system: place.computer?.system ?? SIMULATED_SYSTEM,
       addresses,
       admin: place.cluster,
       others: this.#others(),

@@ -8,7 +8,6 @@ import type { Environment } from '../../store/node/environment.ts';
 import type { TraceEvent } from '../../store/node/trace/trace.ts';
 import { TRAVEL_SHARE } from '../common/time/pace.ts';
 import { PassedTime } from '../common/time/passed-time.ts';
-import { freeBytesAt } from '../data/disk-space.ts';
 import type { NodeResources } from './node-resources.ts';
 
 /** The driver's calls to the parts of the node that are built on it. */
@@ -70,8 +69,8 @@ export function driverEnvironment(resources: NodeResources, callbacks: Callbacks
 /** Returns this node's share of the free disk space. The nodes of a host share its disk, and take their snapshots at about the same time. */
 function freeBytes({ place, addresses }: NodeResources): number {
   const { disk, node } = place.spec;
-  if (disk.kind !== 'real' || place.rig !== undefined) return Number.POSITIVE_INFINITY;
+  if (disk.kind !== 'real' || place.computer === undefined) return Number.POSITIVE_INFINITY;
   const host = addresses.find(address => address.node === node)?.host;
   const neighbours = addresses.filter(address => address.host === host && address.node !== node);
-  return (freeBytesAt(disk.directory) ?? Number.POSITIVE_INFINITY) / (1 + neighbours.length);
+  return (place.computer.freeBytesAt(disk.directory) ?? Number.POSITIVE_INFINITY) / (1 + neighbours.length);
 }

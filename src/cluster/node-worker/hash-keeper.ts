@@ -4,22 +4,27 @@
  * @module
  */
 import type { Comparison, HashCheckpoint } from '../../store/node/apply/checkpoints.ts';
-import { NO_HASHES, readStoredHashes, type StoredHashes, writeStoredHashes } from '../data/stored-hashes.ts';
+import type { StoredHashes } from '../data/stored-hashes.ts';
 
 const KEPT_HASHES = 16;
 
+export interface HashFile {
+  read(): StoredHashes;
+  write(stored: StoredHashes): Promise<void>;
+}
+
 export class HashKeeper {
-  readonly #directory: string | null;
+  readonly #file: HashFile | undefined;
   readonly #mayWrite: () => boolean;
   #stored: StoredHashes;
   #last: HashCheckpoint | null = null;
   #writing = Promise.resolve();
 
-  /** @param directory null for a node in memory */
-  constructor(directory: string | null, mayWrite: () => boolean) {
-    this.#directory = directory;
+  /** @param file undefined for a node in memory */
+  constructor(file: HashFile | undefined, mayWrite: () => boolean) {
+    this.#file = file;
     this.#mayWrite = mayWrite;
-    this.#stored = directory === null ? NO_HASHES : readStoredHashes(directory);
+    this.#stored = file?.read() ?? { hashes: [], differsAt: null };
   }
 
   /** Whether the state differed in the last comparison, which may have been before the node's start. */
@@ -57,6 +62,6 @@ export class HashKeeper {
   }
 
   async #write(): Promise<void> {
-    if (this.#directory !== null && this.#mayWrite()) await writeStoredHashes(this.#directory, this.#stored);
+    if (this.#mayWrite()) await this.#file?.write(this.#stored);
   }
 }

@@ -11,9 +11,8 @@
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { collectGarbage } from '../../base/system/collect-garbage.ts';
 import { threadMemory } from '../common/threads/thread-memory.ts';
+import { BASE_BYTES } from './base-bytes.ts';
 
-/** Memory use of a node without data. */
-export const BASE_BYTES = 25 * 1024 * 1024;
 /** Maximum memory per counted byte. Small keys and elements need much more memory than their own bytes. */
 const FACTOR_MAX = 10;
 

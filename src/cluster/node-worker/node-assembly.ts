@@ -40,12 +40,15 @@ interface Actor {
 
 /** @throws any problem that storage finds */
 export function assembleNode(place: NodePlace, { turn, isKilled }: Actor): NodeParts {
-  const { spec, flags, time, rig } = place;
+  const { spec, flags, time, rig, computer } = place;
   const resources = openResources(place);
   const { clock, disk, storage, machine } = resources;
   const timerLag = new TimerLag(time.runningMs, spec.config.heartbeatMs);
   const mayWrite = (): boolean => !isKilled() && !disk.lacksFiles;
-  const hashes = new HashKeeper(spec.disk.kind === 'real' ? spec.disk.directory : null, mayWrite);
+  const hashes = new HashKeeper(
+    spec.disk.kind === 'real' ? computer?.hashFile(spec.disk.directory) : undefined,
+    mayWrite,
+  );
 
   // The loop and the driver call the later parts only after the node has opened.
   const options = driverOptions(resources, hashes);
@@ -61,7 +64,9 @@ export function assembleNode(place: NodePlace, { turn, isKilled }: Actor): NodeP
   rig?.started(driver, loop);
   driver.allowLevel(spec.allowedLevel);
 
-  const ownLimit = nodeLimitOf(spec.config.dataLimitMb, spec.memory, machine, driver);
+  const ownLimit = nodeLimitOf(spec.config.dataLimitMb, machine, () =>
+    computer?.measuredLimit(spec.memory, machine, driver),
+  );
   const clusterLimit: ClusterLimit = new ClusterLimit(spec.node, ownLimit, machine);
   clusterLimit.setAddresses(spec.addresses);
   const control: NodeParts['control'] = request => runControl(parts, request);

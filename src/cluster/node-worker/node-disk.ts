@@ -4,9 +4,7 @@
  * @module
  */
 
-import { randomBytes } from 'node:crypto';
 import type { Random } from '../../base/random.ts';
-import { addressSpaceLimit } from '../../base/system/address-space.ts';
 import type { EventDetail } from '../../contract/status/event-detail.ts';
 import { nodeIndex, raftIdOf } from '../../store/node/peer-id.ts';
 import {
@@ -19,16 +17,14 @@ import {
 } from '../../store/storage/disk/disk.ts';
 import { FaultyDisk } from '../../store/storage/disk/faulty-disk.ts';
 import type { SyncMode } from '../../store/storage/disk/real-disk.ts';
-import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.ts';
 import { NodeStorage } from '../../store/storage/node-storage.ts';
 import { describePlace, StorageError } from '../../store/storage/storage-error.ts';
 import type { DiskFault } from '../common/actions/action.ts';
-import { noteSharedFile } from '../common/threads/shared-garbage.ts';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.ts';
-import type { DiskSpec, NodeSpec } from '../control/node-protocol.ts';
+import type { NodeSpec } from '../control/node-protocol.ts';
 import { NodeActivity } from '../router/node-activity.ts';
 import { SyncTimes } from './sync-times.ts';
-import { WatchedDisk } from './watched-disk.ts';
+import type { WatchedDisk } from './watched-disk.ts';
 
 /** Minimum time between two checks that the files still exist. */
 const LOOK_INTERVAL_MS = 250;
@@ -49,32 +45,15 @@ export interface NodeDisk {
   end(): void;
 }
 
-/**
- * @param onFileChange receives each change of a memory disk's file table, in order
- * @param onMemoryDisk receives a memory disk before its first use
- * @param activity shows other threads that the node waits for its log
- */
+const isWatched = (disk: Disk): disk is WatchedDisk => 'lacksFiles' in disk;
+
+/** @param activity shows other threads that the node waits for its log */
 export function openNodeDisk(
-  spec: (DiskSpec & { readonly historyBytes?: number }) | { readonly kind: 'given'; readonly disk: Disk },
+  bare: Disk,
   random: Random,
-  onFileChange: (change: SharedFileChange) => void,
   time: Pick<ClusterTime, 'later' | 'runningMs'> = MACHINE_TIME,
-  onMemoryDisk?: (disk: SharedMemoryDisk) => void,
   activity = new NodeActivity(),
 ): NodeDisk {
-  const openBare = (): Disk => {
-    if (spec.kind === 'given') return spec.disk;
-    if (spec.kind === 'real') return new WatchedDisk(spec.directory, spec.historyBytes ?? 0);
-    const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
-    const onChange = (change: SharedFileChange): void => {
-      noteSharedFile(change);
-      onFileChange(change);
-    };
-    const disk = new SharedMemoryDisk(spec.files, onChange, sizes);
-    onMemoryDisk?.(disk);
-    return disk;
-  };
-  const bare = openBare();
   const killable = new KillableDisk(bare);
   const faulty = new FaultyDisk(killable, {
     random: () => random.unit(),
@@ -94,7 +73,7 @@ export function openNodeDisk(
       return lacksFiles;
     },
     look: () => {
-      if (!(bare instanceof WatchedDisk) || time.runningMs() - lookedAtMs < LOOK_INTERVAL_MS) return;
+      if (!isWatched(bare) || time.runningMs() - lookedAtMs < LOOK_INTERVAL_MS) return;
       lookedAtMs = time.runningMs();
       if (lookedAtMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
         trimmedAtMs = lookedAtMs;
@@ -107,7 +86,7 @@ export function openNodeDisk(
     disk: new MeasuredDisk(faulty, { syncs, activity, now: time.runningMs }),
     syncs,
     setSyncMode: mode => {
-      if (bare instanceof WatchedDisk) bare.syncMode = mode;
+      if (isWatched(bare)) bare.syncMode = mode;
     },
     end: () => killable.end(),
     setFault: fault => {
@@ -310,7 +289,7 @@ class KillableFile extends ForwardingFile {
  * Size of a log segment in memory. Unused space at the end of a segment costs no memory, and smaller segments can be
  * freed earlier.
  */
-const MEMORY_SEGMENT_BYTES = 4 * 1024 * 1024;
+export const MEMORY_SEGMENT_BYTES = 4 * 1024 * 1024;
 
 /**
  * Opens the log, the hard state and the snapshots of a node.
@@ -323,7 +302,7 @@ export function openNodeStorage(
   spec: NodeSpec,
   report: (detail: EventDetail) => void,
   memorySegmentBytes = MEMORY_SEGMENT_BYTES,
-  memoryChance?: number,
+  chance?: number,
 ): NodeStorage {
   const { node, incarnation, clusterId, founders, level } = spec;
   if (spec.disk.isUsed === true && disk.list().length === 0) {
@@ -331,9 +310,8 @@ export function openNodeStorage(
     throw new StorageError('meta-missing', message);
   }
   const storage = NodeStorage.open(disk, {
-    ...(spec.disk.kind === 'memory'
-      ? { segmentBytes: memorySegmentBytes, ...(memoryChance !== undefined && { chance: memoryChance }) }
-      : { chance: randomBytes(4).readUInt32LE() / 2 ** 32 }),
+    ...(spec.disk.kind === 'memory' && { segmentBytes: memorySegmentBytes }),
+    ...(chance !== undefined && { chance }),
     clusterId,
     format: level,
     node,

@@ -11,6 +11,7 @@ import type { StoreLimit } from '../../store/kv/limits.ts';
 import type { GatewayMessage } from '../../store/node/environment.ts';
 import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.ts';
 import type { CertificateState } from '../common/certificates/shared-certificates.ts';
+import type { SystemFacts } from '../common/threads/system-facts.ts';
 import type { CallReport, NodeClients } from '../control/clients/node-clients.ts';
 import type { ClusterHandle } from '../control/handle.ts';
 import type { NodeAddress, NodeSpec } from '../control/node-protocol.ts';
@@ -70,6 +71,7 @@ export interface Sharing {
 export interface GatewayContext {
   readonly engine: Engine;
   readonly spec: NodeSpec;
+  readonly system: SystemFacts;
   /** Addresses of the nodes. The array is updated in place. */
   readonly addresses: readonly NodeAddress[];
   /** Access to the whole cluster, for operator commands. */

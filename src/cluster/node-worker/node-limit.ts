@@ -3,14 +3,13 @@
  *
  * @module
  */
-import { getHeapStatistics } from 'node:v8';
 import type { ClusterConfig } from '../../base/config/cluster-config.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
 import type { NodeDriver } from '../../store/node/driver.ts';
 import type { MemoryPlan } from '../common/threads/memory-plan.ts';
 import type { DataRoom, HeldBytes } from '../control/status/node-report.ts';
-import { BASE_BYTES, LiveMemory } from './live-memory.ts';
-import { processMemory } from './process-memory.ts';
+import { BASE_BYTES } from './base-bytes.ts';
+import type { LiveMemory } from './live-memory.ts';
 
 const MIB = 1024 * 1024;
 /**
@@ -114,10 +113,7 @@ export class MeasuredLimit implements NodeLimit {
   }
 }
 
-export function autoLimitBytes(
-  { shareMb, heapMb }: MemoryPlan,
-  heapLimitBytes = getHeapStatistics().heap_size_limit,
-): number {
+export function autoLimitBytes({ shareMb, heapMb }: MemoryPlan, heapLimitBytes: number): number {
   // V8's limit includes the young generation, where data cannot stay. In a small heap that is as large as the rest.
   const maxBytes = Math.min(heapLimitBytes, heapMb * MIB, shareMb * MIB);
   return Math.round(BASE_BYTES + SHARE_FOR_DATA * Math.max(0, maxBytes - BASE_BYTES));
@@ -128,19 +124,16 @@ export const heldBytesOf = (limit: NodeLimit, machine: StateMachine): HeldBytes 
   auto: limit instanceof MeasuredLimit ? limit.usedBytes() : BASE_BYTES + machine.memoryBytes,
 });
 
+/** @param measured returns undefined if the node cannot measure its memory, so that `auto` sets no limit */
 export function nodeLimitOf(
   setting: ClusterConfig['dataLimitMb'],
-  plan: MemoryPlan,
   machine: StateMachine,
-  progress: NodeProgress,
+  measured: () => NodeLimit | undefined,
 ): NodeLimit {
   const usedBytes = (): number => machine.chargedBytes;
-  if (setting === 0) return { isReached: () => false, usedBytes, room: () => undefined };
-  if (setting === 'auto') {
-    const memory = new LiveMemory(() => machine.memoryBytes);
-    const whole = processMemory(plan.processMb * MIB);
-    return new MeasuredLimit(autoLimitBytes(plan), machine, memory, whole, progress);
-  }
+  const none = { isReached: () => false, usedBytes, room: () => undefined };
+  if (setting === 0) return none;
+  if (setting === 'auto') return measured() ?? none;
   const room: DataRoom = { limitBytes: setting * MIB, kind: 'fixed' };
   return { isReached: () => machine.chargedBytes >= room.limitBytes, usedBytes, room: () => room };
 }

@@ -19,6 +19,7 @@ import type { NodeApi, NodeSignal, NodeSpec } from '../control/node-protocol.ts'
 import type { NodeFlags } from '../router/node-flags.ts';
 import type { OpenNodeSockets } from '../router/node-sockets.ts';
 import type { LifecycleSignal } from '../supervisor/node-worker.ts';
+import type { Computer } from './computer.ts';
 import type { NodeLinks } from './node-links.ts';
 import type { NodeLoop } from './node-loop.ts';
 
@@ -59,6 +60,8 @@ export interface NodePlace {
   readonly reuseMemory?: (disk: SharedMemoryDisk) => void;
   /** Present only in the simulator. */
   readonly rig?: NodeRig | undefined;
+  /** Absent in the simulator. */
+  readonly computer?: Computer | undefined;
   /** Access to the whole cluster, for operator commands. */
   readonly cluster: Pick<ClusterHandle, 'execute' | 'status'>;
   /** Sends a signal to the runtime. */

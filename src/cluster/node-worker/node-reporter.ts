@@ -4,8 +4,6 @@
  *
  * @module
  */
-import { type EventLoopUtilization, performance } from 'node:perf_hooks';
-import { getHeapStatistics } from 'node:v8';
 import type { HealthProblem } from '../../contract/status/node-health.ts';
 import type { EmbeddedEngines } from '../../store/engine/embedded.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
@@ -18,6 +16,7 @@ import type { TimerLag } from '../common/time/timer-lag.ts';
 import type { NodeReport } from '../control/status/node-report.ts';
 import type { NodeFlags } from '../router/node-flags.ts';
 import type { ClusterLimit } from './cluster-limit.ts';
+import type { ThreadUsage } from './computer.ts';
 import type { NodeDisk } from './node-disk.ts';
 import type { NodeGateway, Sharing } from './node-gateway.ts';
 import { heldBytesOf, type NodeLimit } from './node-limit.ts';
@@ -62,6 +61,7 @@ export class NodeReporter {
   readonly #flags: NodeFlags;
   /** Report interval of a busy node. */
   readonly #intervalMs: number;
+  readonly #threadUsage: () => ThreadUsage;
   #mark = '';
   #lookedAtMs = 0;
   #reportedAtMs = 0;
@@ -70,7 +70,6 @@ export class NodeReporter {
   #isTimerRunningOut = false;
   #hashedAtMs = Number.NEGATIVE_INFINITY;
   #hash = { stateHash: '', hashedIndex: -1 };
-  #utilization: EventLoopUtilization = performance.eventLoopUtilization();
   #reportedRole: Role = 'follower';
   #reportedPhase: NodePhase = 'loading';
   #reportedLeader: RaftId = NONE;
@@ -84,6 +83,7 @@ export class NodeReporter {
     this.#flags = parts.place.flags;
     this.#intervalMs = parts.place.spec.reportIntervalMs;
     this.#reportedTrouble = parts.trouble(false);
+    this.#threadUsage = parts.place.computer?.watchThread() ?? (() => ({ heapBytes: 0, busy: 0 }));
   }
 
   /** Call this after each turn. */
@@ -213,15 +213,6 @@ export class NodeReporter {
     if (place.rig !== undefined) return {};
     const durations = { sync: disk.syncs.totals(), ...gateway.durations() };
     return clusterLimit.bytes === 0 ? { durations } : { durations, dataLimitShare: clusterLimit.usedShare() };
-  }
-
-  /** A simulated node has no thread to measure, and its reports must repeat with the seed. */
-  #threadUsage(): Pick<NodeReport, 'heapBytes' | 'busy'> {
-    if (this.#parts.place.rig !== undefined) return { heapBytes: 0, busy: 0 };
-    const utilization = performance.eventLoopUtilization();
-    const busy = performance.eventLoopUtilization(utilization, this.#utilization).utilization;
-    this.#utilization = utilization;
-    return { heapBytes: getHeapStatistics().used_heap_size, busy };
   }
 
   /** Updates the state hash immediately if the node is idle, otherwise at an interval. */

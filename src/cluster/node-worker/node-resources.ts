@@ -55,25 +55,17 @@ export function openResources(place: NodePlace): NodeResources {
 
 /** Reads the snapshot and the log. A failure closes the disk and the trace. */
 function recover(place: NodePlace, trace: TraceFile | null): Recovered {
-  const { spec, flags, time, rig } = place;
-  const diskRandom = new Random(deriveSeed(spec.seed, spec.incarnation));
-  const disk = openNodeDisk(
-    rig === undefined
-      ? { ...spec.disk, historyBytes: spec.config.historyMb * 2 ** 20 }
-      : { kind: 'given', disk: rig.disk },
-    diskRandom,
-    change => place.emit({ kind: 'file', change }),
-    time,
-    place.reuseMemory,
-    flags.activity,
-  );
+  const { spec, flags, time, rig, computer } = place;
+  const bare = rig?.disk ?? computer?.openDisk(place);
+  if (bare === undefined) throw new Error('a node needs a rig or a computer');
+  const disk = openNodeDisk(bare, new Random(deriveSeed(spec.seed, spec.incarnation)), time, flags.activity);
   try {
     const storage = openNodeStorage(
       disk.disk,
       spec,
       detail => place.emit({ kind: 'event', detail }),
       rig?.segmentBytes,
-      rig?.chance,
+      spec.disk.kind === 'real' ? computer?.chance() : rig?.chance,
     );
     const machine = loadMachine(storage, spec.level);
     machine.progress = new ExecutionProgress(place.progress ?? flags.progress);

@@ -25,7 +25,6 @@ import { StatusBoard } from '../control/status/status-board.ts';
 import { DropSampler } from '../router/drop-sampler.ts';
 import { createForwardingTable, ForwardingTable } from '../router/forwarding-table.ts';
 import { Router } from '../router/router.ts';
-import { launchThreads } from '../supervisor/launch-thread.ts';
 import { lifecycleDetail } from '../supervisor/lifecycle-detail.ts';
 import type { LaunchNode, RunningNode } from '../supervisor/running-node.ts';
 import { SleepWatch } from '../supervisor/sleep-watch.ts';
@@ -101,14 +100,13 @@ export class ClusterRuntime {
 
   /**
    * @param execute runs the `CHAOS` commands that the gateways of the nodes receive
-   * @param launchNode default: each node has its own thread
    * @param time clock and timers, also of the nodes; `launchNode` must receive the same time separately
    */
   constructor(
     spec: RuntimeSpec,
     placement: Placement,
     execute: (line: string) => Promise<CommandResult>,
-    launchNode: LaunchNode = launchThreads(new URL(spec.nodeEntry), spec.memory),
+    launchNode: LaunchNode,
     time = MACHINE_TIME,
   ) {
     this.#time = time;

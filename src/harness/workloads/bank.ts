@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type ClientArgument, type ClientConnection, plain } from '../../base/client/index.ts';
+import type { ClientArgument, ClientConnection } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import type { LoadRandom } from '../../base/load-random.ts';
 import {
   ask,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import { ask, type Draw, strings, transact, type Workload, type WorkloadCall } from './workload.ts';
 
 const PRIORITIES = [0, 1, 2];

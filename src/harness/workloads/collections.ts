@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import {
   ask,
   type Draw,

@@ -4,12 +4,8 @@
  *
  * @module
  */
-import {
-  type ClientArgument,
-  type ClientConnection,
-  type PlainReply,
-  plain,
-} from '../../base/client/index.ts';
+import type { ClientArgument, ClientConnection, PlainReply } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import type { LoadRandom } from '../../base/load-random.ts';
 import {
   ask,

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type ClientConnection, plain } from '../../base/client/index.ts';
+import type { ClientConnection } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import { sizedValue, tokenOf } from './sized-value.ts';
 import {
   ask,

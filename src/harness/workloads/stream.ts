@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import { ask, type CallOutcome, type Draw, transact, type Workload, type WorkloadCall } from './workload.ts';
 
 const FIELD = 'token';

@@ -5,7 +5,7 @@
  */
 import { ClientError } from '../../base/client/client-error.ts';
 import type { ClientArgument, ClientConnection, ClientReply } from '../../base/client/index.ts';
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import type { LoadRandom } from '../../base/load-random.ts';
 import type { Operation, OperationOutput } from '../history/history.ts';
 import type { KeySpace } from './key-space.ts';

@@ -7,7 +7,7 @@
 import { collectGarbage } from '../../base/system/collect-garbage.ts';
 import type { MemoryPlan } from '../../cluster/common/threads/memory-plan.ts';
 import { type ThreadMemory, threadMemory } from '../../cluster/common/threads/thread-memory.ts';
-import { BASE_BYTES } from '../../cluster/node-worker/live-memory.ts';
+import { BASE_BYTES } from '../../cluster/node-worker/base-bytes.ts';
 import { limitsOfNodes } from '../../cluster/supervisor/node-limits.ts';
 import { BackupFileError } from './backup-error.ts';
 import type { DataSize } from './data-size.ts';

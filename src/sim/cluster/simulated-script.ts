@@ -6,7 +6,7 @@
 import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.ts';
 import type { ScriptCluster, ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
-import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
 import type { ViolationKind } from '../checks/violation.ts';
 import type { Machine } from '../machine/machine.ts';
 import { SIMULATED_FIELDS } from './series-model.ts';

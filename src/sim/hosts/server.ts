@@ -23,7 +23,7 @@ import {
 import type { NodeRig } from '../../cluster/node-worker/node-place.ts';
 import { InThreadNode } from '../../cluster/node-worker/one-thread/in-thread-node.ts';
 import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.ts';
-import { openPlacement } from '../../cluster/runtime/placement.ts';
+import { openPlacement } from '../../cluster/runtime/open-placement.ts';
 import { RuntimeControl } from '../../cluster/runtime/runtime-control.ts';
 import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.ts';
 import type { NodeExit } from '../../cluster/supervisor/node-worker.ts';
@@ -193,7 +193,7 @@ export class Server implements VirtualProcess {
       openGateway,
       this.#time.ofCluster,
       sharedProgress(),
-      this.#rig(member),
+      { rig: this.#rig(member) },
     );
   };
 

@@ -12,7 +12,7 @@ import { bugTextWithStack } from '../../base/text/bug-text.ts';
 import { eventOf } from '../../cluster/common/events/event-text.ts';
 import type { CommandResult } from '../../cluster/control/handle.ts';
 import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.ts';
-import { openPlacement } from '../../cluster/runtime/placement.ts';
+import { memoryPlacement } from '../../cluster/runtime/placement.ts';
 import { RuntimeControl } from '../../cluster/runtime/runtime-control.ts';
 import type { LaunchNode } from '../../cluster/supervisor/running-node.ts';
 import type { EventDetail } from '../../contract/status/event-detail.ts';
@@ -109,7 +109,7 @@ export class Machine {
       this.fail('majority-removed', text),
     );
     const spec = runtimeSpecOf(plan, traceFile ?? null);
-    const placement = openPlacement(spec);
+    const placement = memoryPlacement(spec);
     time.clock.enter();
     try {
       this.runtime = new ClusterRuntime(spec, placement, execute, this.#launch, time.ofCluster);

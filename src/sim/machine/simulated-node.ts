@@ -171,7 +171,7 @@ export class SimulatedNode {
       this.#openGateway,
       this.#time(),
       sharedProgress(),
-      this.#rig(),
+      { rig: this.#rig() },
     );
     return this.#process;
   };

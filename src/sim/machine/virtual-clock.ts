@@ -81,7 +81,7 @@ function clocksOf(queue: EventQueue): Replacement[] {
   return [
     [Date, { now: () => Math.floor(trueUnixMs(queue.nowMs)) }],
     [performance, { now: () => queue.nowMs }],
-    [process, { hrtime }],
+    [globalThis.process, { hrtime }],
   ];
 }
 

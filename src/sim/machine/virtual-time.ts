@@ -14,7 +14,7 @@ import { overflowed, type Replacement, VirtualClock } from './virtual-clock.ts';
 /** Resolves after all code that waited for resolved promises has continued. */
 export type NextRound = () => Promise<void>;
 
-const { nextTick } = process;
+const nextTick = process.nextTick;
 /** Much faster than a round of the event loop, but a browser lacks it. */
 export const afterMicrotasks: NextRound = () => new Promise(nextTick);
 
@@ -42,7 +42,7 @@ export class VirtualTime {
     this.clock = new VirtualClock(this.queue, [
       [Math, { random: () => random.unit() }],
       [net, { connect, createConnection: connect, createServer }],
-      [process, { nextTick: asMicrotask }],
+      [globalThis.process, { nextTick: asMicrotask }],
       ...more,
     ]);
   }

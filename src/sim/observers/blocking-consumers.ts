@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { ClientConnection, plain } from '../../base/client/index.ts';
+import { ClientConnection } from '../../base/client/connection.ts';
+import { plain } from '../../base/client/reply.ts';
 import { isArrayReply } from '../../store/kv/replies/reply.ts';
 import { Violation } from '../checks/violation.ts';
 import type { SimulatedNode } from '../machine/simulated-node.ts';

@@ -5,7 +5,7 @@
  * @module
  */
 import type { CommandOutcome } from '../../base/client/connection.ts';
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import { nodeIndex } from '../../store/node/peer-id.ts';
 import type { FaultRunner } from '../fault-runner.ts';
 import type { Machine } from '../machine/machine.ts';

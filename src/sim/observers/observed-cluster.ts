@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { SimulatedNode } from '../machine/simulated-node.ts';
 import type { FaultName } from '../plan/plan.ts';

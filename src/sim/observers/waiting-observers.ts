@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plain } from '../../base/client/index.ts';
+import { plain } from '../../base/client/reply.ts';
 import type { ObservedCluster } from './observed-cluster.ts';
 
 /** Time that a client gets to enter the log before its element is pushed. */

@@ -6,7 +6,7 @@
 import { runOnNewCluster, type ScriptRun } from '../../../src/cli/run/script-run.ts';
 import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
 import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 
 export const SEED = 1;
 

@@ -2,7 +2,7 @@
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.ts';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
 

@@ -10,6 +10,7 @@ import {
   writeStoredHashes,
 } from '../../../src/cluster/data/stored-hashes.ts';
 import { HashKeeper } from '../../../src/cluster/node-worker/hash-keeper.ts';
+import { THIS_COMPUTER } from '../../../src/cluster/node-worker/this-computer.ts';
 import { CopyMark } from '../../../src/store/storage/copy-mark.ts';
 import { RealDisk } from '../../../src/store/storage/disk/real-disk.ts';
 import { needsPosix } from '../../helpers/needs-posix.ts';
@@ -86,7 +87,7 @@ test('a copy decides no tie against a node that has stopped', async () => {
   const marks = [a, b, c].map(({ node }) => new CopyMark(new RealDisk(directory.nodeDirectory(node))));
   for (const { node, driver, storage } of [a, b, c]) {
     if (storage.copyMark.isSet) marks[node]?.set();
-    const keeper = new HashKeeper(directory.nodeDirectory(node), () => true);
+    const keeper = new HashKeeper(THIS_COMPUTER.hashFile(directory.nodeDirectory(node)), () => true);
     keeper.note(driver.audited, driver.comparison);
     await keeper.written();
   }

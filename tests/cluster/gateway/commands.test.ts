@@ -6,6 +6,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect as connectClient, plain } from '../../../src/base/client/index.ts';
+import { THIS_SYSTEM } from '../../../src/cluster/common/threads/this-system.ts';
 import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 import { Gateway } from '../../../src/cluster/gateway/gateway.ts';
 import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.ts';
@@ -144,7 +145,7 @@ test('with a password nothing but AUTH, HELLO, QUIT and RESET is answered before
   ));
 
 test('outside loopback a password is required', async () => {
-  const options = { node: 0, host: '0.0.0.0', port: 0, nodes: [] };
+  const options = { system: THIS_SYSTEM, node: 0, host: '0.0.0.0', port: 0, nodes: [] };
   const open = new Gateway(options, new MemoryEngine());
   const refused = await open.listen().then(
     () => null,
@@ -158,7 +159,10 @@ test('outside loopback a password is required', async () => {
 
 test('a port in use is an error that names it', () =>
   withGateway(async (_client, { port }) => {
-    const second = new Gateway({ node: 1, host: '127.0.0.1', port, nodes: [] }, new MemoryEngine());
+    const second = new Gateway(
+      { system: THIS_SYSTEM, node: 1, host: '127.0.0.1', port, nodes: [] },
+      new MemoryEngine(),
+    );
     const error = await second.listen().then(
       () => null,
       (reason: unknown) => reason,

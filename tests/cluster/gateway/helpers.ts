@@ -5,6 +5,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { Test } from 'uvu';
+import { THIS_SYSTEM } from '../../../src/cluster/common/threads/this-system.ts';
 import type { GatewayOptions } from '../../../src/cluster/gateway/config/options.ts';
 import { Gateway } from '../../../src/cluster/gateway/gateway.ts';
 import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.ts';
@@ -61,7 +62,7 @@ export async function startGateway(
   }
   const other = (await openOther?.()) ?? null;
   const nodes = [{ node: 0, host: '127.0.0.1', port: 0 }];
-  const settings = { node: 0, host: '127.0.0.1', port: 0, nodes, ...options };
+  const settings = { system: THIS_SYSTEM, node: 0, host: '127.0.0.1', port: 0, nodes, ...options };
   const gateway = new Gateway(settings, other?.engine ?? engine, admin);
   await gateway.listen();
   const { port } = gateway;

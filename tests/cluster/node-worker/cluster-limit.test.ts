@@ -5,7 +5,6 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { planMemory } from '../../../src/cluster/common/threads/memory-plan.ts';
 import type { NodeAddress } from '../../../src/cluster/control/node-protocol.ts';
 import { ClusterLimit } from '../../../src/cluster/node-worker/cluster-limit.ts';
 import { MeasuredLimit, nodeLimitOf } from '../../../src/cluster/node-worker/node-limit.ts';
@@ -42,7 +41,7 @@ class Node {
     const own =
       kind === 'auto'
         ? new MeasuredLimit(mib * MIB, machine, memory, { isFull: false }, this)
-        : nodeLimitOf(mib, planMemory(1), machine, this);
+        : nodeLimitOf(mib, machine, () => undefined);
     this.limit = new ClusterLimit(0, own, machine);
     this.limit.setAddresses([SELF]);
   }

@@ -6,9 +6,11 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../../src/base/random.ts';
 import { type NodeDisk, openNodeDisk } from '../../../src/cluster/node-worker/node-disk.ts';
+import { WatchedDisk } from '../../../src/cluster/node-worker/watched-disk.ts';
 import type { DiskError, DiskFile } from '../../../src/store/storage/disk/disk.ts';
 import { LOSE_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
 import type { SyncMode } from '../../../src/store/storage/disk/real-disk.ts';
+import { SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.ts';
 import { checkEveryPrefix, drawnPolicy, record } from '../../store/storage/crash-run.ts';
 import { failing, systemError, withFs } from '../../store/storage/disk/pretend.ts';
 import { codeOf } from '../../store/storage/fixture.ts';
@@ -37,7 +39,7 @@ function syncOf(file: DiskFile): { readonly atOnce: boolean; readonly ended: Pro
 test('log files are synced in the thread or beside it, from the next sync on; other files always beside', async ({
   folder,
 }) => {
-  const disk = openNodeDisk({ kind: 'real', directory: folder }, new Random(1), () => {});
+  const disk = openNodeDisk(new WatchedDisk(folder, 0), new Random(1));
   const log = disk.disk.create('log', 'log');
   const bulk = disk.disk.create('bulk', 'bulk');
   for (const mode of ['blocking', 'async', 'blocking'] as const) {
@@ -52,7 +54,7 @@ test('log files are synced in the thread or beside it, from the next sync on; ot
 });
 
 test('a memory disk has no such choice', () => {
-  const disk = openNodeDisk({ kind: 'memory', files: new Map() }, new Random(1), () => {});
+  const disk = openNodeDisk(new SharedMemoryDisk(new Map(), () => {}), new Random(1));
   disk.setSyncMode('async');
   const file = disk.disk.create('log', 'log');
   assert.is(syncOf(file).atOnce, true);
@@ -60,7 +62,7 @@ test('a memory disk has no such choice', () => {
 });
 
 function openIn(directory: string, mode: SyncMode): NodeDisk {
-  const opened = openNodeDisk({ kind: 'real', directory }, new Random(1), () => {});
+  const opened = openNodeDisk(new WatchedDisk(directory, 0), new Random(1));
   opened.setSyncMode(mode);
   return opened;
 }

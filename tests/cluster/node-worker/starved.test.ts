@@ -10,6 +10,7 @@ import { test } from 'uvu';
 import { MACHINE_TIME } from '../../../src/cluster/common/time/cluster-time.ts';
 import { openGateway } from '../../../src/cluster/gateway/open-gateway.ts';
 import { InThreadNode } from '../../../src/cluster/node-worker/one-thread/in-thread-node.ts';
+import { THIS_COMPUTER } from '../../../src/cluster/node-worker/this-computer.ts';
 import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.ts';
 import type { Cluster } from '../../../src/index.ts';
 import { sharedProgress } from '../../../src/store/kv/progress.ts';
@@ -32,6 +33,7 @@ function withScheduler(use: (cluster: Cluster, waitsMs: number[]) => Promise<voi
       openGateway,
       { ...MACHINE_TIME, soon, next: soon },
       sharedProgress(),
+      { computer: THIS_COMPUTER },
     );
   };
   return withVirtualCluster({ config }, cluster => use(cluster, waitsMs), launchNode);

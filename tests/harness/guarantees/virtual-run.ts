@@ -1,6 +1,6 @@
 /** Runs the default workloads against a real cluster in virtual time. */
 import { connect } from '../../../src/base/client/connection.ts';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.ts';
 import {
   MemoryLoad,

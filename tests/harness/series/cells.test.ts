@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import { withRealTimes } from '../../../src/cluster/node-worker/driver-settings.ts';
 import { faultLinesOf } from '../../../src/harness/series/cell-faults.ts';
 import { cellName, cellsOf } from '../../../src/harness/series/cells.ts';

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LoadRandom } from '../../../src/base/load-random.ts';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import type { RunResult } from '../../../src/harness/series/cell-run.ts';
 import { cellsOf } from '../../../src/harness/series/cells.ts';
 import { type Parameter, parseParameters } from '../../../src/harness/series/parameters.ts';

@@ -12,6 +12,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
 import { planMemory } from '../../../src/cluster/common/threads/memory-plan.ts';
+import { threadMemory } from '../../../src/cluster/common/threads/thread-memory.ts';
 import { autoLimitBytes } from '../../../src/cluster/node-worker/node-limit.ts';
 import { openHistory } from '../../../src/harness/history/history-source.ts';
 import type { DataSize } from '../../../src/ops/backup/data-size.ts';
@@ -100,7 +101,7 @@ test('data is refused if its nodes cannot hold it, and gets a warning if they wo
 
 test('a host with the memory that is printed has a data limit above the data', () => {
   const plan = planMemory(3, { bytes: 3 * hostBytesPerNode(300 * MIB), isLimited: true });
-  const bytes = autoLimitBytes(plan);
+  const bytes = autoLimitBytes(plan, threadMemory().heapLimitBytes);
   assert.ok(bytes > 300 * MIB && bytes < 330 * MIB, `${bytes}`);
 });
 

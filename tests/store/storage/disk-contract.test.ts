@@ -12,8 +12,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../../src/base/random.ts';
 import { isWindows } from '../../../src/base/system/windows.ts';
-import type { DiskSpec } from '../../../src/cluster/control/node-protocol.ts';
 import { openNodeDisk } from '../../../src/cluster/node-worker/node-disk.ts';
+import { WatchedDisk } from '../../../src/cluster/node-worker/watched-disk.ts';
 import { type Disk, DiskError, type DiskFile } from '../../../src/store/storage/disk/disk.ts';
 import { DryRunDisk } from '../../../src/store/storage/disk/dry-run-disk.ts';
 import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.ts';
@@ -42,16 +42,16 @@ function simulated(memory: MemoryDisk, schedule: (action: () => void) => void): 
 }
 
 /** The disk of a running leader, with all its wrappers. */
-function ofNode(spec: DiskSpec): Disk {
-  const opened = openNodeDisk(spec, new Random(1), () => {});
+function ofNode(bare: Disk): Disk {
+  const opened = openNodeDisk(bare, new Random(1));
   opened.setSyncMode('async');
   return opened.disk;
 }
 
 const DISKS: Readonly<Record<string, () => Disk>> = {
   real: () => new RealDisk(newDirectory()),
-  'node with files': () => ofNode({ kind: 'real', directory: newDirectory() }),
-  'node in memory': () => ofNode({ kind: 'memory', files: new Map() }),
+  'node with files': () => ofNode(new WatchedDisk(newDirectory(), 0)),
+  'node in memory': () => ofNode(new SharedMemoryDisk(new Map(), () => {})),
   simulated: () => simulated(new MemoryDisk(), setImmediate),
   memory: () => new MemoryDisk(),
   'shared memory': () => new SharedMemoryDisk(new Map(), () => {}),

@@ -1,16 +1,16 @@
 /**
- * `node:net` for the browser. Virtual time stores its network in the module's default export, and these functions pass the calls on.
+ * `node:net` for the browser. Virtual time stores its network in `net`, the module's default export, and these functions pass the calls on.
  *
  * @module
  */
-import net from 'node:net';
+import { unavailable } from './unavailable.ts';
 
-const forward =
-  (name: 'createServer' | 'createConnection') =>
-  (...given: unknown[]): unknown =>
-    Reflect.apply(net[name], net, given);
+export const net = { createServer: unavailable('sockets'), createConnection: unavailable('sockets') };
 
-export const createServer = forward('createServer');
-export const createConnection = forward('createConnection');
+export const createServer = (...given: []): unknown => net.createServer(...given);
+export const createConnection = (...given: []): unknown => net.createConnection(...given);
+/** Each socket in the lab is a `MemorySocket`. */
+export const Socket = unavailable('sockets');
 /** Simulated nodes have only addresses of IPv4. */
 export const isIP = (host: string): number => (/^\d+(?:\.\d+){3}$/.test(host) ? 4 : 0);
+export const isIPv6 = (): boolean => false;

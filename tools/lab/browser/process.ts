@@ -1,30 +1,17 @@
 /**
- * A replacement for `process` in the browser. A gateway reports these values in INFO.
+ * The three members of `process` that code in the lab may use. The virtual clock replaces the first two while a simulation runs.
  *
  * @module
  */
-const NOTHING = { rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 };
+const nowNs = (): number => Math.round(performance.now() * 1e6);
 
-Object.assign(globalThis, {
-  process: {
-    env: {},
-    argv: [],
-    execArgv: [],
-    pid: 1,
-    platform: 'browser',
-    arch: 'simulated',
-    version: 'v0',
-    versions: { node: '0' },
-    cwd: () => '/',
-    uptime: () => performance.now() / 1_000,
-    memoryUsage: Object.assign(() => NOTHING, { rss: () => 0 }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
-    resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: 0 }),
-    hrtime: Object.assign(() => [0, 0], { bigint: () => BigInt(Math.round(performance.now() * 1e6)) }),
-    on: () => undefined,
-    once: () => undefined,
-    emitWarning: () => undefined,
-  },
-});
+const members = {
+  nextTick: (action: (...given: unknown[]) => void, ...given: unknown[]) =>
+    queueMicrotask(() => action(...given)),
+  hrtime: Object.assign(() => [Math.floor(nowNs() / 1e9), nowNs() % 1e9], { bigint: () => BigInt(nowNs()) }),
+  platform: 'browser',
+};
+
+Object.assign(globalThis, { process: members });
 
 export {};

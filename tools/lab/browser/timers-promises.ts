@@ -6,3 +6,4 @@
 import { PROMISED_TIMERS } from '../../../src/sim/machine/promised-timers.ts';
 
 export const { setTimeout, setImmediate } = PROMISED_TIMERS;
+export { PROMISED_TIMERS };

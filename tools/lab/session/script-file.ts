@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { type ScriptFile, scriptOfText } from '../../../src/cluster/chaos/script/script-files.ts';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
+import { scriptOfText } from '../../../src/cluster/chaos/script/script-of-text.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 
 /** @param nodes for a script that does not set their number @throws UnusableFile or ConfigError with the line of each mistake */
 export const readScriptText = (text: string, nodes?: number): ScriptFile =>

@@ -11,6 +11,7 @@ import type {
   WorkloadSettings,
 } from '../../../src/cluster/chaos/language/workload.ts';
 import { checkLinearizable, type Operation } from '../../../src/harness/check.ts';
+import { lostWritesOf } from '../../../src/harness/guarantees/lost-writes-of.ts';
 import { READS } from '../../../src/harness/history/history.ts';
 import {
   type Evidence,
@@ -20,7 +21,6 @@ import {
 } from '../../../src/harness/load/history-verdict.ts';
 import { SIMULATED_CLIENT_RATE } from '../../../src/harness/load/load-client.ts';
 import { MemoryLoad } from '../../../src/harness/load/memory-load.ts';
-import { lostWritesOf } from '../../../src/harness/lost-writes.ts';
 import { checkCalls } from '../../../src/harness/script-calls/check-calls.ts';
 import type { WorkloadName } from '../../../src/harness/workloads/workload-names.ts';
 import type { Machine } from '../../../src/sim/machine/machine.ts';

@@ -8,7 +8,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { InvalidOperation } from '../../../src/base/console/cli-error.ts';
 import { printError } from '../../../src/base/console/terminal.ts';
 import { outputFileOf, reportFolder } from '../../../src/base/text/output-file.ts';
-import { LOCAL_CONFIG } from '../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import { FINDING_KINDS } from '../../../src/contract/calls/finding.ts';
 import { configOf, namesIn, wholeNumber } from '../../../src/flags/arguments.ts';
 import { PLACE_NAMES } from '../program-environment.ts';

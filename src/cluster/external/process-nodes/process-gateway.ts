@@ -16,6 +16,7 @@ import { nodeIndex, raftIdOf } from '../../../store/node/peer-id.ts';
 import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.ts';
 import type { SharedCertificates } from '../../common/certificates/shared-certificates.ts';
 import { clientLimits } from '../../common/threads/client-limits.ts';
+import { THIS_SYSTEM } from '../../common/threads/this-system.ts';
 import type { ClientBoard, RunningGateway } from '../../control/clients/client-board.ts';
 import { answerInTime } from '../../control/clients/client-timeout.ts';
 import { runningGateway } from '../../control/clients/running-gateway.ts';
@@ -221,6 +222,7 @@ export class ProcessGateway {
     const tls = this.certificates;
     return {
       ...this.#address(),
+      system: THIS_SYSTEM,
       listen: config.listen,
       nodes: addresses,
       users,

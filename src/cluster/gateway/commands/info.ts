@@ -4,7 +4,6 @@
  * @module
  */
 
-import { machine, release, totalmem, type } from 'node:os';
 import { isDiskProblem } from '../../../contract/status/node-health.ts';
 import { type Reply, verbatim } from '../../../store/kv/replies/reply.ts';
 import type { Asker } from '../announced-nodes.ts';
@@ -12,7 +11,7 @@ import { memoryLimitOf } from '../config/settings.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
 import { toWire } from '../wire-text.ts';
 import { modeOf, nodeId, self } from './cluster.ts';
-import { ALLOCATED_AT_START, clientBytes, memoryFigures } from './memory.ts';
+import { activeBytes, clientBytes } from './memory.ts';
 import { isFacts, replicationOf } from './replication.ts';
 import { SERVER_VERSION } from './version.ts';
 
@@ -71,23 +70,24 @@ type Fields = Readonly<Record<string, string | number>>;
 type Section = (gateway: GatewayServices, keys: number | null, asker: Asker) => Fields | null;
 
 function server(gateway: GatewayServices): Fields {
-  const { settings, startedAtMs } = gateway;
+  const { settings, startedAtMs, system } = gateway;
+  const { os, bits, id, executable } = system.process();
   return {
     redis_version: SERVER_VERSION,
     server_name: 'raftkv',
     redis_mode: modeOf(settings),
     redis_git_sha1: '00000000',
     redis_git_dirty: 0,
-    os: `${type()} ${release()} ${machine()}`,
-    arch_bits: process.arch.endsWith('64') ? 64 : 32,
+    os,
+    arch_bits: bits,
     multiplexing_api: 'libuv',
-    process_id: process.pid,
+    process_id: id,
     run_id: nodeId(self(gateway)),
     tcp_port: settings.port,
     server_time_usec: Date.now() * 1000,
     uptime_in_seconds: Math.floor((Date.now() - startedAtMs) / 1000),
     uptime_in_days: Math.floor((Date.now() - startedAtMs) / 86_400_000),
-    executable: process.execPath,
+    executable,
     config_file: '',
   };
 }
@@ -108,13 +108,19 @@ function clients({ clients: connected, settings, waiting, tracking }: GatewaySer
 /** Avoids `Math.max(...numbers)`, because there can be more clients than a call accepts arguments. */
 const largest = (numbers: readonly number[]): number => numbers.reduce((a, b) => Math.max(a, b), 0);
 
-const ratio = (part: number, whole: number): string => (part / whole).toFixed(2);
+const ratio = (part: number, whole: number): string => (whole > 0 ? part / whole : 0).toFixed(2);
 const percent = (part: number, whole: number): string => `${ratio(100 * part, whole)}%`;
 
 function memory(gateway: GatewayServices): Fields {
   const { inFlightBytes, settings } = gateway;
-  const { allocated, active, resident, peak, external, arrayBuffers } = memoryFigures();
-  const total = totalmem();
+  const figures = gateway.system.memory();
+  const {
+    usedBytes: allocated,
+    residentBytes: resident,
+    peakResidentBytes: peak,
+    totalBytes: total,
+  } = figures;
+  const active = activeBytes(figures);
   const limit = memoryLimitOf(settings);
   const data = settings.dataBytes();
   return {
@@ -126,7 +132,7 @@ function memory(gateway: GatewayServices): Fields {
     used_memory_peak_human: humanBytes(peak),
     used_memory_peak_perc: percent(allocated, peak),
     used_memory_overhead: Math.max(0, allocated - data),
-    used_memory_startup: ALLOCATED_AT_START,
+    used_memory_startup: figures.startBytes,
     used_memory_dataset: data,
     used_memory_dataset_perc: percent(data, allocated),
     allocator_allocated: allocated,
@@ -149,8 +155,8 @@ function memory(gateway: GatewayServices): Fields {
     mem_clients_normal: clientBytes(gateway),
     mem_allocator: 'v8',
     ...NEVER.memory,
-    used_memory_external: external,
-    used_memory_array_buffers: arrayBuffers,
+    used_memory_external: figures.externalBytes,
+    used_memory_array_buffers: figures.bufferBytes,
     in_flight_bytes: inFlightBytes(),
   };
 }
@@ -307,8 +313,8 @@ const keyspace: Section = ({ engine }, counted) => {
   );
 };
 
-function cpu(): Fields {
-  const { user, system } = process.cpuUsage();
+function cpu(gateway: GatewayServices): Fields {
+  const { user, system } = gateway.system.cpuMicroseconds();
   return {
     used_cpu_sys: (system / 1e6).toFixed(6),
     used_cpu_user: (user / 1e6).toFixed(6),

@@ -4,41 +4,13 @@
  * @module
  */
 
-import { getHeapStatistics } from 'node:v8';
-import { memoryUsage } from '../../../base/system/this-process.ts';
 import { OK, type Reply } from '../../../store/kv/replies/reply.ts';
-import { threadMemory } from '../../common/threads/thread-memory.ts';
+import type { SystemMemory } from '../../common/threads/system-facts.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
 import { dispatch } from './subcommands.ts';
 
-/** Heap memory of this node's thread and resident memory of the process, for INFO and MEMORY STATS. */
-interface MemoryFigures {
-  /** Memory in use, on the heap and outside it. */
-  readonly allocated: number;
-  /** Memory reserved for the heap, whether it is in use or not. */
-  readonly active: number;
-  /** Resident memory of the whole process, with all its threads. */
-  readonly resident: number;
-  readonly peak: number;
-  readonly external: number;
-  readonly arrayBuffers: number;
-}
-
-export function memoryFigures(): MemoryFigures {
-  const { rss, arrayBuffers } = memoryUsage();
-  const { usedBytes, reservedHeapBytes, externalBytes: external } = threadMemory();
-  return {
-    allocated: usedBytes,
-    active: reservedHeapBytes + external,
-    resident: rss,
-    peak: process.resourceUsage().maxRSS * 1024,
-    external,
-    arrayBuffers,
-  };
-}
-
-/** Memory in use after the program was loaded, before there was any data. */
-export const ALLOCATED_AT_START = memoryFigures().allocated;
+/** Memory that is reserved for the thread, whether it is in use or not. */
+export const activeBytes = (memory: SystemMemory): number => memory.reservedHeapBytes + memory.externalBytes;
 
 const percent = (part: number, whole: number): Reply => ({
   kind: 'double',
@@ -54,11 +26,13 @@ async function stats(client: Client, _args: readonly string[], gateway: GatewayS
   const counted = gateway.engine.keyspace?.().reduce((sum, { keys }) => sum + keys, 0);
   const keys = counted ?? (typeof size === 'number' ? size : 0);
   const data = gateway.settings.dataBytes();
-  const { allocated, active, resident, peak } = memoryFigures();
+  const memory = gateway.system.memory();
+  const { usedBytes: allocated, residentBytes: resident, peakResidentBytes: peak } = memory;
+  const active = activeBytes(memory);
   const figures: Readonly<Record<string, Reply>> = {
     'peak.allocated': peak,
     'total.allocated': allocated,
-    'startup.allocated': ALLOCATED_AT_START,
+    'startup.allocated': memory.startBytes,
     'clients.normal': clientBytes(gateway),
     'keys.count': keys,
     'keys.bytes-per-key': keys > 0 ? Math.floor(data / keys) : 0,
@@ -68,7 +42,7 @@ async function stats(client: Client, _args: readonly string[], gateway: GatewayS
     'allocator.allocated': allocated,
     'allocator.active': active,
     'allocator.resident': resident,
-    fragmentation: { kind: 'double', value: active / allocated },
+    fragmentation: { kind: 'double', value: allocated > 0 ? active / allocated : 0 },
     'fragmentation.bytes': active - allocated,
   };
   return { kind: 'map', items: Object.entries(figures).flat() };
@@ -79,7 +53,7 @@ const NEAR = 0.9;
 
 function doctor(_client: Client, _args: readonly string[], gateway: GatewayServices): Reply {
   const { settings, clients, metrics } = gateway;
-  const { used_heap_size: heap, heap_size_limit: heapLimit } = getHeapStatistics();
+  const { heapBytes: heap, heapLimitBytes: heapLimit } = gateway.system.memory();
   const { maxMemoryBytes, limits } = settings;
   const slow = [...clients.values()].filter(({ outputBytes }) => outputBytes > limits.outputHighBytes);
   const findings = [
@@ -109,10 +83,10 @@ function doctor(_client: Client, _args: readonly string[], gateway: GatewayServi
   return { kind: 'verbatim', format: 'txt', text };
 }
 
-const mallocStats = (): Reply => ({
+const mallocStats = (_client: Client, _args: readonly string[], { system }: GatewayServices): Reply => ({
   kind: 'verbatim',
   format: 'txt',
-  text: Object.entries({ ...getHeapStatistics() })
+  text: Object.entries(system.heapStatistics())
     .map(([name, value]) => `${name}: ${value}\n`)
     .join(''),
 });

@@ -6,6 +6,7 @@
 
 import { DEFAULT_LIMITS, type Limits, type StoreLimit } from '../../../store/kv/limits.ts';
 import type { SharedCertificates } from '../../common/certificates/shared-certificates.ts';
+import type { SystemFacts } from '../../common/threads/system-facts.ts';
 import type { CallReport } from '../../control/clients/node-clients.ts';
 import type { BackupSource } from '../../node-worker/backups.ts';
 import type { OtherGateways, Sharing } from '../../node-worker/node-gateway.ts';
@@ -83,6 +84,7 @@ export interface NodeEndpoint {
 }
 
 export interface GatewayOptions {
+  readonly system: SystemFacts;
   /** Number of this node. */
   readonly node: number;
   readonly host: string;

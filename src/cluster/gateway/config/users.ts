@@ -80,7 +80,8 @@ export class Users {
    * @param password bytes as latin1 text
    */
   logIn(name: string, password: string): UserAccount | null {
-    const given = createHash('sha256').update(password, 'latin1').digest();
+    const given =
+      this.#mostDigests === 0 ? NO_DIGEST : createHash('sha256').update(password, 'latin1').digest();
     const account = this.#accounts.get(name);
     const digests = account === undefined ? [] : digestsOf(account);
     const matches = Array.from({ length: this.#mostDigests }, (_, at) => isDigest(given, digests[at]));

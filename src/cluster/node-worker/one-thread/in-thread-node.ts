@@ -24,12 +24,15 @@ import type { NodeLaunch, RunningNode } from '../../supervisor/running-node.ts';
 import type { Sleeper } from '../../supervisor/sleep-watch.ts';
 import type { OpenNodeGateway } from '../node-gateway.ts';
 import { NodeHost } from '../node-host.ts';
-import type { NodePlace, NodeRig } from '../node-place.ts';
+import type { NodePlace } from '../node-place.ts';
 import { DirectCalls } from './direct-calls.ts';
 import { DirectLinks } from './direct-links.ts';
 
 /** Timeout for a clean stop. After this time, the node is killed. */
 const STOP_TIME_LIMIT_MS = 300;
+
+/** The node runs either in the simulator or on a computer. */
+type Ground = Pick<NodePlace, 'rig' | 'computer'>;
 
 export class InThreadNode implements RunningNode {
   readonly mailbox: Mailbox;
@@ -55,7 +58,7 @@ export class InThreadNode implements RunningNode {
     openNodeGateway: OpenNodeGateway,
     time: ClusterTime,
     progress: Float64Array,
-    rig?: NodeRig,
+    ground: Ground,
   ) {
     this.#name = launch.name;
     this.#identity = launch.identity;
@@ -63,7 +66,7 @@ export class InThreadNode implements RunningNode {
     this.#flags = new NodeFlags(createNodeFlags(), time.sharedMs);
     this.#links = new DirectLinks(launch.forwarding, this.#flags, hooks.onFrame);
     this.mailbox = new Mailbox(frame => this.#links.put(frame), this.#flags);
-    this.#links.sockets = rig?.openSockets?.({
+    this.#links.sockets = ground.rig?.openSockets?.({
       node: launch.spec.node,
       forwarding: launch.forwarding,
       receive: frame => void this.mailbox.post(frame),
@@ -81,7 +84,7 @@ export class InThreadNode implements RunningNode {
     });
     // Start later, so that the caller has this object before the node sends its first signal.
     time.soon(() => {
-      this.#begun = this.#begin(this.#placeOf(launch, time, progress, rig), openNodeGateway);
+      this.#begun = this.#begin(this.#placeOf(launch, time, progress, ground), openNodeGateway);
     });
   }
 
@@ -144,15 +147,15 @@ export class InThreadNode implements RunningNode {
     { spec, cluster }: NodeLaunch,
     time: ClusterTime,
     progress: Float64Array,
-    rig?: NodeRig,
+    ground: Ground,
   ): NodePlace {
     return {
       spec,
       flags: this.#flags,
       links: this.#links,
       time,
-      isShared: rig?.isShared ?? true,
-      rig,
+      isShared: ground.rig?.isShared ?? true,
+      ...ground,
       progress,
       cluster: {
         execute: line => cluster.execute(line),

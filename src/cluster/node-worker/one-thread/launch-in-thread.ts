@@ -8,6 +8,7 @@ import { sharedProgress } from '../../../store/kv/progress.ts';
 import { type ClusterTime, MACHINE_TIME } from '../../common/time/cluster-time.ts';
 import type { LaunchNode } from '../../supervisor/running-node.ts';
 import type { OpenNodeGateway } from '../node-gateway.ts';
+import { THIS_COMPUTER } from '../this-computer.ts';
 import { InThreadNode } from './in-thread-node.ts';
 import { TurnQueue } from './turn-queue.ts';
 
@@ -24,5 +25,6 @@ export function launchInThread(
 ): LaunchNode {
   const turns = new TurnQueue(time);
   const shared = isWhole ? turns : { ...time, soon: turns.soon, next: turns.next };
-  return (launch, hooks) => new InThreadNode(launch, hooks, openNodeGateway, shared, progress);
+  return (launch, hooks) =>
+    new InThreadNode(launch, hooks, openNodeGateway, shared, progress, { computer: THIS_COMPUTER });
 }

@@ -8,7 +8,7 @@
 import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
 import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
 import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
-import { LOCAL_CONFIG } from '../../../../src/cluster/library/cluster-options.ts';
+import { LOCAL_CONFIG } from '../../../../src/cluster/library/local-config.ts';
 import { lockFor } from '../../proxy/store-lock.ts';
 import { TargetControl } from '../../proxy/target-control.ts';
 import { TargetRuntime } from '../../proxy/target-runtime.ts';

@@ -1,0 +1,21 @@
+/**
+ * Single functions of other modules of Node.js. `scripts/lab-platform.js` says which module offers which.
+ *
+ * @module
+ */
+import { unavailable } from './unavailable.ts';
+
+export { dequal as isDeepStrictEqual } from 'dequal';
+
+export const randomUUID = (): string => crypto.randomUUID();
+export const uptime = (): number => performance.now() / 1_000;
+export const networkInterfaces = (): object => ({});
+/** The exports of `net.ts` and `timers-promises.ts` follow virtual time by themselves. */
+export const syncBuiltinESMExports = (): void => {};
+
+export const lookup = unavailable('DNS');
+export const createHash = unavailable('passwords');
+export const timingSafeEqual = createHash;
+export const connect = unavailable('TLS');
+export const createServer = connect;
+export const Server = connect;
