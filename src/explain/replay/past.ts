@@ -9,6 +9,7 @@ import { History, type Standing } from '../../cluster/common/history/history.ts'
 import type { Fact } from '../../cluster/common/reasons/fact.ts';
 import { PERFECT_LINK } from '../../contract/link-faults.ts';
 import { type ClientCall, withCall } from '../../contract/status/client-call.ts';
+import { NO_FIGURES } from '../../contract/status/no-figures.ts';
 import type { ClusterStatus, LinkStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
 import type { RaftReport } from '../../store/node/trace/reporter.ts';
 import { reportsOfOld } from './old-reports.ts';
@@ -304,20 +305,11 @@ export class Past {
       sinceMs: node.sinceMs,
       restarts: node.restarts,
       lastError: null,
-      heapBytes: 0,
-      busy: 0,
-      mailboxDepth: 0,
-      clients: 0,
-      keys: 0,
-      dataBytes: 0,
+      ...NO_FIGURES,
       stateHash: node.stateHash,
       hashedIndex: node.applied,
-      syncMsP50: 0,
-      syncMsP99: 0,
       clockOffsetMs: 0,
       diskFault: null,
-      writes: 0,
-      reads: 0,
       ...(this.#program === '' ? {} : { lines: node.lines }),
     };
   }

@@ -15,6 +15,7 @@ import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 import type { NodeReport } from '../../../src/cluster/control/status/node-report.ts';
 import { ProcessCluster } from '../../../src/cluster/external/process-nodes/process-cluster.ts';
 import type { LifecycleEvent } from '../../../src/cluster/supervisor/supervisor.ts';
+import { NO_FIGURES } from '../../../src/contract/status/no-figures.ts';
 import type { ClusterStatus, RaftStatus } from '../../../src/contract/status/status.ts';
 import { LinKvEngine } from '../../../src/store/engine/lin-kv/lin-kv-engine.ts';
 import { RaftRules } from '../checkers/raft-rules.ts';
@@ -288,18 +289,7 @@ function countLives(directory: string): number {
 }
 
 const NOTHING_REPORTED: Omit<NodeReport, 'raft'> = {
-  heapBytes: 0,
-  busy: 0,
-  mailboxDepth: 0,
-  clients: 0,
-  keys: 0,
-  dataBytes: 0,
-  stateHash: '',
-  hashedIndex: 0,
-  syncMsP50: 0,
-  syncMsP99: 0,
-  writes: 0,
-  reads: 0,
+  ...NO_FIGURES,
   writeLatency: null,
 };
 

@@ -21,6 +21,7 @@ import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.ts';
 import { replyText } from '../../../src/cluster/node-worker/reply-text.ts';
 import { recordedReply } from '../../../src/contract/calls/recorded-reply.ts';
 import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';
+import { NO_FIGURES } from '../../../src/contract/status/no-figures.ts';
 import type { ClusterStatus, NodeState, RaftStatus } from '../../../src/contract/status/status.ts';
 import { simple } from '../../../src/store/kv/replies/reply.ts';
 import { greetTarget, openOperator, type TargetFacts } from './greet-target.ts';
@@ -382,16 +383,8 @@ const ALONE: RaftStatus = {
 /** Describes the server behind the proxy as a node of the status. It leads, because there is no other. */
 const reportOf = (proxy: ProxyServer): NodeReport => ({
   raft: ALONE,
-  heapBytes: 0,
-  busy: 0,
-  mailboxDepth: 0,
+  ...NO_FIGURES,
   clients: proxy.clientCount,
-  keys: 0,
-  dataBytes: 0,
-  stateHash: '',
-  hashedIndex: 0,
-  syncMsP50: 0,
-  syncMsP99: 0,
   // The proxy does not tell writes from reads, because it does not look at most commands.
   writes: 0,
   reads: proxy.calls,

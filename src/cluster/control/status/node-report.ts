@@ -34,6 +34,14 @@ export interface NodeReport extends NodeFigures {
   readonly writeLatency: Uint32Array | null;
 }
 
+/** Returns all figures of a report, also those that this function does not know. */
+export function figuresOf(report: NodeReport, isUp: boolean): NodeFigures {
+  const { raft, isFull, room, heldBytes, trouble, writeLatency, ...figures } = report;
+  if (isUp) return figures;
+  const { phase, timerLagMs, snapshotError, dataLimit, dataLimitShare, durations, ...lasting } = figures;
+  return { ...lasting, busy: 0, clients: 0 };
+}
+
 /** Returns a text that changes with everything in a report on which the addresses of the members depend. */
 export const addressMarkOf = (report: NodeReport | null): string =>
   `${report?.isFull} ${JSON.stringify(report?.room)} ${report?.phase} ${report?.raft?.leader} ${report?.raft?.term} ${report?.raft?.voters}`;

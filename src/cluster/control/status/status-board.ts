@@ -8,6 +8,7 @@ import type { Endpoint } from '../../../base/config/cluster-config.ts';
 import type { Bugs } from '../../../base/text/bug.ts';
 import { BugWatch } from '../../../base/text/bug-log.ts';
 import type { EventDetail, LoggedEvent, Notice } from '../../../contract/status/event-detail.ts';
+import { NO_FIGURES } from '../../../contract/status/no-figures.ts';
 import { healthOf, isDiskProblem } from '../../../contract/status/node-health.ts';
 import type {
   ClusterEvent,
@@ -21,7 +22,7 @@ import type {
 import { FIRST_LEVEL } from '../../../store/kv/level.ts';
 import { eventOf, noticeOf } from '../../common/events/event-text.ts';
 import { FailoverLog } from './failover-log.ts';
-import type { NodeReport } from './node-report.ts';
+import { figuresOf, type NodeReport } from './node-report.ts';
 import { RateWindow } from './rate-window.ts';
 import { Transcript } from './transcript.ts';
 
@@ -256,6 +257,7 @@ const withoutRole = (raft: RaftStatus): RaftStatus => ({
 function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
   const isUp = facts.state === 'up';
   const raft = report?.raft ?? null;
+  const figures = report === null ? NO_FIGURES : figuresOf(report, isUp);
   return {
     node: facts.node,
     host: facts.host,
@@ -269,26 +271,10 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     sinceMs: facts.sinceMs,
     restarts: facts.restarts,
     lastError: facts.lastError,
-    heapBytes: report?.heapBytes ?? 0,
-    busy: isUp ? (report?.busy ?? 0) : 0,
-    mailboxDepth: facts.mailboxDepth + (report?.mailboxDepth ?? 0),
-    clients: isUp ? (report?.clients ?? 0) : 0,
-    keys: report?.keys ?? 0,
-    dataBytes: report?.dataBytes ?? 0,
-    stateHash: report?.stateHash ?? '',
-    hashedIndex: report?.hashedIndex ?? 0,
-    syncMsP50: report?.syncMsP50 ?? 0,
-    syncMsP99: report?.syncMsP99 ?? 0,
     clockOffsetMs: facts.clockOffsetMs,
     diskFault: facts.diskFault,
-    writes: report?.writes ?? 0,
-    reads: report?.reads ?? 0,
-    ...(isUp && report?.phase !== undefined && { phase: report.phase }),
-    ...(isUp && report?.timerLagMs !== undefined && { timerLagMs: report.timerLagMs }),
-    ...(isUp && report?.snapshotError !== undefined && { snapshotError: report.snapshotError }),
-    ...(isUp && report?.dataLimit !== undefined && { dataLimit: report.dataLimit }),
-    ...(isUp && report?.dataLimitShare !== undefined && { dataLimitShare: report.dataLimitShare }),
-    ...(isUp && report?.durations !== undefined && { durations: report.durations }),
+    ...figures,
+    mailboxDepth: facts.mailboxDepth + figures.mailboxDepth,
     ...(isUp && facts.isBehind === true && { isBehind: true }),
     ...(isUp && facts.isHanging === true && { isHanging: true }),
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
@@ -298,7 +284,6 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(facts.outdatedLog !== undefined && { outdatedLog: facts.outdatedLog }),
     ...(facts.missingBytes !== undefined && { missingBytes: facts.missingBytes }),
     ...(facts.clockRate !== undefined && { clockRate: facts.clockRate }),
-    ...(report?.gateway !== undefined && { gateway: report.gateway }),
     ...(facts.lines !== undefined && { lines: facts.lines }),
   };
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { NO_FIGURES } from '../../../contract/status/no-figures.ts';
 import type { FollowerProgress, RaftStatus } from '../../../contract/status/status.ts';
 import { problemOfAlarms } from '../../../store/engine/etcd/alarms.ts';
 import type { NodeReport } from '../../control/status/node-report.ts';
@@ -57,13 +58,11 @@ export function reportOf(parts: ReportParts): NodeReport {
   return {
     raft: raftStatus(parts),
     ...(trouble === undefined ? {} : { trouble }),
+    ...NO_FIGURES,
     heapBytes: metrics?.residentBytes ?? 0,
     busy,
-    mailboxDepth: 0,
     keys: metrics?.keys ?? 0,
     dataBytes: status.dataBytes,
-    stateHash: '',
-    hashedIndex: 0,
     syncMsP50: syncMs.p50,
     syncMsP99: syncMs.p99,
     ...gatewayReport,

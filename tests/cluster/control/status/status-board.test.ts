@@ -97,6 +97,15 @@ board('the leader is the one that a majority follows', () => {
   assert.equal(status.quorum, 2);
 });
 
+board('a new figure of a report reaches the status, and what only the runtime needs does not', () => {
+  const { board } = setUp();
+  const withNewFigure = { ...report(raft('leader', 4, 0)), isFull: true as const, cpuMs: 7 };
+  board.report(0, withNewFigure);
+  const [node = {}] = board.status(allUp, []).nodes;
+  assert.partialDeepStrictEqual(node, { cpuMs: 7, keys: 3 });
+  assert.ok(!('isFull' in node) && !('writeLatency' in node));
+});
+
 board('a leader that only it believes in is none', () => {
   const { board } = setUp();
   board.report(0, report(raft('leader', 4, 0)));
