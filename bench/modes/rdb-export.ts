@@ -115,13 +115,11 @@ async function liveCost(file: string): Promise<Cost & Pick<Row, 'fileBytes'>> {
   };
   const [before, cpu] = [live(), process.cpuUsage()];
   let [peakBytes, fileBytes, pieces] = [0, 0, 0];
-  const rdb = await exportRdb(
-    () => state,
-    Date.now(),
-    async () => {
+  const rdb = await exportRdb(() => state, Date.now(), {
+    pause: async () => {
       if (++pieces % PIECES_A_SAMPLE === 0) peakBytes = Math.max(peakBytes, live() - before);
     },
-  );
+  });
   for await (const piece of rdb.pieces()) fileBytes += piece.length;
   const { user, system } = process.cpuUsage(cpu);
   return { cpuSeconds: (user + system) / 1e6, peakBytes, fileBytes };

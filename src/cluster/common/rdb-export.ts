@@ -1,28 +1,33 @@
 /**
- * Converts a snapshot to an RDB file, key by key. Only the keys that the snapshot has begun and not finished are in memory.
+ * Converts a snapshot to an RDB file in little memory, because a node does this beside its data.
  *
  * ```
  * "REDIS", 4 digits, fields, ([database], [deadline], kind, key, value)…, libraries, 0xff, CRC-64 of everything before
  * ```
  *
- * Lists, sets, sorted sets and hashes get the encodings without listpacks, which every version of Redis and Valkey reads.
+ * A key that changed during the snapshot can lie between the parts of a collection, but an RDB file has one key after the other. So each key
+ * gets a *lane*: the lowest one that no unfinished collection occupies. The export reads the snapshot once for each lane. Most snapshots have
+ * one or two.
  *
  * @module
  */
 import { DataMissing } from '../../base/console/missing-data.ts';
 import { int64 } from '../../store/kv/bytes/listpack.ts';
 import { Crc64 } from '../../store/kv/rdb/crc64.ts';
-import { rdbExpiringFields } from '../../store/kv/rdb/field-deadlines.ts';
-import { portableStream } from '../../store/kv/rdb/portable.ts';
 import { rdbLength } from '../../store/kv/rdb/rdb-text.ts';
-import { rdbStream } from '../../store/kv/rdb/stream-dump.ts';
-import { EXPIRING_RDB_VERSION, KIND, LIBRARY, OPCODE, RDB_VERSION } from '../../store/kv/rdb/value-kinds.ts';
+import { KIND, LIBRARY, OPCODE, RDB_VERSION } from '../../store/kv/rdb/value-kinds.ts';
 import { KeyDigest } from '../../store/kv/snapshot/key-digest.ts';
 import { type EntryHead, type KeyListener, Restorer } from '../../store/kv/snapshot/snapshot-restorer.ts';
 import { NO_DEADLINE } from '../../store/kv/store/entry.ts';
 import { wholeDeadline } from '../../store/kv/store/unix-deadline.ts';
-import { EXPIRING_HASH_TYPE, ExpiringHash } from '../../store/kv/values/expiring-hash.ts';
-import { STREAM_TYPE, StreamValue } from '../../store/kv/values/stream/stream-value.ts';
+import { EXPIRING_HASH_TYPE } from '../../store/kv/values/expiring-hash.ts';
+import {
+  ExpiringHashEncoder,
+  plainEncoder,
+  plainText,
+  StreamEncoder,
+  type ValueEncoder,
+} from './rdb-values.ts';
 
 /** Returns the chunks of one snapshot, each time from its beginning. */
 export type SnapshotChunks = () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
@@ -35,44 +40,43 @@ export interface RdbExport {
   pieces(): AsyncGenerator<Buffer>;
 }
 
+interface ExportOptions {
+  /** Lets other work run between two pieces. */
+  readonly pause?: () => Promise<unknown>;
+  /** If true, the file has only the function libraries. */
+  readonly skipsKeys?: boolean;
+}
+
 /** The first version that has fields, and so the time of the file: that of Redis 3.2. */
 const DATED_RDB_VERSION = 7;
 const PIECE_BYTES = 256 * 1024;
 const LAST_UNIX_MS = 2n ** 63n - 1n;
-const PLAIN_KINDS = {
-  list: KIND.list,
-  set: KIND.set,
-  hash: KIND.hash,
-  zset: KIND.zsetTexts,
-  stream: KIND.stream7,
-} as const;
-const INFINITE_SCORES: Readonly<Record<string, string>> = { inf: '\xfe', '-inf': '\xff' };
 
 const byte = (value: number): string => String.fromCharCode(value);
-const plainText = (text: string): string => rdbLength(text.length) + text;
-const scoreText = (text: string): string => INFINITE_SCORES[text] ?? byte(text.length) + text;
 const field = (name: string, text: string): string => byte(OPCODE.field) + plainText(name) + plainText(text);
 
 /**
  * Reads the snapshot once, because the file begins with its version, and because a refusal must come before the first byte.
  *
- * @param pause lets other work run between two pieces
  * @throws DataMissing if an RDB file cannot hold a key, KvError if the snapshot is damaged
  */
 export async function exportRdb(
   chunks: SnapshotChunks,
   takenAtMs: number,
-  pause: () => Promise<unknown> = async () => undefined,
+  { pause = async () => undefined, skipsKeys = false }: ExportOptions = {},
 ): Promise<RdbExport> {
-  const trial = new RecordEncoder();
+  const trial = new KeyEncoder(skipsKeys ? 'none' : 'all', []);
   let bytes = 0;
   for await (const piece of trial.pieces(chunks, pause)) bytes += piece.length;
-  const { version, refused } = trial;
+  const { refused, libraries, summaries } = trial;
   if (refused.length > 0) throw new DataMissing('the store', { kind: 'streams', keys: refused });
+  const version = Math.max(trial.version, libraries.length > 0 ? RDB_VERSION : 0);
   const head = `REDIS${String(version).padStart(4, '0')}${field('writer', 'raftkv')}${field('ctime', String(Math.floor(takenAtMs / 1000)))}`;
+  const tail = libraries.map(text => byte(LIBRARY.text) + plainText(text)).join('') + byte(OPCODE.end);
+  const lanes = trial.laneCount;
   return {
     version,
-    bytes: head.length + bytes + Crc64.BYTES,
+    bytes: head.length + bytes + tail.length + Crc64.BYTES,
     async *pieces() {
       const crc = new Crc64();
       const added = (text: string): Buffer => {
@@ -81,20 +85,38 @@ export async function exportRdb(
         return piece;
       };
       yield added(head);
-      for await (const piece of new RecordEncoder().pieces(chunks, pause)) yield added(piece);
+      for (let lane = 0; lane < lanes; lane++)
+        for await (const piece of new KeyEncoder(lane, summaries).pieces(chunks, pause)) yield added(piece);
+      yield added(tail);
       yield crc.sum();
     },
   };
 }
 
-/** Encodes everything between the fields and the checksum. */
-class RecordEncoder implements KeyListener {
+/** Encodes the keys of one lane. With `all`, the parts are not in order, and only their length is right. */
+class KeyEncoder implements KeyListener {
   version = DATED_RDB_VERSION;
   readonly refused: string[] = [];
+  /** See `ValueEncoder.summary`. The values that have one are numbered in the order of the snapshot. */
+  readonly summaries: number[];
+  libraries: readonly string[] = [];
+  readonly #wanted: number | 'all' | 'none';
   readonly #restorer: Restorer = new Restorer(new KeyDigest(), this);
-  /** The finished records of the current chunk. A large value is encoded only while its parts are taken. */
-  #ready: Iterable<string>[] = [];
-  #database = -1;
+  /** The records of the current chunk. */
+  readonly #ready: Iterable<string>[] = [];
+  readonly #occupied = new Set<number>();
+  /** The database of the last key of each lane. */
+  readonly #databases: number[] = [];
+  #summaryCount = 0;
+
+  constructor(wanted: number | 'all' | 'none', summaries: number[]) {
+    this.#wanted = wanted;
+    this.summaries = summaries;
+  }
+
+  get laneCount(): number {
+    return this.#databases.length;
+  }
 
   async *pieces(chunks: SnapshotChunks, pause: () => Promise<unknown>): AsyncGenerator<string> {
     for await (const chunk of chunks()) {
@@ -106,65 +128,90 @@ class RecordEncoder implements KeyListener {
         }
       }
     }
-    for (const { text } of this.#restorer.finish().context.scripts.libraries()) {
-      this.#need(RDB_VERSION);
-      yield byte(LIBRARY.text) + plainText(text);
-    }
-    yield byte(OPCODE.end);
+    this.libraries = this.#restorer
+      .finish()
+      .context.scripts.libraries()
+      .map(({ text }) => text);
   }
 
   *#take(): Generator<string> {
     let piece = '';
     for (const parts of this.#ready.splice(0)) {
       for (const part of parts) {
-        for (piece += part; piece.length >= PIECE_BYTES; piece = piece.slice(PIECE_BYTES))
-          yield piece.slice(0, PIECE_BYTES);
+        // Slices of a long part share its memory.
+        for (let at = 0; at < part.length; at += PIECE_BYTES) {
+          piece += part.slice(at, at + PIECE_BYTES);
+          if (piece.length < PIECE_BYTES) continue;
+          yield piece;
+          piece = '';
+        }
       }
     }
     yield piece;
   }
 
   string(database: number, head: EntryHead, value: string): void {
-    this.#add(database, head, KIND.string, [plainText(value)]);
+    const lane = this.#freeLane();
+    if (this.#isWanted(lane))
+      this.#ready.push([this.#start(lane, database, head, KIND.string) + rdbLength(value.length), value]);
   }
 
   collection: KeyListener['collection'] = (database, head, type, size) => {
-    if (type === STREAM_TYPE || type === EXPIRING_HASH_TYPE) {
-      const value = type.create();
-      return { addTexts: texts => value.addTexts(texts), close: () => this.#addWhole(database, head, value) };
-    }
-    const parts = [rdbLength(size)];
-    const encode = (text: string, at: number): string =>
-      type.name === 'zset' && at % 2 === 1 ? scoreText(text) : plainText(text);
+    let encoder: ValueEncoder;
+    if (type === EXPIRING_HASH_TYPE) encoder = new ExpiringHashEncoder(size, this.#restorer.aheadMs);
+    else encoder = type.name === 'stream' ? new StreamEncoder() : plainEncoder(type.name, size);
+    const number = encoder.summary === undefined ? null : this.#summaryCount++;
+    const summary = number === null ? 0 : (this.summaries[number] ?? 0);
+    const isTrial = this.#wanted === 'all';
+    let lane: number | null = null;
+    // A collection can wait long for its first part, so it takes its lane only then.
+    const enter = (): number => {
+      if (lane !== null) return lane;
+      lane = this.#freeLane();
+      this.#occupied.add(lane);
+      if (this.#isWanted(lane))
+        this.#ready.push([
+          this.#start(lane, database, head, encoder.kind),
+          isTrial ? '' : encoder.head(summary),
+        ]);
+      return lane;
+    };
     return {
-      addTexts: texts => parts.push(texts.map(encode).join('')),
-      close: () => this.#add(database, head, PLAIN_KINDS[type.name], parts),
+      addTexts: texts => {
+        if (this.#isWanted(enter())) this.#ready.push([encoder.part(texts, summary)]);
+      },
+      close: () => {
+        const own = enter();
+        this.#occupied.delete(own);
+        if (!this.#isWanted(own)) return;
+        this.#ready.push(encoder.end?.() ?? []);
+        if (!isTrial) return;
+        this.#ready.push([encoder.head(encoder.summary ?? 0)]);
+        if (number !== null) this.summaries[number] = encoder.summary ?? 0;
+        if (encoder.isRefused === true) this.refused.push(head.key);
+        this.version = Math.max(this.version, encoder.version);
+      },
     };
   };
 
-  #addWhole(database: number, head: EntryHead, value: unknown): void {
-    if (value instanceof ExpiringHash) {
-      this.#need(EXPIRING_RDB_VERSION);
-      this.#add(database, head, KIND.hashExpiring, rdbExpiringFields(value, this.#restorer.aheadMs));
-    } else if (value instanceof StreamValue) {
-      this.#need(RDB_VERSION);
-      const portable = portableStream(value);
-      if (portable === null) this.refused.push(head.key);
-      else this.#add(database, head, KIND.stream7, rdbStream(portable));
-    }
+  #freeLane(): number {
+    let lane = 0;
+    while (this.#occupied.has(lane)) lane++;
+    return lane;
   }
 
-  #add(database: number, { key, deadlineMs }: EntryHead, kind: number, value: Iterable<string>): void {
-    let start = database === this.#database ? '' : byte(OPCODE.database) + rdbLength(database);
-    this.#database = database;
+  #isWanted(lane: number): boolean {
+    return this.#wanted === 'all' || this.#wanted === lane;
+  }
+
+  /** Encodes everything before the value. */
+  #start(lane: number, database: number, { key, deadlineMs }: EntryHead, kind: number): string {
+    let start = database === this.#databases[lane] ? '' : byte(OPCODE.database) + rdbLength(database);
+    this.#databases[lane] = database;
     if (deadlineMs !== NO_DEADLINE) {
       const unixMs = BigInt(wholeDeadline(deadlineMs - this.#restorer.aheadMs));
       start += byte(OPCODE.deadlineMs) + int64(unixMs < LAST_UNIX_MS ? unixMs : LAST_UNIX_MS);
     }
-    this.#ready.push([start + byte(kind) + plainText(key)], value);
-  }
-
-  #need(version: number): void {
-    this.version = Math.max(this.version, version);
+    return start + byte(kind) + plainText(key);
   }
 }

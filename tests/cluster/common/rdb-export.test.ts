@@ -8,7 +8,9 @@ import * as assert from 'uvu/assert';
 import { messageOf } from '../../../src/base/text/errors.ts';
 import { exportRdb } from '../../../src/cluster/common/rdb-export.ts';
 import { readRecord } from '../../../src/ops/backup/rdb-records.ts';
+import { expiringFields } from '../../../src/store/kv/rdb/field-deadlines.ts';
 import { RdbReader } from '../../../src/store/kv/rdb/rdb-reader.ts';
+import { KIND } from '../../../src/store/kv/rdb/value-kinds.ts';
 import { Replica, START_MS, takeChunks } from '../../store/kv/replica.ts';
 
 const test = suite('the export of a snapshot');
@@ -55,6 +57,49 @@ test('keys that change during the snapshot come between the parts of a list, and
     '2 scores - a -inf b 0.25',
     `2 text ${START_MS + 5000} old`,
   ]);
+});
+
+test('a stream and a hash with TTLs are converted part by part, also between the parts of other keys', async () => {
+  const replica = new Replica();
+  for (let at = 1; at <= 3000; at++) {
+    replica.run('xadd', 'stream', `${at}-1`, 'body', String(at).padEnd(100, '.'));
+    replica.run(
+      'hsetex',
+      'hash',
+      'pxat',
+      String(START_MS + 9_000_000 - at),
+      'fields',
+      '1',
+      `f${at}`,
+      'v'.repeat(100),
+    );
+  }
+  replica.run('hset', 'hash', 'lasting', 'v');
+  replica.run('xdel', 'stream', '1-1');
+  replica.run('xgroup', 'create', 'stream', 'group', '0');
+  for (let at = 0; at < 900; at++)
+    replica.run('xreadgroup', 'group', 'group', `c${at % 3}`, 'count', '2', 'streams', 'stream', '>');
+  const dump = String(replica.run('dump', 'stream'));
+  const cursor = replica.machine.beginSnapshot();
+  const chunks: Uint8Array[] = [];
+  for (let chunk = cursor.next(1000); chunk !== null; chunk = cursor.next(1000))
+    if (chunks.push(chunk) === 3)
+      replica.runAll([
+        ['xtrim', 'stream', 'maxlen', '0'],
+        ['hdel', 'hash', 'f1'],
+      ]);
+  const file = Buffer.concat(
+    await Array.fromAsync((await exportRdb(() => chunks, START_MS)).pieces()),
+  ).toString('latin1');
+  assert.ok(file.includes(dump.slice(1, -10)), 'the stream has the bytes of DUMP');
+  const reader = new RdbReader(file.slice(file.indexOf('\x18\x04hash') + 6));
+  const fields = new Map(
+    expiringFields(reader, KIND.hashExpiring).map(({ field, unixMs }) => [field, unixMs]),
+  );
+  assert.equal(
+    [fields.size, ...['f1', 'f3000', 'lasting'].map(name => fields.get(name))],
+    [3001, START_MS + 8_999_999, START_MS + 8_997_000, null],
+  );
 });
 
 test('a deadline is a Unix time, also if the time of the log is ahead', async () => {

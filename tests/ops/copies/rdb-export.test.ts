@@ -4,7 +4,7 @@
  * @module
  */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -86,6 +86,7 @@ for (const [version, leftOut, loaders] of CONTENTS) {
 withAll('a client that pauses gets the whole file, and a replica gets none', async () => {
   const { reader, port } = await servers.raftkv();
   await reader.send(Array.from({ length: 24 }, (_, at) => ['SETRANGE', `k${at}`, '1000000', 'x']));
+  await reader.call('REPLCONF', 'listening-port', '6380').catch(String);
   assert.match(String(await reader.call('SYNC').catch(String)), 'has no Redis replicas');
   const socket = connect(port, '127.0.0.1');
   socket.write('REPLCONF rdb-only 1\r\nSYNC\r\n');
@@ -95,6 +96,24 @@ withAll('a client that pauses gets the whole file, and a replica gets none', asy
     /^\+OK\r\n\$(\d+)\r\n/.exec(Buffer.concat(chunks).toString('latin1', 0, 30)) ?? [];
   assert.ok(Number(length) > 24_000_000);
   assert.is(Buffer.concat(chunks).length, head.length + Number(length));
+});
+
+withAll('redis-cli saves only the functions, or a whole cluster', async () => {
+  const { reader, port } = await servers.raftkv();
+  await reader.send([['SET', 'the-key', '1'], libraryCommand('one', '1')]);
+  const cli = (...args: string[]) => promisify(execFile)('redis-cli', args, { cwd: servers.folder });
+  await cli('-p', String(port), '--functions-rdb', 'functions.rdb');
+  await cli('--cluster', 'backup', `127.0.0.1:${port}`, '.');
+  const whole = readdirSync(servers.folder).find(name => name.startsWith('redis-node-')) ?? '';
+  const partsIn = (file: string) =>
+    ['the-key', '#!lua'].map(text => readFileSync(join(servers.folder, file)).includes(text));
+  assert.equal(
+    [partsIn('functions.rdb'), partsIn(whole)],
+    [
+      [false, true],
+      [true, true],
+    ],
+  );
 });
 
 withAll('redis-cli gets the name of a stream that the file cannot hold', async () => {

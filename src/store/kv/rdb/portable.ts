@@ -94,19 +94,27 @@ const hasTextOfTwoForms = ({ names, values }: StreamEntry): boolean =>
  */
 export function portableStream(stream: StreamValue): StreamValue | null {
   const nodes = Array.from(stream.nodes.from(FIRST_ID), ([, node]) => node);
-  const isAffected = ({ names, entries }: StreamNode): boolean =>
-    names.some(hasTwoForms) || entries.some(hasTextOfTwoForms);
   if (!nodes.some(isAffected)) return stream;
   const { lastId, maxDeletedId, entriesAdded } = stream;
   const portable = Object.assign(new StreamValue(), { lastId, maxDeletedId, entriesAdded });
   for (const [name, group] of stream.groups()) portable.setGroup(name, group);
-  // A node keeps its deleted entries, so build the nodes again without them.
-  for (const { firstId, entries } of nodes) {
-    const live = entries.filter(({ isDeleted }) => !isDeleted);
-    if (live.some(hasTextOfTwoForms)) return null;
-    const node = new StreamNode(firstId, live[0]?.names ?? []);
-    for (const { id, names, values } of live) node.add(id, names, values);
-    if (live.length > 0) portable.addNode(node);
+  for (const node of nodes.map(portableNode)) {
+    if (node === null) return null;
+    if (node.entries.length > 0) portable.addNode(node);
   }
+  return portable;
+}
+
+const isAffected = ({ names, entries }: StreamNode): boolean =>
+  names.some(hasTwoForms) || entries.some(hasTextOfTwoForms);
+
+/** Like `portableStream`, for one node. The result may have no entries, and must then be left out. */
+export function portableNode(node: StreamNode): StreamNode | null {
+  if (!isAffected(node)) return node;
+  // A node keeps its deleted entries, so build the node again without them.
+  const live = node.entries.filter(({ isDeleted }) => !isDeleted);
+  if (live.some(hasTextOfTwoForms)) return null;
+  const portable = new StreamNode(node.firstId, live[0]?.names ?? []);
+  for (const { id, names, values } of live) portable.add(id, names, values);
   return portable;
 }

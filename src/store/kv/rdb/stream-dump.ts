@@ -16,6 +16,7 @@ import {
   sequenceOf,
   streamId,
 } from '../values/stream/stream-id.ts';
+import type { StreamNode } from '../values/stream/stream-node.ts';
 import { StreamValue } from '../values/stream/stream-value.ts';
 import type { RdbReader } from './rdb-reader.ts';
 import { rdbLength, rdbText } from './rdb-text.ts';
@@ -34,13 +35,36 @@ export class ReleasedEntries extends RangeError {
   }
 }
 
+/** Pending entries, sorted by id. */
+export interface PendingList {
+  readonly size: number;
+  from(first: StreamId): Iterable<readonly [StreamId, Pending]>;
+}
+
+interface DumpedGroup extends Pick<ConsumerGroup, 'lastId' | 'entriesRead'> {
+  readonly pending: PendingList;
+  consumers(): readonly { readonly name: string; readonly seenMs: number; readonly pending: PendingList }[];
+}
+
+interface StreamEnd
+  extends Pick<StreamValue, 'size' | 'lastId' | 'firstId' | 'maxDeletedId' | 'entriesAdded'> {
+  groups(): readonly (readonly [name: string, group: DumpedGroup])[];
+}
+
 export function* rdbStream(stream: StreamValue): Generator<string, void> {
   yield rdbLength(stream.nodes.size);
-  for (const [id, node] of stream.nodes.from(FIRST_ID)) {
-    yield rdbText(id) + rdbText(nodeToListpack(node));
+  for (const [, node] of stream.nodes.from(FIRST_ID)) {
+    yield rdbNode(node);
     // Yield an empty part for each further entry, so that the caller pauses often enough.
     for (let entry = 1; entry < node.entries.length; entry++) yield '';
   }
+  yield* rdbStreamEnd(stream);
+}
+
+export const rdbNode = (node: StreamNode): string => rdbText(node.firstId) + rdbText(nodeToListpack(node));
+
+/** Writes everything after the nodes. */
+export function* rdbStreamEnd(stream: StreamEnd): Generator<string, void> {
   yield rdbLength(stream.size);
   yield rdbId(stream.lastId) + rdbId(stream.firstId) + rdbId(stream.maxDeletedId);
   yield rdbLength(stream.entriesAdded);
@@ -51,7 +75,7 @@ export function* rdbStream(stream: StreamValue): Generator<string, void> {
 
 const rdbId = (id: StreamId): string => rdbLength(msOf(id)) + rdbLength(sequenceOf(id));
 
-function* rdbGroup(name: string, group: ConsumerGroup): Generator<string, void> {
+function* rdbGroup(name: string, group: DumpedGroup): Generator<string, void> {
   yield rdbText(name) + rdbId(group.lastId) + rdbLength(group.entriesRead ?? UNKNOWN_COUNT);
   yield rdbLength(group.pending.size);
   for (const [id, { deliveredMs, deliveries }] of group.pending.from(FIRST_ID))

@@ -10,9 +10,10 @@ import { HashTerms } from '../store/hash-terms.ts';
 import type { LoadedPlace } from '../store/key-table.ts';
 import { wholeDeadline } from '../store/unix-deadline.ts';
 import { joinedListHash } from '../values/list-value.ts';
+import { hashPiece } from '../values/stream/stream-pieces.ts';
 import type { CollectionValue } from '../values/value-types.ts';
 
-/** Hashes a collection part by part. Only a stream is kept until its end, because its groups refer to its entries. */
+/** Hashes a collection part by part. Only the groups and consumers of a stream are kept until its end. */
 export class CollectionDigest {
   readonly #create: () => CollectionValue;
   #stream: CollectionValue | null = null;
@@ -25,13 +26,14 @@ export class CollectionDigest {
 
   addTexts(texts: readonly string[]): void {
     const part = this.#stream ?? this.#create();
-    part.addTexts(texts);
     if (part.type === 'stream') {
+      for (const text of texts) hashPiece(part, text);
       this.#stream = part;
       this.contentHash = part.contentHash;
       this.size = part.size;
       return;
     }
+    part.addTexts(texts);
     this.contentHash =
       part.type === 'list'
         ? joinedListHash(this.contentHash, this.size, part.contentHash)

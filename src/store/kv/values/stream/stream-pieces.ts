@@ -81,12 +81,9 @@ export function addPiece(stream: OpenStream, piece: string): void {
       stream.maxDeletedId = asStreamId(body.slice(0, ID_BYTES));
       stream.entriesAdded = readerOf(body.slice(ID_BYTES)).f64();
       return;
-    case 'n': {
-      const node = nodeFromListpack(id, body);
-      if (node === undefined) throw corrupt();
-      stream.addNode(node);
+    case 'n':
+      stream.addNode(nodeIn(piece));
       return;
-    }
     case 'g': {
       const reader = readerOf(body);
       const read = reader.f64();
@@ -96,6 +93,40 @@ export function addPiece(stream: OpenStream, piece: string): void {
     default:
       addToGroup(stream.newestGroup, piece);
   }
+}
+
+/** Like `addPiece`, but keeps only the hash and the size of nodes and pending entries. Afterwards the stream is good for nothing else. */
+export function hashPiece(stream: OpenStream, piece: string): void {
+  addPiece(stream, piece);
+  for (const [id] of [...stream.nodes.from(FIRST_ID)]) stream.nodes.delete(id);
+  const group = stream.newestGroup;
+  for (const [id, { consumer }] of [...(group?.pending.from(FIRST_ID) ?? [])]) {
+    group?.pending.delete(id);
+    group?.consumer(consumer)?.pending.delete(id);
+  }
+}
+
+/** Decodes a piece of the kind `n`. @throws KvError `snapshot-corrupt` */
+export function nodeIn(piece: string): StreamNode {
+  const node = nodeFromListpack(asStreamId(piece.slice(1, 1 + ID_BYTES)), piece.slice(1 + ID_BYTES));
+  if (node === undefined) throw corrupt();
+  return node;
+}
+
+/** Decodes a piece of the kind `p`. The entries are sorted by id. */
+export function pendingIn(piece: string): {
+  readonly consumer: string;
+  readonly entries: readonly (readonly [StreamId, Pending])[];
+} {
+  const reader = readerOf(piece.slice(1));
+  const consumer = reader.text();
+  const entries: (readonly [StreamId, Pending])[] = [];
+  for (let left = reader.u32(); left > 0; left--)
+    entries.push([
+      asStreamId(reader.text()),
+      { consumer, deliveredMs: reader.f64(), deliveries: reader.f64() },
+    ]);
+  return { consumer, entries };
 }
 
 function* consumerPieces({ name, seenMs, givenMs, pending }: Consumer): Generator<string, undefined> {
@@ -131,24 +162,20 @@ function pendingPiece(name: string, entries: readonly (readonly [StreamId, Pendi
 
 function addToGroup(group: ConsumerGroup | undefined, piece: string): void {
   if (group === undefined) throw corrupt();
+  if (piece[0] === 'p') {
+    const { consumer: name, entries } = pendingIn(piece);
+    const consumer = group.consumer(name);
+    if (consumer === undefined) throw corrupt();
+    // All entries share one copy of the name.
+    for (const [id, { deliveredMs, deliveries }] of entries)
+      group.deliver(id, { consumer: consumer.name, deliveredMs, deliveries });
+    return;
+  }
   const reader = readerOf(piece.slice(1));
-  if (piece[0] === 'c') {
-    const seenMs = reader.f64();
-    group.see(reader.text(), seenMs);
-    return;
-  }
-  const givenMs = piece[0] === 'a' ? reader.f64() : null;
-  const consumer = group.consumer(reader.text());
-  if (consumer === undefined) throw corrupt();
-  if (givenMs !== null) {
-    group.gave(consumer.name, givenMs);
-    return;
-  }
-  if (piece[0] !== 'p') throw corrupt();
-  for (let left = reader.u32(); left > 0; left--) {
-    const id = asStreamId(reader.text());
-    group.deliver(id, { consumer: consumer.name, deliveredMs: reader.f64(), deliveries: reader.f64() });
-  }
+  const [timeMs, name] = [reader.f64(), reader.text()];
+  if (piece[0] === 'c') group.see(name, timeMs);
+  else if (piece[0] === 'a' && group.consumer(name) !== undefined) group.gave(name, timeMs);
+  else throw corrupt();
 }
 
 function written(write: (out: ByteWriter) => void): string {
