@@ -25,6 +25,10 @@ type LinkConfig = Pick<ClusterConfig, 'linkSecretFile'>;
 const fileOf = (config: LinkConfig, environment: NodeJS.ProcessEnv): string =>
   environment[LINK_SECRET_VARIABLE] ? '' : environment.RAFTKV_LINK_SECRET_FILE || config.linkSecretFile;
 
+/** Names the file or variable of the secret, for a message. */
+export const linkSecretSource = (config: LinkConfig, environment: NodeJS.ProcessEnv): string =>
+  fileOf(config, environment) || LINK_SECRET_VARIABLE;
+
 /**
  * Returns `RAFTKV_LINK_SECRET`, or else the first line of the file named by `RAFTKV_LINK_SECRET_FILE` or by `link_secret_file` in the config. Returns
  * null if there is no secret.

@@ -5,9 +5,16 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommentAsSecret, loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.ts';
+import {
+  CommentAsSecret,
+  linkSecretSource,
+  loadAcceptedLinkSecrets,
+  loadLinkSecret,
+} from '../../base/config/link-secret.ts';
 import { loadConfig } from '../../base/config/load-config.ts';
+import { OperationFailed } from '../../base/console/cli-error.ts';
 import { noteBug } from '../../base/text/bug-log.ts';
+import { messageOf } from '../../base/text/errors.ts';
 import { formerClusterOf, heardOfCluster, START_EMPTY } from '../data/empty-directory.ts';
 import { type GrowthSpec, type HostsSpec, linkTlsOf } from '../runtime/hosts-spec.ts';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.ts';
@@ -27,24 +34,41 @@ export function linkSettingsOf(spec: RuntimeSpec, { configFile, secret }: Growth
   };
 }
 
-/** Returns the link settings of this start, or null if the host cannot have links. @throws CommentAsSecret */
+/** The config of this start is current, and its file may have been standard input. @throws ConfigError, TextError */
+function readLinks(spec: RuntimeSpec, growth: GrowthSpec): HostsSpec {
+  const secret = growth.configFile === null ? growth.secret : loadLinkSecret(spec.config, process.env);
+  return linkSettingsOf(spec, { ...growth, configFile: null, ...(secret === undefined ? {} : { secret }) });
+}
+
+/** Returns the link settings of a host with data, or null if the host cannot have links. @throws CommentAsSecret */
 export function linksAtStart(spec: RuntimeSpec): HostsSpec | null {
-  const { growth, config } = spec;
-  if (growth === undefined) return null;
   try {
-    // The config of this start is current, and its file may have been standard input.
-    const fromEnvironment = growth.configFile === null ? growth.secret : loadLinkSecret(config, process.env);
-    const settings = {
-      ...growth,
-      configFile: null,
-      ...(fromEnvironment === undefined ? {} : { secret: fromEnvironment }),
-    };
-    return linkSettingsOf(spec, settings);
+    return spec.growth === undefined ? null : readLinks(spec, spec.growth);
   } catch (error) {
     if (error instanceof CommentAsSecret) throw error;
     noteBug(error);
-    // A single host has never needed these files. `hosts add` reports them.
+    // The data say that this host is alone, so it does not need these files. `hosts add` reports them.
     return null;
+  }
+}
+
+/** A host without data needs its secret and certificates, because only they let it hear the members of its cluster. @throws OperationFailed */
+async function usableLinks(spec: RuntimeSpec, growth: GrowthSpec): Promise<HostsSpec> {
+  let place = '';
+  try {
+    const links = readLinks(spec, growth);
+    if (!isSecured(links)) return links;
+    const { linkSecurity } = await import('./link-security.ts');
+    linkSecurity(null, links.tls, []);
+    place = `${linkSecretSource(spec.config, process.env)}: `;
+    linkSecurity(links.secret, null, [], links.acceptedSecrets);
+    return links;
+  } catch (error) {
+    if (error instanceof CommentAsSecret) throw error;
+    throw new OperationFailed(
+      `${place}${messageOf(error)}. This host has no data, so it cannot tell whether it belongs to a cluster that still runs. ` +
+        'Restore the link secret or certificates. To start a new cluster without them, remove their settings',
+    );
   }
 }
 
@@ -58,8 +82,8 @@ export const isSecured = ({ secret, tls }: HostsSpec): boolean => secret !== nul
  */
 export async function linksToMembers(spec: RuntimeSpec, isStated = false): Promise<HostsSpec | null> {
   const { growth, dataDirectory, config } = spec;
-  const links = linksAtStart(spec);
-  if (growth === undefined || dataDirectory === null || links === null) return null;
+  if (growth === undefined || dataDirectory === null) return null;
+  const links = await usableLinks(spec, growth);
   if (isStated && isSecured(links)) return links;
   if (heardOfCluster(dataDirectory) !== null || formerClusterOf(dataDirectory)?.hosts) return links;
   const isPrepared = isSecured(links) || growth.isExpected;

@@ -129,16 +129,34 @@ test(
 );
 
 test(
-  'a single host that is not prepared for others, or cannot read its secret, founds without listening',
+  'a single host that is not prepared for others founds without listening',
   onMemoryNetwork(async ({ folder, listened }) => {
     const specs = [
       stub<RuntimeSpec>({ config: configOf([A]), dataDirectory: folder }),
       specOf(null, { isExpected: true }),
       specOf(folder),
-      specOf(folder, { isExpected: true }, { linkSecretFile: join(folder, 'missing') }),
     ];
     for (const spec of specs) assert.equal(await linksToMembers(spec), null);
     assert.deepEqual(listened, []);
+  }),
+);
+
+test(
+  'a single host without data founds no cluster while its secret or certificate is unusable',
+  onMemoryNetwork(async network => {
+    const [missing, short] = [join(network.folder, 'missing'), join(network.folder, 'short')];
+    writeFileSync(short, 'cut o', { mode: 0o600 });
+    for (const [config, file] of [
+      [{ linkSecretFile: missing }, missing],
+      [{ linkSecretFile: short }, short],
+      [{ linkTlsCertFile: missing, linkTlsKeyFile: missing, linkTlsCaFile: missing }, missing],
+    ] as const) {
+      const start = network.afterLoading(linksToMembers(specOf(network.folder, {}, config)));
+      await assert.rejects(
+        start,
+        ({ message }: Error) => message.includes(file) && /has no data/.test(message),
+      );
+    }
   }),
 );
 
