@@ -14,6 +14,7 @@ export type ReadWatch = (name: string, done: number | null) => void;
 export class InputFile {
   /** Name for messages. */
   readonly name: string;
+  readonly path: string;
   readonly #descriptor: number;
   readonly #watch: ReadWatch;
   /** Null for a pipe. */
@@ -26,6 +27,7 @@ export class InputFile {
   constructor(path: string, watch: ReadWatch = () => {}) {
     this.#watch = watch;
     this.name = nameOfFile(path);
+    this.path = path;
     try {
       this.#descriptor = isStandardInput(path) ? 0 : openSync(path, 'r');
     } catch (error) {

@@ -18,6 +18,7 @@ import { AnyFormReader } from '../../store/kv/rdb/rdb-reader.ts';
 import { DATABASE_COUNT } from '../../store/kv/store/databases.ts';
 import { markUnix } from '../../store/kv/store/unix-deadline.ts';
 import type { Value } from '../../store/kv/values/value-types.ts';
+import { isAofBase } from './aof-base.ts';
 import { BackupFileError, damaged } from './backup-error.ts';
 import type { BackupDescription } from './backup-file.ts';
 import type { InputFile } from './input-file.ts';
@@ -69,7 +70,8 @@ export function readRdb(input: InputFile): {
   if (loader.hasProblems) throw loader.refusal(input.name);
   const { state, fields } = loader;
   // The older `aof-preamble` has its later writes in the same file, and `finish` has found none.
-  if (fields.get('aof-base') === '1') throw new DataMissing(input.name, { kind: 'append-only-base' });
+  if (fields.get('aof-base') === '1' || isAofBase(input.path))
+    throw new DataMissing(input.name, { kind: 'append-only-base' });
   const takenAtMs = /^\d{1,11}$/.test(fields.get('ctime') ?? '')
     ? 1000 * Number(fields.get('ctime'))
     : Date.now();

@@ -1,6 +1,6 @@
 /** Tests `restore` of RDB files: files that real servers write, and files with data that this store cannot hold. */
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -137,6 +137,23 @@ test('data that the store cannot hold is named, and nothing is written', async (
   assert.match(await failureOf(fileOf(`\x63${rdbText('new')}`)), /unknown RDB type 99, "new"/);
   assert.match(await failureOf(fileOf(text('a'), '*2\r\n$3\r\nDEL\r\n$1\r\na\r\n')), /append-only file/);
   assert.not(existsSync(data));
+});
+
+test('the base of an append-only file is known by its name, a link to it or its manifest', () => {
+  const own = mkdtempSync(join(folder, 'aof-'));
+  const [named, listed, link, dump] = ['a.2.base.rdb', 'my log.aof', 'link', 'dump.rdb'].map(name =>
+    join(own, name),
+  ) as [string, string, string, string];
+  for (const file of [named, listed, dump]) writeFileSync(file, readFileSync(fileOf(text('a'))));
+  writeFileSync(
+    join(own, 'my log.aof.manifest'),
+    'file "my log.aof" seq 1 type b\nfile x.incr.aof seq 1 type i\n',
+  );
+  const hasLinks = process.platform !== 'win32';
+  if (hasLinks) symlinkSync(named, link);
+  for (const file of [named, listed, ...(hasLinks ? [link] : [])])
+    assert.throws(() => loadBackup(file), /base of an append-only file/);
+  assert.not.throws(() => loadBackup(dump));
 });
 
 test('a missing checksum and a rounded expiry are reported, and the key is loaded', async () => {
