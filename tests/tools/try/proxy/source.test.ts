@@ -215,6 +215,11 @@ withSharedRedis('a private copy', ({ test, costlyTest, version }) => {
         (await read(own)).keys.map(({ key }) => key),
         ['a'],
       );
+      await replica.call(['acl', 'setuser', 'default', '-info']);
+      assert.match(
+        await read(own).then(String, String),
+        /does not tell whether it is connected to its master/,
+      );
     } finally {
       await replica.stop();
     }

@@ -100,7 +100,8 @@ class SourceReader {
   async read(name: string): Promise<SourceData> {
     const data = this.#data;
     const { database, match } = this.#options;
-    if (this.#survey.masterLink === 'down') throw new DataMissing('it', { kind: 'replica', link: 'down' });
+    const link = this.#survey.masterLink;
+    if (link === 'down' || link === 'hidden') throw new DataMissing('it', { kind: 'replica', link });
     // Since Redis 7.2, reads can leave alone which keys count as recently used.
     await data.optional('CLIENT', 'NO-TOUCH', 'ON');
     const before = await readServerState(data);
