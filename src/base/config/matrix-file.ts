@@ -10,6 +10,7 @@ import { plainCount } from '../text/count.ts';
 import { found } from '../text/found.ts';
 import { ConfigError } from './config-error.ts';
 import { type Cell, type CellRows, isBlank, type Layout, layoutOf } from './matrix-layout.ts';
+import { percentUnitAt } from './matrix-unit.ts';
 
 export type MatrixRows = readonly (readonly number[])[];
 
@@ -63,6 +64,14 @@ export const parseMatrix = (text: string, file = 'matrix', nodes?: number): Matr
   checkSize(matrix, nodes, (problem, row) =>
     fail(problem, row === null ? null : (rows[row]?.[0]?.at ?? null)),
   );
+  const unitAt = percent === 'none' ? percentUnitAt(text, matrix.flat()) : null;
+  if (unitAt !== null)
+    fail(
+      'this text says percent, but the values have no percent sign, so 0.5 could mean 0.5 % or 50 %. ' +
+        'Write the values as 0.5%, or remove this text if 1 means that all messages are lost',
+      unitAt,
+      true,
+    );
   return matrix;
 };
 

@@ -19,13 +19,19 @@ export type CellRows = readonly (readonly Cell[])[];
 /** Replaces text that does not belong to the matrix with spaces, so that all other positions stay the same. */
 const blank = (part: string): string => part.replace(/[^\n]/g, ' ');
 
+/** Spreadsheet errors such as `#DIV/0!` are cells, not comments. */
+const COMMENT = /(#(?!(DIV\/0|REF|VALUE|NAME|NULL|NUM)[!?]|N\/A)|\/\/).*$/gm;
+const MATLAB_COMMENT = /^\s*%.*$/gm;
+
+export const withoutComments = (text: string): string =>
+  text.replace(COMMENT, blank).replace(MATLAB_COMMENT, blank);
+
 const NOISE: readonly RegExp[] = [
   // Row and column numbers in the output of R.
   /\[(\d+,|,\d+)\]/g,
   /^\s*sep=.$/gm,
-  // Comments. Spreadsheet errors such as `#DIV/0!` are cells, not comments.
-  /(#(?!(DIV\/0|REF|VALUE|NAME|NULL|NUM)[!?]|N\/A)|\/\/).*$/gm,
-  /^\s*%.*$/gm,
+  COMMENT,
+  MATLAB_COMMENT,
   /^\s*```.*$/gm,
   // The line below the header of a Markdown table.
   /^[\s|:+=-]*--[\s|:+=-]*$/gm,
@@ -46,8 +52,16 @@ const withYamlRows = (text: string): string =>
     ? text.replace(/\n\s+- /g, gap => ' '.repeat(gap.length)).replace(/^- - /gm, '    ')
     : text;
 
+/** The label of a row and the space after it, in a line such as `n0 [0, 0.1]`. */
+const LABEL_OF_LIST =
+  /^([ \t]*[\p{L}\d][\p{L}\d_.-]*(?: \d+)?)[ \t](?=[ \t]*[[(][-+\d.,;%e \t]+[)\]][ \t,;]*(?:$|#|\/\/))/gmu;
+
+/** Writes such rows as `n0:[0, 0.1]`, so that their values do not count as a remark. A single such line is a title. */
+const withNamedLists = (text: string): string =>
+  (text.match(LABEL_OF_LIST)?.length ?? 0) > 1 ? text.replace(LABEL_OF_LIST, '$1:') : text;
+
 function visible(text: string): string {
-  const clean = NOISE.reduce((rest, noise) => rest.replace(noise, blank), withYamlRows(text));
+  const clean = NOISE.reduce((rest, noise) => rest.replace(noise, blank), withNamedLists(withYamlRows(text)));
   return (
     clean
       .replace(/[({]/g, '[')

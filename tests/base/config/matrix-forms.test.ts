@@ -57,6 +57,8 @@ const FORMS: Readonly<Record<string, (rows: MatrixRows) => string>> = {
       .join('\n'),
   'YAML with a line for each value': rows =>
     rows.map(row => row.map((value, to) => `${to === 0 ? '-' : ' '} - ${value}\n`).join('')).join(''),
+  'lists with labels': rows => rows.map((row, node) => `n${node} [${row.join(', ')}]`).join('\n'),
+  'tuples with labels': rows => rows.map((row, node) => `node ${node}  (${row.join(', ')})`).join('\n'),
   'printed by numpy': rows =>
     `[${rows.map(row => `[${row.map(value => String(value).padEnd(5)).join('')}]`).join('\n ')}]`,
   'printed by Julia': rows =>
@@ -81,7 +83,8 @@ const PRELUDES = [
   '# written from data.frame(a, b, c)',
   "% A = reshape(v, 3, 3)'",
   '// t(matrix(c(0, 1, 0, 0), nrow = 2))',
-  'Packet loss (%)',
+  'Packet loss (of each link)',
+  '# node 2 loses 30 % of its messages',
   'Loss [0, 1]',
   'P(drop) of the lab (2024)',
 ];
@@ -96,6 +99,36 @@ for (const form of ['our own', 'CSV', 'CSV with names', 'percent', 'JSON', 'prin
       { numRuns: 60 },
     ));
 }
+
+for (const title of [
+  'Packet loss (%)',
+  'Loss [%]',
+  'Loss in Percent',
+  '# unit: per cent',
+  'Loss (0-100 %)',
+  'Loss, at most 1%',
+  '% in %',
+])
+  test(`below "${title}", each value needs its percent sign`, () => {
+    assert.throws(() => parseMatrix(`${title}\n0 0.5\n1 0\n`, 'm'), /^m:1:\d+: this text says percent/);
+    assert.equal(parseMatrix(`${title}\n0 0.5%\n1% 0\n`), [
+      [0, 0.005],
+      [0.01, 0],
+    ]);
+    assert.equal(parseMatrix(`${title}\n0 0\n0 0\n`), [
+      [0, 0],
+      [0, 0],
+    ]);
+  });
+
+test('percent in a label is refused, and an amount that equals a value is no unit', () => {
+  assert.throws(() => parseMatrix('loss_pct,n0,n1\nn0,0,0.5\nn1,1,0\n'), /says percent/);
+  assert.throws(() => parseMatrix('n0 (%) 0 0.5\nn1 (%) 1 0\n'), /says percent/);
+  assert.equal(parseMatrix('Links with 10% loss\n0 0.1\n0.1 0\n'), [
+    [0, 0.1],
+    [0.1, 0],
+  ]);
+});
 
 const PROGRAMS: Readonly<Record<string, (rows: MatrixRows) => string>> = {
   Python: rows => `matrix = np.array(${JSON.stringify(rows)})`,
