@@ -74,7 +74,7 @@ const MAX_REMEMBERED_PER_THREAD = 8_000_000;
 
 /** @throws HistoryError naming the invalid line, ModelError, or TextError if the file cannot be read */
 export async function checkHistoryFile(path: string, options: CheckFileOptions = {}): Promise<CheckResult> {
-  const source = openHistory(path);
+  const source = await openHistory(path, options.signal);
   try {
     return await checkSource(source, options);
   } finally {
@@ -84,7 +84,7 @@ export async function checkHistoryFile(path: string, options: CheckFileOptions =
 
 /** Also gives the verdict on each guarantee. `guarantees` is empty unless a test has written the history. @throws like `checkHistoryFile` */
 export async function judgeHistoryFile(path: string, options: CheckFileOptions = {}): Promise<Judgement> {
-  const source = openHistory(path);
+  const source = await openHistory(path, options.signal);
   try {
     const check = await checkSource(source, options);
     if (check.hasProbes !== true) return { check, lost: [], guarantees: [] };

@@ -4,20 +4,32 @@
  * @module
  */
 import { constants } from 'node:buffer';
-import { readFileSync, readSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { decodeText, tooLarge } from './decode-text.ts';
+import { decodeText, demandTextStart, tooLarge } from './decode-text.ts';
 import { codeOf } from './errors.ts';
 import { TextError } from './text-error.ts';
 
 /** Returns whether the path means standard input. It is read by its file descriptor, because opening `/dev/stdin` fails if it is a socket. */
 export const isStandardInput = (file: string): boolean => file === '-' || file === '/dev/stdin';
 
+/** Returns whether the path leads to a pipe or a device. It can be read only once, and may never end. */
+export function isPipe(file: string): boolean {
+  if (isStandardInput(file)) return true;
+  try {
+    const stats = statSync(file);
+    // Reading a folder produces a clear message.
+    return !stats.isFile() && !stats.isDirectory();
+  } catch (error) {
+    throw unreadable(file, error);
+  }
+}
+
 /** Returns the name of a file for messages. */
 export const nameOfFile = (file: string): string => (isStandardInput(file) ? 'standard input' : file);
 
 /** @throws TextError if the file cannot be read or is not text */
-export const readText = (file: string): string => decodeText(readBytes(file), nameOfFile(file));
+export const readText = (file: string): string => decodeText(readBytes(file, false), nameOfFile(file));
 
 /**
  * Like `readText`, but also unpacks gzip files.
@@ -25,11 +37,10 @@ export const readText = (file: string): string => decodeText(readBytes(file), na
  * @param elsewhere advice for the user if the file is too large for one string
  */
 export function readUnpackedText(file: string, elsewhere: string): string {
-  const bytes = readBytes(file);
-  const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
   try {
+    const bytes = readBytes(file, true);
     if (bytes.length > constants.MAX_STRING_LENGTH) throw tooLarge(nameOfFile(file));
-    return decodeText(isPacked ? unpacked(bytes, file) : bytes, nameOfFile(file));
+    return decodeText(isPacked(bytes) ? unpacked(bytes, file) : bytes, nameOfFile(file));
   } catch (error) {
     if (!(error instanceof TextError) || error.code !== 'too-large') throw error;
     throw new TextError('too-large', nameOfFile(file), `${error.problem}: ${elsewhere}`);
@@ -46,12 +57,14 @@ function unpacked(bytes: Buffer, file: string): Buffer {
   }
 }
 
-/** @throws TextError if the file cannot be read */
-function readBytes(file: string): Buffer {
+const isPacked = (bytes: Buffer): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
+
+/** @throws TextError if the file cannot be read, or is a pipe that cannot give a text */
+function readBytes(file: string, mayBePacked: boolean): Buffer {
   try {
-    return isStandardInput(file) ? readStandardInput() : readFileSync(file);
+    return isPipe(file) ? readPipe(file, mayBePacked) : readFileSync(file);
   } catch (error) {
-    throw unreadable(file, error);
+    throw error instanceof TextError ? error : unreadable(file, error);
   }
 }
 
@@ -74,17 +87,29 @@ const reasonOf = (error: unknown): string => {
   return REASONS[code] ?? `the file cannot be read (${code})`;
 };
 
-function readStandardInput(): Buffer {
-  const chunks: Buffer[] = [];
-  for (;;) {
-    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-    const length = readAvailable(0, chunk);
-    if (length === 0) return Buffer.concat(chunks);
-    chunks.push(chunk.subarray(0, length));
+function readPipe(file: string, mayBePacked: boolean): Buffer {
+  const descriptor = isStandardInput(file) ? 0 : openSync(file, 'r');
+  try {
+    const chunks: Buffer[] = [];
+    const chunk = Buffer.allocUnsafe(PIPE_START_BYTES);
+    for (let total = 0; total <= constants.MAX_STRING_LENGTH;) {
+      const length = readAvailable(descriptor, chunk);
+      if (length === 0) return Buffer.concat(chunks);
+      chunks.push(Buffer.from(chunk.subarray(0, length)));
+      if (total < PIPE_START_BYTES && total + length >= PIPE_START_BYTES) {
+        const start = Buffer.concat(chunks);
+        if (!(mayBePacked && isPacked(start))) demandTextStart(start, nameOfFile(file));
+      }
+      total += length;
+    }
+    throw tooLarge(nameOfFile(file));
+  } finally {
+    if (descriptor !== 0) closeSync(descriptor);
   }
 }
 
-const CHUNK_BYTES = 64 * 1024;
+/** A reader examines this much of a pipe before it reads on. */
+export const PIPE_START_BYTES = 64 * 1024;
 const PAUSE_MS = 10;
 
 /** Like `readSync`, but waits for data. `readSync` throws an error if a pipe is still empty. */

@@ -37,6 +37,7 @@ const MAX_SHOWN = 5;
 const MAX_UNDECIDED = 10;
 const CUT_OFF =
   'the history is incomplete, so no verdict on it counts: its test was killed, or the file was cut off';
+const INTERRUPTED = 'interrupted before the end of the input, so there is no verdict';
 const OUT_OF_MEMORY =
   'a thread ran out of memory; allow more with NODE_OPTIONS=--max-old-space-size=MEGABYTES';
 const STARTS_AT_ZERO =
@@ -92,7 +93,11 @@ const run = async (path: string, flags: CheckFlags): Promise<void> => {
     show(path, judgement, elapsedMs(), isVerdictShown, flags);
   } catch (error) {
     progress.end();
-    unusable(path, error, flags);
+    const isInterrupted = cancelling.signal.aborted && error === cancelling.signal.reason;
+    unusable(path, isInterrupted ? new ModelError(INTERRUPTED) : error, flags);
+    release();
+    // An exit would wait for the thread that still reads a named pipe.
+    if (isInterrupted) process.kill(process.pid, 'SIGINT');
   } finally {
     release();
   }

@@ -55,7 +55,7 @@ test('a password is the same however its file was saved', () => {
   }
   writeFileSync(join(folder, 'latin1'), Buffer.from('sésame', 'latin1'));
   const load = () => loadUsers({ passwordFile: join(folder, 'latin1'), usersFile: '' });
-  assert.throws(load, /latin1: expected UTF-8 text$/);
+  assert.throws(load, /latin1:1: expected UTF-8 text$/);
 });
 
 test('the environment wins over the password file, and both over a default in the users file', () => {

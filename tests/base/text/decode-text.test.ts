@@ -63,13 +63,14 @@ const errorOf = (bytes: Buffer): TextError => {
 };
 
 test('bytes that are no text are refused with the way out', () => {
-  const files = [
-    Buffer.from('sésame', 'latin1'),
-    Buffer.from('ab\nc\0d'),
-    Buffer.from('no mark', 'utf16le'),
-    Buffer.from([0xff, 0xfe, 0x41]),
-  ];
-  for (const bytes of files) assert.is(errorOf(bytes).message, 'f: expected text: save the file as UTF-8');
+  const advice = 'expected text: save the file as UTF-8';
+  for (const [bytes, message] of [
+    [Buffer.from('a: 1\r\n# sésame', 'latin1'), `f:2: ${advice}. Column 4 has a byte of another encoding`],
+    [Buffer.from('ab\nc\0d'), `f:2: ${advice}. Column 2 has a zero byte`],
+    [Buffer.from('no mark', 'utf16le'), `f:1: ${advice}. Column 2 has a zero byte`],
+    [Buffer.from([0xff, 0xfe, 0x41]), `f: ${advice}`],
+  ] as const)
+    assert.is(errorOf(bytes).message, message);
   assert.is(errorOf(Buffer.from('\x89PNG', 'latin1')).message, 'f: expected text: this is a picture');
 });
 

@@ -161,13 +161,13 @@ test('no command prints the password of a redis.conf or the values of an append-
   }
 });
 
-test('a redis.conf with a byte order mark or in UTF-16 is named, and its password is not printed', () => {
+test('a redis.conf with a byte order mark or in UTF-16 is named, and its password is not printed', async () => {
   const text = 'requirepass hunter2\r\n';
   const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le');
   for (const bytes of [Buffer.from(`\ufeff${text}`), utf16, utf16.subarray(2), Buffer.from(utf16).swap16()]) {
     const file = fileOf('saved.conf', bytes.toString('latin1'));
     assert.throws(() => loadBackup(file), /config file of Redis/);
-    assert.throws(() => openHistory(file), /config file of Redis/);
+    assert.match(await openHistory(file).then(String, String), /config file of Redis/);
   }
 });
 
