@@ -321,6 +321,18 @@ run('a time limit keeps the scenes and the page of the test so far, and is no fa
   assert.match(readFileSync(join(folder, 'limited', grade?.page ?? ''), 'utf8'), 'after 10 s (--max-time)');
 });
 
+run('an archive that may be cut off gets no failing grade', () => {
+  const cut = (source: string): Buffer => tarOf([{ name: 'node.mjs', text: source }]).subarray(0, -1024);
+  const handIns = writeFiles(mkdtempSync(join(folder, 'cut-')), {
+    'ada.tar': cut(program('', RIGHT)),
+    'bob.tar': cut(`${program('', RIGHT)}import './helper.mjs';`),
+  });
+  const words = ['grade', handIns, '--challenge', '1', '--report', mkdtempSync(join(folder, 'cut-report-'))];
+  const { stdout } = spawnSync('node', [RAFTKV, ...words], { encoding: 'utf8' });
+  assert.match(stdout, /ada.*PASS/);
+  assert.match(stdout, /bob.*no end marker/);
+});
+
 test('a folder without programs is refused', () => {
   const { status, stderr } = spawnSync(
     'node',

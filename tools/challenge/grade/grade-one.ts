@@ -88,7 +88,12 @@ export async function gradeOne(
   // A second test of Raft plays only the scenes that are open.
   const first = earlier?.open?.length ? earlier : undefined;
   try {
-    const { file, judgement, draft, notes } = await testHandIn(handIn, { ...options, scratch }, first);
+    const openEnded: string[] = [];
+    const tested = await testHandIn(handIn, { ...options, scratch }, first, archive =>
+      openEnded.push(archive),
+    );
+    const { file, draft, notes } = tested;
+    const judgement = unlessCut(tested.judgement, openEnded);
     if (options.signal.aborted) return null;
     const report = first === undefined ? handIn.report : join(handIn.report, 'again');
     replaceReport(join(options.report, report), draft);
@@ -101,9 +106,21 @@ export async function gradeOne(
   }
 }
 
-async function testHandIn(handIn: HandIn, options: GradeOptions, first: Grade | undefined): Promise<Tested> {
+/** A missing file may be the cause of any failure, so only a pass counts if an archive may be cut off. */
+function unlessCut(judgement: Judgement, [archive]: readonly string[]): Judgement {
+  if (archive === undefined || judgement.isMet) return judgement;
+  const result = `${archive} has no end marker, so the upload may be cut off. With the files that it has: ${judgement.result}`;
+  return { ...notTested(result), why: 'no program' };
+}
+
+async function testHandIn(
+  handIn: HandIn,
+  options: GradeOptions,
+  first: Grade | undefined,
+  onOpenEnd: (archive: string) => void,
+): Promise<Tested> {
   try {
-    const { programs, untried = [], notes = [] } = await programsOf(handIn, options);
+    const { programs, untried = [], notes = [] } = await programsOf(handIn, options, onOpenEnd);
     const results: Tested[] = [];
     for (const program of programs) {
       const { file, isNamed } = program;
@@ -147,12 +164,16 @@ function commonResult(results: readonly Tested[], untried: readonly string[]): T
 }
 
 /** @throws NotTestable */
-async function programsOf(handIn: HandIn, options: GradeOptions): Promise<Choice> {
+async function programsOf(
+  handIn: HandIn,
+  options: GradeOptions,
+  onOpenEnd: (archive: string) => void,
+): Promise<Choice> {
   const { command, build, scratch } = options;
   const takesLabs = options.scenes.length > 0;
   const hasProgram = (one: string): boolean =>
     candidatesIn(one).length > 0 || buildFileIn(one) !== null || (takesLabs && findLab(one) !== null);
-  const folder = await prepareFolder(handIn, scratch, hasProgram);
+  const folder = await prepareFolder(handIn, scratch, hasProgram, onOpenEnd);
   const directory = folder.startsWith(scratch) ? innerFolderOf(folder) : folder;
   if (build !== null) {
     const { limit, exitCode, errors, output } = await limitedRun(['sh', '-c', build], directory, options);

@@ -7,6 +7,7 @@ import { isUtf8 } from 'node:buffer';
 import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { isOfClass, isOfStudent, type StudentFile, studentFilesOf } from './class-layout.ts';
+import { NotTestable } from './not-testable.ts';
 import { Budget, isArchive, pathsInZip, UNPACKED_CLASS, unpack } from './unpack.ts';
 
 export interface HandIn {
@@ -99,10 +100,17 @@ async function unpacked(
   archive: string,
   scratch: string,
   budget = new Budget(UNPACKED_CLASS),
-): Promise<string> {
+): Promise<{ readonly folder: string; readonly hasEnd: boolean }> {
   const folder = mkdtempSync(join(scratch, 'class-'));
-  await unpack(archive, folder, budget);
-  return folder;
+  return { folder, hasEnd: await unpack(archive, folder, budget) };
+}
+
+/** Refuses a class that may lack students. @throws NotTestable */
+function wholeClass({ folder, hasEnd }: Awaited<ReturnType<typeof unpacked>>): string {
+  if (hasEnd) return folder;
+  throw new NotTestable(
+    'the archive of the class has no end marker, so it may be cut off: download it again, or unpack it first',
+  );
 }
 
 /** Returns the students' entries if this entry is the download of a class, and otherwise the entry itself. */
@@ -115,11 +123,11 @@ async function opened(entry: Entry, isAlone: boolean, scratch: string): Promise<
     ?.filter(each => !each.endsWith('/'))
     .map(each => each.split('/').filter(Boolean));
   if (paths !== undefined)
-    return isOfClass(paths) ? unwrapped(await unpacked(path.toString(), scratch)) : [entry];
+    return isOfClass(paths) ? unwrapped(wholeClass(await unpacked(path.toString(), scratch))) : [entry];
   // Only unpacking shows what a tar archive holds.
-  const folder = isAlone ? await unpacked(path.toString(), scratch, new Budget()).catch(() => null) : null;
-  return folder !== null && isOfClass(entriesIn(folder).flatMap(each => pathsIn(each)))
-    ? unwrapped(folder)
+  const tar = isAlone ? await unpacked(path.toString(), scratch, new Budget()).catch(() => null) : null;
+  return tar !== null && isOfClass(entriesIn(tar.folder).flatMap(each => pathsIn(each)))
+    ? unwrapped(wholeClass(tar))
     : [entry];
 }
 
@@ -193,7 +201,7 @@ export async function readClassFolder(
   commands = '',
 ): Promise<ClassFolder> {
   const isPacked = statSync(given).isFile() && isArchive(given);
-  const listed = isPacked ? unwrapped(await unpacked(given, scratch)) : entriesIn(resolve(given));
+  const listed = isPacked ? unwrapped(wholeClass(await unpacked(given, scratch))) : entriesIn(resolve(given));
   const isSkipped = ({ name, path }: Entry): boolean =>
     NOT_SUBMITTED.test(name) || path.toString() === resolve(reports);
   const isAlone = listed.filter(entry => !isSkipped(entry)).length === 1;

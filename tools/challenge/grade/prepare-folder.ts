@@ -75,12 +75,14 @@ function copy(files: readonly FoundFile[], target: string, budget: Budget): stri
 /**
  * @param scratch a folder for copies
  * @param hasProgram whether a folder contains what is tested. Only if it does not are the archives in it unpacked.
+ * @param onOpenEnd gets each archive that may be cut off
  * @throws NotTestable
  */
 export async function prepareFolder(
   { name, path }: HandIn,
   scratch: string,
   hasProgram: (folder: string) => boolean,
+  onOpenEnd: (archive: string) => void = () => {},
 ): Promise<string> {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new NotTestable('the link leads nowhere');
@@ -96,8 +98,14 @@ export async function prepareFolder(
     if (archives.length === 0) break;
     const target = join(scratch, `unpacked-${nesting}`);
     const isWhole = stats.isFile() && nesting === 1;
-    for (const archive of archives)
-      await unpack(archive.path.toString(), isWhole ? target : join(target, archive.name), budget);
+    for (const archive of archives) {
+      const hasEnd = await unpack(
+        archive.path.toString(),
+        isWhole ? target : join(target, archive.name),
+        budget,
+      );
+      if (!hasEnd) onOpenEnd(archive.name);
+    }
     folder = target;
   }
   return folder;

@@ -46,6 +46,7 @@ export const isArchive = (name: string): boolean =>
 /** The programs that decompress what Node.js cannot, by the first bytes of a file. */
 const DECOMPRESSORS = { BZh: 'bzip2', '\xfd7zXZ': 'xz', '\x28\xb5\x2f\xfd': 'zstd' } as const;
 const OTHER_FORMATS = { '7z\xbc\xaf': '7z', 'Rar!': 'rar' } as const;
+const IS_CUT = 'it is cut off, or no archive';
 const TAR_BLOCK = 512;
 const ZERO_BLOCK = Buffer.alloc(TAR_BLOCK);
 const UTF8_FLAG = 0x800;
@@ -54,9 +55,10 @@ const UNIX = { type: 0o170000, file: 0o100000, executable: 0o111 } as const;
 /**
  * The first bytes decide on the format, because people rename archives. Links and devices are left out.
  *
+ * @returns false if a tar archive lacks its end marker. It may be cut between two files, or its writer may have left the marker out
  * @throws NotTestable
  */
-export async function unpack(archive: string, target: string, budget: Budget): Promise<void> {
+export async function unpack(archive: string, target: string, budget: Budget): Promise<boolean> {
   const start = firstText(archive, 8);
   const startsAs = (formats: Readonly<Record<string, string>>): string | undefined =>
     Object.entries(formats).find(([bytes]) => start.startsWith(bytes))?.[1];
@@ -66,8 +68,10 @@ export async function unpack(archive: string, target: string, budget: Budget): P
     throw new NotTestable(`only zip and tar archives are read: unpack this ${other} archive first`);
   mkdirSync(target, { recursive: true });
   try {
-    if (start.startsWith('PK')) await unzip(archive, target, budget);
-    else await untar(tarOf(archive, start, startsAs(DECOMPRESSORS)), target, budget);
+    if (!start.startsWith('PK'))
+      return await untar(tarOf(archive, start, startsAs(DECOMPRESSORS)), target, budget);
+    await unzip(archive, target, budget);
+    return true;
   } catch (error) {
     throw error instanceof NotTestable
       ? error
@@ -140,7 +144,7 @@ function tarOf(archive: string, start: string, decompressor: string | undefined)
   return file.once('error', error => plain.destroy(error)).pipe(plain);
 }
 
-async function untar(tar: Readable, target: string, budget: Budget): Promise<void> {
+async function untar(tar: Readable, target: string, budget: Budget): Promise<boolean> {
   const parser = new Parser({ strict: true });
   let entry: EntryData | undefined;
   let parts: Uint8Array[] = [];
@@ -172,11 +176,12 @@ async function untar(tar: Readable, target: string, budget: Budget): Promise<voi
       // Two zero blocks end an archive. The parser would drop the files behind a single one, and reject an archive without entries.
       const isZero = parser.offset === parser.position && block.equals(ZERO_BLOCK);
       if (!isZero) parser.push(block);
-      if (isZero ? wasZero : writeFinished()) return;
+      if (isZero ? wasZero : writeFinished()) return true;
       wasZero = isZero;
     }
   }
-  parser.push(rest);
+  if (rest.some(byte => byte !== 0)) throw new NotTestable(`the archive cannot be unpacked: ${IS_CUT}`);
   parser.end();
   writeFinished();
+  return wasZero;
 }

@@ -156,6 +156,22 @@ test('only two zero blocks between entries end a tar archive', async () => {
   }
 });
 
+test('a tar archive that is cut in a header is refused, and one without an end marker is reported', async () => {
+  const whole = tarOf([
+    { name: 'node.py', text: 'import helper' },
+    { name: 'helper.py', text: 'x' },
+  ]);
+  assert.match(String(await unpacked('a.tar', whole.subarray(0, 1100))), 'it is cut off');
+  const hasEnd = (bytes: Buffer): Promise<boolean> =>
+    unpack(join(writeFiles(newFolder(), { 'a.tar': bytes }), 'a.tar'), newFolder(), new Budget());
+  assert.equal([await hasEnd(whole), await hasEnd(whole.subarray(0, 1024))], [true, false]);
+  const download = join(writeFiles(newFolder(), { 'class.tar': whole.subarray(0, 1024) }), 'class.tar');
+  assert.match(
+    await readClassFolder(download, newFolder(), newFolder()).then(String, String),
+    'no end marker',
+  );
+});
+
 test('an archive without entries has no files, and is not damaged', async () => {
   for (const bytes of [zipOf([]), tarOf([]), gzipSync(tarOf([]))])
     assert.equal(await unpacked('a.tgz', bytes), []);
