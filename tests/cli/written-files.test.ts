@@ -89,6 +89,17 @@ test('--shrink gives its script another name after an edit', () => {
   assert.match(shrink(), 'wrote bad.shrunk-2.chaos');
 });
 
+test('a folder private with other files keeps its mode', () => {
+  mkdirSync(at('project/private'), { recursive: true });
+  chmodSync(at('project/private'), 0o755);
+  writeFileSync(at('project/private/page.html'), '');
+  assert.match(
+    raftkv('deploy config.txt --write-container project').said,
+    'has other files, such as page.html',
+  );
+  assert.is(modeOf('project/private'), '755');
+});
+
 test('a container reads its mount whatever the umask is, and other users do not', () => {
   assert.is(raftkv('deploy config.txt --write-container strict', '077').code, 0);
   const modes = ['private', 'private/config', 'private/config/config.txt'].map(name =>

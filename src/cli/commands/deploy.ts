@@ -4,8 +4,8 @@
  * @module
  */
 
-import { chmodSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { chmodSync, readdirSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
 import { print, printError, printJson } from '../../base/console/terminal.ts';
@@ -310,6 +310,7 @@ const writeContainer = async (target: DeployTarget, folder: string): Promise<voi
     [PROGRAM_ARCHIVE, await packProgram(collectProgram())],
     ...mounted,
   ]);
+  demandOwnPrivateFolder(folder, files);
   writeFiles(folder, files, () => {
     for (const [name] of mounted) makeDirectory(join(folder, dirname(name)));
     chmodSync(join(folder, PRIVATE_FOLDER), 0o700);
@@ -320,6 +321,21 @@ const writeContainer = async (target: DeployTarget, folder: string): Promise<voi
       chmodSync(join(folder, inner), inner === name ? 0o644 : 0o755);
   }
 };
+
+/** The command closes the private folder to other users, which must not lock them out of a project's own files. */
+function demandOwnPrivateFolder(folder: string, files: ReadonlyMap<string, unknown>): void {
+  const path = join(folder, PRIVATE_FOLDER);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isDirectory() !== true || (stats.mode & 0o077) === 0) return;
+  const written = new Set([...files.keys()].map(name => resolve(folder, name)));
+  const other = readdirSync(path, { recursive: true, withFileTypes: true }).find(
+    entry => !entry.isDirectory() && !written.has(resolve(entry.parentPath, entry.name)),
+  );
+  if (other === undefined) return;
+  throw new OperationFailed(
+    `${path} has other files, such as ${other.name}, and would get the mode 700: name another folder for --write-container`,
+  );
+}
 
 /** Changes nothing if one of the files belongs to the user. */
 function writeFiles(
