@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { delimiter, resolve } from 'node:path';
 import { runToEnd } from '../../../base/system/run-to-end.ts';
 import { isMissingProgram } from '../../../base/system/search-path.ts';
 import { EtcdClusterError } from './etcd-cluster-error.ts';
@@ -42,7 +43,14 @@ export function etcdEnvironment(proxy?: string): NodeJS.ProcessEnv {
   const { PATH, HOME, TMPDIR } = process.env;
   const proxies = proxy === undefined ? {} : { HTTP_PROXY: proxy, http_proxy: proxy };
   return {
-    ...(PATH === undefined ? {} : { PATH }),
+    // A member runs in another working directory, where a relative folder would lead to another program.
+    ...(PATH === undefined
+      ? {}
+      : {
+          PATH: PATH.split(delimiter)
+            .map(folder => resolve(folder))
+            .join(delimiter),
+        }),
     ...(HOME === undefined ? {} : { HOME }),
     ...(TMPDIR === undefined ? {} : { TMPDIR }),
     ...proxies,
