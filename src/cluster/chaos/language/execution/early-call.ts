@@ -5,6 +5,7 @@
  * @module
  */
 import { activeFaultsOf } from '../../../../contract/faults/active-faults.ts';
+import type { ClusterStatus } from '../../../../contract/status/status.ts';
 import type { ConnectionAnswer } from '../../../common/actions/action.ts';
 import type { ClusterControl } from '../../../control/cluster-control.ts';
 
@@ -21,6 +22,16 @@ const UNREAD = /^CLUSTERDOWN n\d+ did not answer read /;
 
 /** A second execution of this command changes nothing, unless another write comes between the two. */
 const isPlainWrite = (args: readonly string[]): boolean => args.length === 3 && /^set$/i.test(args[0] ?? '');
+
+/**
+ * Whether a fault explains why a store that has shown no election has not answered. A Raft that still waits for its first election sends no
+ * message, so a fault elsewhere cannot have stopped it.
+ */
+function isExplainedByFault(status: ClusterStatus, node: number | null): boolean {
+  const faults = [...activeFaultsOf(status).values()];
+  const hasSent = status.links.some(({ counters }) => counters.sent > 0);
+  return faults.some(({ target }) => hasSent || target === String(node));
+}
 
 /**
  * Sends a command, and sends it again after the first election if a node has refused or ignored it before. An open call is reported as
@@ -47,6 +58,7 @@ export async function askBeforeElection(
   if (isRefused && !isOpen) return (await waitFor(election)) ?? ask(answer);
   const isIgnored =
     !isOpen && answer.node !== null && (UNREAD.test(error) || (unknown && isPlainWrite(args)));
-  if (!(isRefused || isIgnored) || (isOpen && hasFault())) return answer;
+  const isFinal = isOpen ? hasFault() : !isRaft() && isExplainedByFault(control.status(), answer.node);
+  if (!(isRefused || isIgnored) || isFinal) return answer;
   return (await waitFor(election)) ?? (isRaft() ? ask(answer) : answer);
 }
