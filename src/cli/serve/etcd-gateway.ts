@@ -81,6 +81,7 @@ export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<Etcd
     close: async () => {
       certificates?.close();
       await gateway.close();
+      await engine.messages.withdraw();
       engine.close();
     },
   };

@@ -20,6 +20,7 @@ import {
 } from '../control/status/host-states.ts';
 import { mayStopText, missingMajorityText } from '../control/status/majority-text.ts';
 import { otherClusterText } from '../control/status/other-clusters.ts';
+import { pauseText } from '../control/status/pause-text.ts';
 import { isLearner, membersOf } from '../control/status/votes.ts';
 import { linkLines } from './link-lines.ts';
 
@@ -100,6 +101,9 @@ function standingLines(status: ClusterStatus, member: NodeStatus): readonly stri
   const total = transfer.snapshotTotalBytes === undefined ? '' : ` of ${bytes(transfer.snapshotTotalBytes)}`;
   return [...lines, `node ${node}: receives a snapshot, ${bytes(transfer.snapshotBytes)}${total} so far`];
 }
+
+const pauseLines = ({ node, state, gateway }: NodeStatus): readonly string[] =>
+  state === 'up' && gateway?.pause !== undefined ? [`node ${node}: ${pauseText(gateway.pause)}`] : [];
 
 function injectedLines({
   node,
@@ -186,6 +190,7 @@ export const statusText = (status: ClusterStatus): string => {
     ...limitLines(status),
     ...lostNames,
     ...standings,
+    ...members.flatMap(pauseLines),
     ...troubles,
     ...failedSnapshots,
     ...starved,

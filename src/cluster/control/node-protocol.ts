@@ -66,6 +66,8 @@ export interface NodeSpec {
   readonly certificates?: CertificateState;
   /** The database in which clients begin. Default: 0. */
   readonly firstDatabase?: number;
+  /** See `ClusterOptions.isThrowaway`. */
+  readonly isThrowaway?: boolean;
   readonly addresses: readonly NodeAddress[];
   readonly disk: DiskSpec;
   readonly memory: MemoryPlan;

@@ -3,27 +3,40 @@
  *
  * @module
  */
-
-export type PauseMode = 'all' | 'write';
+import type { PauseStatus } from '../../contract/status/status.ts';
+import { pauseText } from '../control/status/pause-text.ts';
 
 export class ClientPause {
+  /** Number of commands that may change data, and have begun but may not have submitted their write yet. */
+  begunWrites = 0;
+  readonly #log: (text: string) => void;
   readonly #onEnd: () => void;
-  #mode: PauseMode | null = null;
+  #mode: PauseStatus['mode'] | null = null;
   #endMs = 0;
   #timer: NodeJS.Timeout | null = null;
 
   /** @param onEnd called when the pause ends, to resume the waiting commands */
-  constructor(onEnd: () => void) {
+  constructor(log: (text: string) => void, onEnd: () => void) {
+    this.#log = log;
     this.#onEnd = onEnd;
   }
 
+  /** Null if no pause holds. */
+  get status(): PauseStatus | null {
+    if (this.#mode === null) return null;
+    return { mode: this.#mode, leftMs: Math.max(0, Math.round(this.#endMs - performance.now())) };
+  }
+
   /** As in Redis, a new pause never shortens or weakens the current pause. */
-  begin(durationMs: number, mode: PauseMode): void {
-    this.#endMs = Math.max(this.#endMs, Date.now() + durationMs);
-    if (this.#mode !== 'all') this.#mode = mode;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.end(), Math.min(this.#endMs - Date.now(), 2 ** 31 - 1));
+  begin(durationMs: number, wanted: PauseStatus['mode']): void {
+    const leftMs = Math.max(durationMs, this.status?.leftMs ?? 0);
+    const mode = this.#mode === 'all' ? 'all' : wanted;
+    this.close();
+    this.#mode = mode;
+    this.#endMs = performance.now() + leftMs;
+    this.#timer = setTimeout(() => this.end(), Math.min(leftMs, 2 ** 31 - 1));
     this.#timer.unref();
+    this.#log(pauseText({ mode, leftMs }));
   }
 
   /** Stops the timer without resuming the waiting commands, because the node is shutting down. */
@@ -34,13 +47,13 @@ export class ClientPause {
 
   end(): void {
     this.close();
-    this.#endMs = 0;
     if (this.#mode === null) return;
     this.#mode = null;
+    this.#log('CLIENT PAUSE has ended');
     this.#onEnd();
   }
 
-  holds(isWrite: boolean): boolean {
-    return this.#mode === 'all' || (this.#mode === 'write' && isWrite);
+  holds(changesData: boolean): boolean {
+    return this.#mode === 'all' || (this.#mode === 'write' && changesData);
   }
 }

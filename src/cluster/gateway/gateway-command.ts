@@ -11,8 +11,8 @@ import type { ClusterHandle } from '../control/handle.ts';
 import type { BackupSource } from '../node-worker/backups.ts';
 import type { RecordEncoder } from './batching/segment.ts';
 import type { RecordOutcome } from './batching/submit-record.ts';
-import type { PeerGateways } from './channels/peer-gateways.ts';
 import type { PubSub } from './channels/pubsub.ts';
+import type { SentRequests } from './channels/sent-requests.ts';
 import type { Subscriber } from './channels/subscriptions.ts';
 import type { ClientPause } from './client-pause.ts';
 import type { ClientState } from './client-state.ts';
@@ -83,7 +83,7 @@ export interface GatewayServices {
   readonly faults: ClientFaults;
   readonly calls: CallJournal;
   readonly pubsub: PubSub;
-  readonly peers: Pick<PeerGateways, 'client'>;
+  readonly otherNodes: Pick<SentRequests, 'send'>;
   readonly waiting: WaitingClients;
   readonly tracking: Tracking;
   /** Null if the engine reports no key changes. */
@@ -93,6 +93,8 @@ export interface GatewayServices {
   readonly table: CommandTable;
   readonly inFlightBytes: () => number;
   readonly hasWritesInFlight: () => boolean;
+  /** Resolves with true when no earlier write of this node can take effect any more, and with false if that is uncertain. */
+  readonly fenceWrites: () => Promise<boolean>;
   /** Appends a record of the gateway itself to the log. */
   readonly submit: (
     encode: RecordEncoder,
@@ -124,7 +126,7 @@ export interface GatewayCommand extends CommandDescription {
   /** Role that the user needs. Default: `read-only`. */
   readonly role?: UserRole;
   /** Whether CLIENT PAUSE treats the command as a write. If undefined, CLIENT PAUSE never holds the command. */
-  readonly isWrite?: true;
+  readonly isWrite?: boolean;
   /** Whether the client may wait for an element, as in BLPOP. */
   readonly blocks?: true;
   /** Whether clients can send the command before they authenticate. */

@@ -11,6 +11,7 @@ import type { GatewayCounters } from '../../contract/status/status.ts';
 import type { Engine } from '../../store/engine/engine.ts';
 import type { NodeClients } from '../control/clients/node-clients.ts';
 import { Batches } from './batching/batches.ts';
+import { fenceWrites } from './batching/fence.ts';
 import { submitRecord } from './batching/submit-record.ts';
 import { PubSub } from './channels/pubsub.ts';
 import { clientDescriptors, descriptorOf } from './client-descriptors.ts';
@@ -96,7 +97,7 @@ export class Gateway {
       catchUp,
       cluster: admin,
       others: options.others ?? null,
-      answerClient: words => answerOtherNode(words, this.#services),
+      answerClient: request => answerOtherNode(request, this.#services),
     });
     this.#services = {
       settings: this.#settings,
@@ -110,7 +111,7 @@ export class Gateway {
       log: report,
       wrongPasswords: new WrongPasswords(report),
       idle: new IdleClients(this.#connections),
-      pause: new ClientPause(() => {
+      pause: new ClientPause(report, () => {
         for (const connection of this.#connections.values()) connection.resume();
       }),
       longInput: new LongInput(),
@@ -118,7 +119,7 @@ export class Gateway {
       faults: new ClientFaults(options.node),
       calls: new CallJournal(options.node, options.reportCalls ?? (() => {})),
       pubsub: this.#pubsub,
-      peers: this.#pubsub.peers,
+      otherNodes: this.#pubsub.peers.requests,
       waiting: new WaitingClients({
         batches: this.#batches,
         watch: this.#watch,
@@ -139,6 +140,7 @@ export class Gateway {
       table: COMMAND_TABLE,
       inFlightBytes: () => this.#batches.bytes,
       hasWritesInFlight: () => this.#batches.hasWrites,
+      fenceWrites: () => fenceWrites(this.#batches, engine),
       submit: (encode, words, settle, database) =>
         submitRecord(this.#batches, encode, words, settle, database),
     };
@@ -315,6 +317,7 @@ export class Gateway {
   /** Returns the totals for the status stream. */
   counters(): GatewayCounters {
     const metrics = this.#metrics;
+    const pause = this.#services.pause.status;
     return {
       connections: metrics.connections,
       rejectedConnections: metrics.rejectedConnections,
@@ -327,6 +330,7 @@ export class Gateway {
       inFlightBytes: this.#batches.bytes,
       heldInputBytes: metrics.heldInputBytes,
       lastCallAtMs: metrics.lastCallAtMs,
+      ...(pause !== null && { pause }),
     };
   }
 

@@ -31,6 +31,7 @@ export const openGateway: OpenNodeGateway = async context => {
       leaseReads: reads === 'lease',
       users: spec.users,
       isDurable: spec.disk.kind === 'real',
+      isThrowaway: spec.isThrowaway ?? false,
       firstDatabase: spec.firstDatabase ?? 0,
       ...(tls === null ? {} : { tls }),
       limits: {

@@ -82,6 +82,8 @@ export interface ClusterOptions {
   readonly users?: readonly UserAccount[];
   /** The database in which clients of the gateways begin. Default: 0. */
   readonly firstDatabase?: number;
+  /** @internal If true, the store imitates a Redis for tests, and accepts SAVE although it keeps nothing. */
+  readonly isThrowaway?: boolean;
   /** Maximum heap size of each node. A node that exceeds it crashes and is restarted. Default: its share of the machine's memory. */
   readonly maxHeapMb?: number;
   /**
@@ -166,6 +168,7 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
       options.users ??
       loadUsers(config, {}, message => notify(options, noticeOf(null, { code: 'users-file', message }))),
     firstDatabase: options.firstDatabase ?? 0,
+    isThrowaway: options.isThrowaway ?? false,
     memory:
       options.maxHeapMb === undefined
         ? memory

@@ -24,6 +24,7 @@ const CLUSTER_OPTIONS: OptionNames<ClusterOptions> = {
   gateway: true,
   users: true,
   firstDatabase: true,
+  isThrowaway: true,
   maxHeapMb: true,
   host: true,
   join: true,

@@ -35,6 +35,7 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       read: requests.read,
       // A node with a full disk lets the leader execute its reads, in any order.
       lastSequence: () => (driver.isReadOnly ? null : driver.lastSequence),
+      fence: () => driver.fence(),
       observe: observer => machine.observe(observer),
       place: () => machine.place,
       unixMs: () => driver.unixMs,

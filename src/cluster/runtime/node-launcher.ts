@@ -132,6 +132,7 @@ export class NodeLauncher {
       users: this.#parts.spec.users,
       ...(this.certificates !== null && { certificates: this.certificates.state }),
       firstDatabase: this.#parts.spec.firstDatabase ?? 0,
+      isThrowaway: this.#parts.spec.isThrowaway ?? false,
       addresses: this.#parts.addresses(),
       disk: this.#parts.roster.disk(node),
       memory: this.#parts.spec.memory,

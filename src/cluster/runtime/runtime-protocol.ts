@@ -32,6 +32,8 @@ export interface RuntimeSpec {
   readonly users: readonly UserAccount[];
   /** The database in which clients begin. Default: 0. */
   readonly firstDatabase?: number;
+  /** See `ClusterOptions.isThrowaway`. */
+  readonly isThrowaway?: boolean;
   readonly memory: MemoryPlan;
   /** URL of the module that runs in each node's thread. */
   readonly nodeEntry: string;

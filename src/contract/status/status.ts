@@ -25,6 +25,12 @@ export type { ClusterEventKind, FollowerProgress, NodePhase, RaftStatus };
  */
 export type NodeState = 'starting' | 'up' | 'paused' | 'down' | 'faulty' | 'removed';
 
+/** A CLIENT PAUSE that holds at a node. */
+export interface PauseStatus {
+  readonly mode: 'all' | 'write';
+  readonly leftMs: number;
+}
+
 /** Counters of a node's gateway since the node started, and its current connections and buffers. */
 export interface GatewayCounters {
   readonly connections: number;
@@ -41,6 +47,7 @@ export interface GatewayCounters {
   readonly heldInputBytes: number;
   /** Time of the last command of an application, in milliseconds since the epoch; 0: none yet. */
   readonly lastCallAtMs?: number;
+  readonly pause?: PauseStatus;
 }
 
 /** Measurements that a node reports, apart from its Raft state. */

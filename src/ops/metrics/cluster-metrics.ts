@@ -27,7 +27,7 @@ const ofRaft =
     raft === null ? null : pick(raft);
 
 const ofGateway =
-  (name: keyof NonNullable<NodeStatus['gateway']>): NodeMetric['read'] =>
+  (name: Exclude<keyof NonNullable<NodeStatus['gateway']>, 'pause'>): NodeMetric['read'] =>
   ({ gateway }) =>
     gateway?.[name] ?? null;
 

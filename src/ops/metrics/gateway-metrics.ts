@@ -39,6 +39,7 @@ type Total = Exclude<
   | 'inFlightBytes'
   | 'heldInputBytes'
   | 'lastCallAtMs'
+  | 'pause'
 >;
 
 const TOTALS: Readonly<Record<Total, readonly [name: string, help: string]>> = {

@@ -39,6 +39,7 @@ export interface EmbeddedNode {
     predecessor?: number,
   ): void;
   lastSequence(): number | null;
+  fence(): void;
   /** Sets the observer of the node. There is only one; a new one replaces it. */
   observe(observer: ChangeObserver | null): void;
   place(): RecordPlace | null;
@@ -94,6 +95,7 @@ export class EmbeddedEngines {
       read: (id, commands, consistency, database = 0, predecessor) =>
         this.#node.read(this.#expect(id, settle, false), commands, consistency, database, predecessor),
       lastSequence: () => this.#node.lastSequence(),
+      fence: () => this.#node.fence(),
       databases: DATABASE_COUNT,
       onOutcome: next => {
         listener = next;

@@ -52,7 +52,14 @@ export interface ChannelMessage {
   readonly isShard: boolean;
 }
 
+/** A channel or a pattern with subscribers. */
+export interface Topic {
+  readonly name: string;
+  readonly isPattern: boolean;
+}
+
 export interface MessageListener {
+  topics(): readonly Topic[];
   published(message: ChannelMessage): void;
   /** Called when messages are lost to this listener. */
   missed(): void;
@@ -60,14 +67,16 @@ export interface MessageListener {
 
 /** Carries messages between all gateways of a store that has no log of ours. */
 export interface MessageBus {
-  /** Whether the listener gets every message from now on, or else `missed`. */
-  readonly isListening: boolean;
+  /** Returns null if the listener gets every message of these topics from now on, or else `missed`. Otherwise returns the reason. */
+  obstacleTo(topics: readonly Topic[]): string | null;
   /** Resolves when the engine is closed. */
   listen(listener: MessageListener): Promise<void>;
-  /** Resolves with null when the store has the message, and otherwise with the error. */
+  /** Resolves with null when the message is on its way to all subscribers, and otherwise with the error. */
   publish(message: ChannelMessage): Promise<Reply>;
-  /** Resolves when the listener has got all acknowledged messages, or the attempt has failed. */
-  catchUp(): Promise<void>;
+  /** Call this when subscriptions have changed. Resolves when the listener has got all acknowledged messages, or the attempt has failed. */
+  catchUp(joined: readonly Topic[]): Promise<void>;
+  /** Call this when a subscription has ended. */
+  left(): void;
 }
 
 export interface Engine {
@@ -98,6 +107,8 @@ export interface Engine {
    * Stale reads have no order.
    */
   readonly lastSequence?: () => number | null;
+  /** Once a later batch is `done`, no earlier batch can be executed any more. Absent if the engine cannot promise that. */
+  readonly fence?: () => void;
   /** Returns the versions of keys for WATCH, or an error. Absent if the commands of the store give these versions. */
   readonly watchVersions?: ((keys: readonly string[]) => Promise<Reply>) | undefined;
   /**

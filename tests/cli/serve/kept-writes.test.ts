@@ -36,6 +36,9 @@ for (const flags of [[], ['--memory'], ETCD, [...ETCD, '--memory']]) {
       const [, setting, info = ''] = await session('set k v', 'config get appendonly', 'info persistence');
       assert.is(setting, `appendonly,${isKept ? 'yes' : 'no'}`);
       assert.match(info, `aof_enabled:${Number(isKept)}`);
+      if (!isKept)
+        for (const line of ['save', 'config set appendonly yes'])
+          assert.match(await session(line).then(String, String), 'keeps nothing on disk');
       assert.equal(await session('get k'), [isKept ? 'v' : 'null']);
       if (flags === ETCD)
         assert.match(

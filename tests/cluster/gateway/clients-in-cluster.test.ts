@@ -4,6 +4,7 @@ import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
+import { statusText } from '../../../src/cluster/chaos/status-text.ts';
 import { portOf } from '../cluster-helpers.ts';
 import { RawClient } from './helpers.ts';
 import { inCluster, type Scene } from './virtual-scene.ts';
@@ -85,6 +86,106 @@ test(
     assert.equal(await admin.get('count'), '1');
     assert.equal(await client(await connect(leader), 'unpause'), 'OK');
     assert.deepEqual((await Promise.all(held)).sort(), [1, 2, 3]);
+  }),
+);
+
+test(
+  'KILL is executed once, although its answers are lost and its copies arrive late',
+  inCluster(async ({ cluster, follower, other, connect }) => {
+    const admin = await connect(follower);
+    await connect(other);
+    await cluster.execute(`edit ${other} ${follower} 1`);
+    const killed = client(admin, 'kill', 'type', 'normal');
+    await sleep(100);
+    const successor = await connect(other);
+    await sleep(100);
+    await cluster.execute(`delay ${follower} ${other} 10s`);
+    await sleep(100);
+    await cluster.execute(`edit ${other} ${follower} 0`);
+    await killed.catch(() => null);
+    await sleep(20_000);
+    assert.equal(await successor.ping(), 'PONG');
+  }),
+);
+
+for (const restarts of [false, true])
+  test(
+    `a write that a link delivers late changes nothing after PAUSE${restarts ? ', also if its node has restarted' : ''}`,
+    inCluster(async ({ cluster, leader, follower, other, connect }) => {
+      const [admin, writer] = [await connect(other), await connect(follower)];
+      await writer.set('balance', 'old');
+      await cluster.execute(`delay ${follower} ${leader} 20s`);
+      await assert.rejects(writer.set('balance', 'new'), /TIMEOUT/);
+      await assert.rejects(client(admin, 'pause', 600_000, 'write'), new RegExp(`node ${follower} `));
+      // Later messages overtake the write.
+      await cluster.execute(`delay ${follower} ${leader} 0ms`);
+      if (restarts) await cluster.execute(`restart ${follower}`);
+      await sleep(SETTLE_MS);
+      assert.equal(await client(admin, 'pause', 600_000, 'write'), 'OK');
+      const paused = await admin.get('balance');
+      await sleep(30_000);
+      assert.equal(await admin.get('balance'), paused);
+    }),
+  );
+
+test(
+  'PAUSE WRITE answers what changes no data, and the status, INFO and the log show it until its end',
+  inCluster(async ({ cluster, leader, follower, connect }) => {
+    const [admin, reader, piped] = [await connect(leader), await connect(follower), await connect(follower)];
+    const shown = async (): Promise<string> => {
+      await sleep(SETTLE_MS);
+      return `${statusText(await cluster.status())}\n${await reader.info('clients')}`;
+    };
+    await admin.set('k', 'old');
+    await client(admin, 'pause', 60_000, 'write');
+    assert.deepEqual(await reader.multi().get('k').select(0).exec(), [
+      [null, 'old'],
+      [null, 'OK'],
+    ]);
+    assert.deepEqual(await reader.multi().get('k').ping().exec(), [
+      [null, 'old'],
+      [null, 'PONG'],
+    ]);
+    assert.equal(await reader.xread('BLOCK', 10, 'STREAMS', 'events', '$'), null);
+    assert.match(String(await reader.script('LOAD', 'return 1')), /^[\da-f]{40}$/);
+    const [read, written] = [piped.get('k'), piped.set('k', 'new')];
+    const transaction = (await connect(follower)).multi().get('k').set('other', 1).exec();
+    assert.equal(await read, 'old');
+    assert.match(
+      await shown(),
+      /node 2: CLIENT PAUSE holds writes for 5\d.*paused_actions:write\s+paused_timeout_milliseconds:5\d{4}/s,
+    );
+    assert.deepEqual(await reader.mget('k', 'other'), ['old', null]);
+    await Promise.all([written, transaction]);
+    assert.doesNotMatch(await shown(), /CLIENT PAUSE|paused_actions:write/);
+    const { events } = await cluster.status();
+    assert.deepEqual(
+      events.filter(({ node, text }) => node === follower && text.includes('PAUSE')).map(({ text }) => text),
+      ['CLIENT PAUSE holds writes for 60 s, or until CLIENT UNPAUSE', 'CLIENT PAUSE has ended'],
+    );
+  }),
+);
+
+test(
+  'a cluster in memory refuses to promise that it saves',
+  inCluster(async ({ leader, connect }) => {
+    const admin = await connect(leader);
+    for (const [name = '', ...args] of [
+      ['save'],
+      ['bgsave'],
+      ['bgrewriteaof'],
+      ['config', 'set', 'appendonly', 'yes'],
+      ['config', 'set', 'save', '60 1'],
+    ])
+      await assert.rejects(admin.call(name, ...args), /keeps nothing on disk/);
+    assert.equal(await admin.config('SET', 'appendonly', 'no', 'save', ''), 'OK');
+  }),
+);
+
+test(
+  'a throwaway store accepts SAVE, as the Redis that it imitates',
+  inCluster(async ({ leader, connect }) => assert.equal(await (await connect(leader)).save(), 'OK'), {
+    isThrowaway: true,
   }),
 );
 

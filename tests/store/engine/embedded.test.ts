@@ -26,6 +26,7 @@ function setUp(): Setup {
     submit: id => submitted.push(id),
     read: id => read.push(id),
     lastSequence: () => null,
+    fence: () => undefined,
     observe: () => undefined,
     place: () => null,
     allows: () => true,

@@ -93,6 +93,66 @@ withEtcd(
   },
 );
 
+withEtcd('only a message that another gateway wants is written, and nothing stays afterwards', async () => {
+  const admin = new Etcd3({ hosts: [...etcd.endpoints] });
+  const stored = () => admin.kv.range({ key: Buffer.from('e/'), range_end: Buffer.from('e0') });
+  const writesOf = async (channel: string): Promise<number> => {
+    const before = await stored();
+    await publisher.publish(channel, channel);
+    return (await stored()).kvs.filter(({ mod_revision: at }) => Number(at) > Number(before.header.revision))
+      .length;
+  };
+  const [publisher, far] = [await connect('e/'), await connect('e/')];
+  const near = publisher.duplicate();
+  clients.push(near);
+  try {
+    await insist(publisher, 'first');
+    await publisher.del('probe');
+    const heardNear = await listen(near);
+    assert.is(await writesOf('news'), 0);
+    const heardFar: string[] = [];
+    await far.on('pmessage', (_, channel) => heardFar.push(channel)).psubscribe('jobs:*');
+    assert.equal([await writesOf('news'), await writesOf('nobody'), await writesOf('jobs:1')], [0, 0, 1]);
+    await Promise.all([near.unsubscribe(), far.punsubscribe()]);
+    assert.equal([heardNear, heardFar], [['news', 'news'], ['jobs:1']]);
+    await eventually('an empty prefix', async () => (await stored()).kvs.length === 0 || undefined);
+  } finally {
+    admin.close();
+  }
+});
+
+withEtcd('a subscriber that has missed nothing stays through a compaction and a restart', async () => {
+  const [own = '', ...others] = etcd.endpoints;
+  const [publisher, subscriber] = [await connect('f/', others), await connect('f/', [own])];
+  const heard = await listen(subscriber);
+  await insist(publisher, 'before');
+  await until('the first message', () => heard.length === 1);
+  const admin = new Etcd3({ hosts: others });
+  await admin.put('other').value('1');
+  const { header } = await admin.put('other').value('2');
+  await admin.kv.compact({ revision: header.revision, physical: true });
+  admin.close();
+  await etcd.kill(0);
+  etcd.revive(0);
+  // The gateway looks at etcd again a moment after its member is back.
+  const other = subscriber.duplicate();
+  clients.push(other);
+  await eventually('the member', () => other.set('probe', 1).catch(() => undefined));
+  await other.subscribe('other');
+  await insist(publisher, 'after');
+  await until('the second message', () => heard.length === 2 || subscriber.status === 'end');
+  assert.equal(heard, ['before', 'after']);
+});
+
+withEtcd('a subscriber is disconnected if the key of its gateway disappears', async () => {
+  const subscriber = await connect('g/');
+  await listen(subscriber);
+  const admin = new Etcd3({ hosts: [...etcd.endpoints] });
+  await admin.kv.deleteRange({ key: Buffer.from('g/'), range_end: Buffer.from('g0') });
+  admin.close();
+  await until('the end of the connection', () => subscriber.status === 'end');
+});
+
 withEtcd('PUBLISH fails without a majority', async () => {
   const client = await connect('d/');
   await Promise.all([etcd.kill(0), etcd.kill(1)]);

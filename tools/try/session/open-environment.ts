@@ -85,6 +85,7 @@ export async function openEnvironment(
     signal,
     waitForLeader: threads === 'many',
     firstDatabase: flags.source?.firstDatabase ?? 0,
+    isThrowaway: true,
     ...(lock === null ? {} : { users: lock.users }),
   } as const;
   const cluster = await startAt(flags.port, placed, at => startCluster({ ...options, config: at }));

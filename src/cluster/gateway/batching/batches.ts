@@ -89,6 +89,8 @@ const wayOf = (given: Partial<Way> & Pick<Way, 'isWrite'>): Way => ({
 });
 
 export class Batches {
+  /** Why a write without a waiting client may still take effect (`fence.ts`). The first batch of a start shuts out those of earlier starts. */
+  strayWrites: 'of-earlier-start' | 'unknown-outcome' | null = 'of-earlier-start';
   readonly #engine: Engine;
   readonly #long: LongCommands;
   readonly #settings: Settings;
@@ -119,6 +121,8 @@ export class Batches {
    */
   #isRecovering = false;
   #bytes = 0;
+  /** Number of unanswered segments that may change data. */
+  #changing = 0;
   #nextId = 1;
   #flushScheduled = false;
 
@@ -137,9 +141,9 @@ export class Batches {
     return this.#bytes;
   }
 
-  /** Whether a write was accepted but not answered yet. */
+  /** Whether a command that may change data was accepted but not answered yet. */
   get hasWrites(): boolean {
-    return this.#held.length > 0 || this.#ways.some(({ isWrite, lane }) => isWrite && !lane.isIdle);
+    return this.#changing > 0;
   }
 
   /** Queues a segment for execution. Returns false if too much is in flight; in that case no command of the segment is executed. */
@@ -148,6 +152,7 @@ export class Batches {
     const { inFlightBytes, clients } = this.#settings.limits;
     if (this.#bytes > inFlightBytes || this.#waitingSegments >= clients + MAX_EXTRA_SEGMENTS) return false;
     this.#bytes += segment.bytes;
+    if (segment.changesData) this.#changing++;
     if (isSuccessor(submitter)) this.#successors++;
     segment.submittedAtMs = performance.now();
     this.#settings.sharing?.countCall(segment.submittedAtMs <= (submitter.promptUntilMs ?? 0));
@@ -373,6 +378,8 @@ export class Batches {
     lane.answered(batch.submitters.filter(({ isPipelined }) => isPipelined !== true).length, nowMs);
     this.#bytes -= batch.bytes;
     if (isWrite && this.#successors > 0) this.#countSuccessors(batch, outcome);
+    if (isWrite && outcome.kind === 'done' && this.strayWrites === 'of-earlier-start')
+      this.strayWrites = null;
     let first = 0;
     const deferred: Submitter[] = [];
     for (const submitter of batch.submitters) {
@@ -384,6 +391,10 @@ export class Batches {
         this.#bytes += submitter.segment.bytes;
         first += submitted;
         continue;
+      }
+      if (submitter.segment.changesData) {
+        this.#changing--;
+        if (outcome.kind === 'unknown') this.strayWrites = 'unknown-outcome';
       }
       if (count < submitted) submitter.segment.deferFrom(count);
       const elapsedMs = nowMs - submitter.segment.submittedAtMs;
@@ -400,7 +411,10 @@ export class Batches {
   }
 
   #assertIdle(): void {
-    assert(this.#inFlight.size === 0 && this.#bytes === 0, 'an idle gateway has nothing in flight');
+    assert(
+      this.#inFlight.size === 0 && this.#bytes === 0 && this.#changing === 0,
+      'an idle gateway has nothing in flight',
+    );
     assert(this.#successors === 0 && !this.#isRecovering, 'an idle gateway holds no write back');
   }
 

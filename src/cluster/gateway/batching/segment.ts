@@ -10,6 +10,7 @@ import { assert } from '../../../store/kv/assert.ts';
 import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.ts';
 import { type Command, readingWords } from '../../../store/kv/execution/command.ts';
 import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.ts';
+import { READING_SUBCOMMANDS } from '../reading-subcommands.ts';
 import type { CachedRead } from '../tracking/tracked-client.ts';
 import { isDumping, replyForClient } from './portable-dumps.ts';
 
@@ -53,7 +54,10 @@ export class Segment {
   database = 0;
   /** The client's database after the last command, if that command is a transaction with SELECT; null if the database does not change. */
   selects: number | null = null;
+  /** Whether the segment goes through the log. */
   hasWrite = false;
+  /** Whether `CLIENT PAUSE WRITE` holds the segment. A transaction of reads goes through the log, but changes nothing. */
+  changesData = false;
   bytes = 0;
   /** Number of reads and scripts, also inside transactions. Their replies can be much larger than the commands. */
   queries = 0;
@@ -97,17 +101,20 @@ export class Segment {
     this.bytes += bytes;
     if (isQuery(command)) this.queries++;
     if (command.access === 'write' && reading === null) this.hasWrite = true;
+    this.changesData ||= mayChangeData({ command, args });
   }
 
   /**
-   * Adds a log record that is not a plain command. If the record is a transaction, `commands` contains the commands of that transaction.
+   * Adds a log record that is not a plain command. If the record is a transaction, `grouped` contains the commands of that transaction.
    */
   addSpecial(
     args: CommandArguments,
     bytes: number,
     encode: RecordEncoder,
-    commands: readonly StoreCommand[] = [],
+    grouped?: readonly StoreCommand[],
   ): void {
+    const commands = grouped ?? [];
+    this.changesData ||= grouped?.some(mayChangeData) ?? true;
     for (const each of commands) {
       this.grouped.push(each);
       if (isQuery(each.command)) this.queries++;
@@ -215,9 +222,18 @@ export class Segment {
     this.#dumping = null;
     this.selects = null;
     this.hasWrite = false;
+    this.changesData = false;
     this.bytes = 0;
     this.queries = 0;
   }
+}
+
+/** SELECT is a store command only in a transaction. As in Redis, the cache of scripts does not count as data. */
+export function mayChangeData({ command, args }: StoreCommand): boolean {
+  if (command.access !== 'write' || command.name === 'select' || command.name === 'script') return false;
+  if (command.hasSubcommands && READING_SUBCOMMANDS.get(command.name)?.includes(args[1]?.toLowerCase() ?? ''))
+    return false;
+  return readingWords(command, args) === null;
 }
 
 const isQuery = ({ access, family }: Command): boolean => access === 'read' || family === 'scripting';

@@ -1,94 +1,57 @@
 /**
- * Sends a question to the gateways of all other nodes at the same time, and collects the answers that arrive before the timeout.
+ * Sends a question once to the gateways of all other nodes, and collects the answers that arrive before the timeout.
  *
  * @module
  */
+import type { GatewayMessage } from '../../../store/node/environment.ts';
 import type { OtherGateways } from '../../node-worker/node-gateway.ts';
 
 /** Timeout for the answers of other nodes, in milliseconds. */
 const WAIT_TIMEOUT_MS = 500;
 
-/**
- * Answers a question from another gateway.
- *
- * @param question valid only until this function returns
- * @param answer may be called later
- */
-export type AnswerQuestion = (question: Uint8Array, answer: (bytes: Uint8Array) => void) => void;
-
-/** The answer of each node that was awaited. Null if the node has not answered in time. */
-type Answers = Map<number, Uint8Array | null>;
-
 interface Inquiry {
   readonly waitsFor: Set<number>;
-  readonly answers: Answers;
-  readonly finish: (answers: Answers) => void;
-  readonly timers: readonly NodeJS.Timeout[];
+  readonly answers: Uint8Array[];
+  readonly finish: (answers: readonly Uint8Array[]) => void;
+  readonly timer: NodeJS.Timeout;
 }
 
 export class Neighbours {
-  readonly #others: OtherGateways | null;
+  readonly #others: Pick<OtherGateways, 'broadcast'> | null;
   readonly #inquiries = new Map<number, Inquiry>();
   /** Nodes that did not answer the last question in time. `ask` does not wait for these nodes until they answer again. */
   readonly #silent = new Set<number>();
 
   /** @param others null if there are no other nodes */
-  constructor(others: OtherGateways | null, answer: AnswerQuestion) {
+  constructor(others: Pick<OtherGateways, 'broadcast'> | null) {
     this.#others = others;
-    others?.listen(message => {
-      if (message.kind === 'message') answer(message.bytes, bytes => others.answer(message, bytes));
-      else this.#take(message.from, message.number, message.bytes);
-    });
   }
 
   /**
    * Returns the answers that arrive within `WAIT_TIMEOUT_MS`. The question is sent before this function returns, so questions leave in the
    * order of the calls.
    */
-  async ask(question: Uint8Array): Promise<readonly Uint8Array[]> {
-    const answers = await this.askEach(question, node => !this.#silent.has(node), WAIT_TIMEOUT_MS);
-    return [...answers.values()].filter(answer => answer !== null);
+  ask(question: Uint8Array): Promise<readonly Uint8Array[]> {
+    const reported = this.#others?.broadcast(question) ?? null;
+    const waitsFor = new Set(reported?.to.filter(node => !this.#silent.has(node)));
+    if (reported === null || waitsFor.size === 0) return Promise.resolve([]);
+    return new Promise(finish => {
+      const timer = setTimeout(() => this.#giveUp(reported.number), WAIT_TIMEOUT_MS);
+      this.#inquiries.set(reported.number, { waitsFor, answers: [], finish, timer });
+    });
   }
 
-  /**
-   * Sends the question to all other nodes, and waits for those that `isAwaited` selects.
-   *
-   * @param silentTimeoutMs shorter timeout for the nodes that did not answer the last question
-   */
-  askEach(
-    question: Uint8Array,
-    isAwaited: (node: number) => boolean,
-    timeoutMs: number,
-    silentTimeoutMs?: number,
-  ): Promise<Answers> {
-    const reported = this.#others?.broadcast(question) ?? null;
-    const waitsFor = new Set(reported?.to.filter(isAwaited));
-    const answers: Answers = new Map([...waitsFor].map(node => [node, null]));
-    if (reported === null || waitsFor.size === 0) return Promise.resolve(answers);
-    return new Promise(finish => {
-      const { number } = reported;
-      const timers = [setTimeout(() => this.#giveUp(number), timeoutMs)];
-      if (silentTimeoutMs !== undefined)
-        timers.push(
-          setTimeout(() => {
-            for (const node of this.#silent) waitsFor.delete(node);
-            if (waitsFor.size === 0) this.#end(number);
-          }, silentTimeoutMs),
-        );
-      this.#inquiries.set(number, { waitsFor, answers, finish, timers });
-    });
+  /** Takes any answer of another gateway. */
+  take({ from, number, bytes }: Pick<GatewayMessage, 'from' | 'number' | 'bytes'>): void {
+    this.#silent.delete(from);
+    const inquiry = this.#inquiries.get(number);
+    if (inquiry === undefined || !inquiry.waitsFor.delete(from)) return;
+    inquiry.answers.push(bytes.slice());
+    if (inquiry.waitsFor.size === 0) this.#end(number);
   }
 
   close(): void {
     for (const number of [...this.#inquiries.keys()]) this.#end(number);
-  }
-
-  #take(node: number, number: number, bytes: Uint8Array): void {
-    this.#silent.delete(node);
-    const inquiry = this.#inquiries.get(number);
-    if (inquiry === undefined || !inquiry.waitsFor.delete(node)) return;
-    inquiry.answers.set(node, bytes.slice());
-    if (inquiry.waitsFor.size === 0) this.#end(number);
   }
 
   #giveUp(number: number): void {
@@ -100,7 +63,7 @@ export class Neighbours {
     const inquiry = this.#inquiries.get(number);
     if (inquiry === undefined) return;
     this.#inquiries.delete(number);
-    for (const timer of inquiry.timers) clearTimeout(timer);
+    clearTimeout(inquiry.timer);
     inquiry.finish(inquiry.answers);
   }
 }

@@ -8,7 +8,8 @@ import { error, type Reply } from '../../../store/kv/replies/reply.ts';
 import type { UserAccount, UserRole } from '../config/users.ts';
 import { digestsOf, roleSuffices } from '../config/users.ts';
 import type { Client, CommandTable, GatewayCommand, GatewayServices } from '../gateway-command.ts';
-import { READING_SUBCOMMANDS, roleOf } from '../permission.ts';
+import { roleOf } from '../permission.ts';
+import { READING_SUBCOMMANDS } from '../reading-subcommands.ts';
 import { categoriesOf } from './categories.ts';
 import { dispatch, subcommandsOf } from './subcommands.ts';
 

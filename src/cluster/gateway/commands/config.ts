@@ -15,6 +15,7 @@ import { permissionRefusal } from '../permission.ts';
 import { fromWire, toWire } from '../wire-text.ts';
 import { writeCopies } from '../write-copies.ts';
 import { KEPT_PARAMETERS, type KeptParameter, OTHER_NAMES, parseSize } from './config-kept.ts';
+import { IN_MEMORY } from './durability.ts';
 import { dispatch } from './subcommands.ts';
 
 interface Parameter {
@@ -141,6 +142,9 @@ const realNames = (isWritable: boolean): string =>
     .map(([name]) => name)
     .join(', ');
 
+const asksForSaving = (name: string, value: string): boolean =>
+  name === 'appendonly' ? value === 'yes' : name === 'save' && value !== '';
+
 const kept = ({ name, initial, accept }: KeptParameter): readonly [string, Parameter] => [
   name,
   {
@@ -150,6 +154,7 @@ const kept = ({ name, initial, accept }: KeptParameter): readonly [string, Param
       set: (settings: Settings, value: string) => {
         const accepted = accept(fromWire(value));
         if ('wrong' in accepted) return accepted.wrong;
+        if (settings.refusesSaving && asksForSaving(name, accepted.value)) return IN_MEMORY;
         settings.kept = new Map([...settings.kept, [name, accepted.value]]);
         return null;
       },

@@ -16,6 +16,9 @@ const NOT_A_TIMEOUT = error('ERR timeout is not an integer or out of range');
 const TIMEOUT_NEGATIVE = error('ERR timeout is negative');
 const NUMLOCAL = error('ERR value is out of range, must be between 0 and 1');
 
+export const IN_MEMORY =
+  'this cluster runs in memory and keeps nothing on disk: start it with a data directory, or save its data with raftkv backup';
+
 function wrongNumbers(counts: readonly string[], timeout: string): Reply | undefined {
   if (!counts.every(text => /^\d{1,9}$/.test(text))) return NOT_AN_INTEGER;
   if (!/^-?\d{1,15}$/.test(timeout)) return NOT_A_TIMEOUT;
@@ -43,6 +46,7 @@ const common = { group: 'server', order: 'exclusive' } as const;
 
 /** Returns null if the snapshot was taken, or if there is nothing to do because the gateway is in front of another store. */
 async function takeSnapshot({ admin, settings }: GatewayServices): Promise<Reply> {
+  if (settings.refusesSaving) return error(`ERR ${IN_MEMORY}`);
   const result = await admin?.execute(`snapshot ${settings.node}`, 'gateway');
   return result === undefined || result.kind === 'done' ? null : error(`ERR ${toWire(result.text)}`);
 }
@@ -61,7 +65,7 @@ const inBackground =
 
 const ALWAYS_SAVED =
   'Takes a snapshot on this node and shortens its log. Acknowledged writes are on disk without it. ' +
-  'For an RDB file, use `raftkv backup dump.rdb`.';
+  'For an RDB file, use `raftkv backup dump.rdb`. A cluster in memory refuses it, except in `try` and `startRedis`.';
 
 export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
   {
@@ -114,7 +118,8 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     name: 'lastsave',
     arity: 1,
     summary: 'Returns the Unix time in seconds of the last save',
-    difference: 'Always the current time.',
-    run: () => Math.floor(Date.now() / 1000),
+    difference: 'The current time. A cluster that refuses SAVE returns the time of the node’s start.',
+    run: (_client, _args, { settings, startedAtMs }) =>
+      Math.floor((settings.refusesSaving ? startedAtMs : Date.now()) / 1000),
   },
 ];

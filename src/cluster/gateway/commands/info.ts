@@ -92,8 +92,9 @@ function server(gateway: GatewayServices): Fields {
   };
 }
 
-function clients({ clients: connected, settings, waiting, tracking }: GatewayServices): Fields {
+function clients({ clients: connected, settings, waiting, tracking, pause }: GatewayServices): Fields {
   const all = [...connected.values()];
+  const paused = pause.status;
   return {
     connected_clients: connected.size,
     client_recent_max_input_buffer: largest(all.map(({ inputBytes }) => inputBytes)),
@@ -102,6 +103,10 @@ function clients({ clients: connected, settings, waiting, tracking }: GatewaySer
     tracking_clients: tracking.clientCount,
     blocked_clients: waiting.settled,
     total_blocking_keys: waiting.keyCount,
+    // The fields of Valkey.
+    paused_reason: paused === null ? 'none' : 'client_pause',
+    paused_actions: paused?.mode ?? 'none',
+    paused_timeout_milliseconds: paused?.leftMs ?? 0,
   };
 }
 

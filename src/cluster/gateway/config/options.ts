@@ -113,6 +113,8 @@ export interface GatewayOptions {
   readonly users?: readonly UserAccount[];
   /** Whether acknowledged writes survive the end of the server. Default: true. */
   readonly isDurable?: boolean;
+  /** Whether the store imitates a Redis for tests, and so accepts SAVE in memory. Default: false. */
+  readonly isThrowaway?: boolean;
   /** Default: connections are not encrypted. */
   readonly tls?: SharedCertificates;
   /** Set for the control port, whose `nodes` are empty: the number of nodes in the cluster. */

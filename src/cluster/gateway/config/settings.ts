@@ -26,6 +26,8 @@ export interface Settings {
   readonly nodes: readonly NodeEndpoint[];
   readonly hasTls: boolean;
   readonly isDurable: boolean;
+  /** Whether the node refuses the commands and settings with which a client asks for durability. */
+  readonly refusesSaving: boolean;
   redirect: boolean;
   readonly firstDatabase: number;
   /** Whether the gateway answers CLUSTER commands and followers report themselves as replicas. */
@@ -100,6 +102,7 @@ export function settingsOf(options: GatewayOptions): Settings {
     nodes: options.nodes,
     hasTls: options.tls !== undefined,
     isDurable: options.isDurable ?? true,
+    refusesSaving: options.isDurable === false && options.isThrowaway !== true,
     redirect: options.redirect ?? false,
     firstDatabase: options.firstDatabase ?? 0,
     cluster: options.cluster ?? true,

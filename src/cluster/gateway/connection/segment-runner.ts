@@ -15,7 +15,7 @@ import { fullName } from '../commands/subcommands.ts';
 import { type CommandResultReply, type GatewayServices, NO_REPLY } from '../gateway-command.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import type { CachedRead } from '../tracking/tracked-client.ts';
-import { admit, type ExclusiveCommand } from './admission.ts';
+import { admit, type ExclusiveCommand, mayBeWrite } from './admission.ts';
 import { cachedReadsOf, consumeCaching } from './cached-reads.ts';
 import type { ConnectedClient, ConnectionContext } from './connection-context.ts';
 import type { ConnectionFaults } from './connection-faults.ts';
@@ -50,6 +50,8 @@ export class SegmentRunner {
   #heldReads: readonly CachedRead[] = [];
   /** An error that ends the input after the current segment. The client receives it after the replies to all earlier commands. */
   #failure: Reply | null = null;
+  /** A parsed write that begins the next segment, so that a pause does not hold the reads before it. */
+  #putBack: string[] | null = null;
   #activity: Activity = 'idle';
   /** Number of commands that were taken from the input and are not answered. */
   #unanswered = 0;
@@ -118,6 +120,7 @@ export class SegmentRunner {
   /** Discards the input. The client receives the error after the replies to its earlier commands. */
   refuseRest(failure: Reply): void {
     this.#failure = failure;
+    this.#putBack = null;
     this.#input.discard();
   }
 
@@ -146,7 +149,7 @@ export class SegmentRunner {
   #collect(): void {
     const state = this.#state;
     const segment = this.#pipeline.next;
-    const { tap, faults, calls } = this.#services;
+    const { tap, faults, calls, pause } = this.#services;
     const { limits } = this.#services.settings;
     const maxCommands = state.replyMode === 'skip' ? 1 : limits.segmentCommands;
     if (faults.isOn || calls.isOn) this.#watch ??= this.#openWatch();
@@ -165,6 +168,11 @@ export class SegmentRunner {
         return;
       }
       if (args === null) return;
+      const followsReads = pause.holds(true) && watch === null && !segment.isEmpty && !segment.changesData;
+      if (followsReads && mayBeWrite(args, this.#services)) {
+        this.#putBack = args;
+        return;
+      }
       // V8 copies a slice of this length. A longer slice would point into the input chunk, and keep the whole chunk in memory.
       state.lastCommand = (args[0] ?? '').slice(0, SHOWN_NAME_CHARACTERS);
       const collected = segment.length;
@@ -194,6 +202,9 @@ export class SegmentRunner {
   }
 
   #parseCommand(): string[] | null {
+    const putBack = this.#putBack;
+    this.#putBack = null;
+    if (putBack !== null) return putBack;
     const args = this.#input.next();
     if (args !== null) this.#state.observer?.parsed();
     return args;
@@ -231,7 +242,7 @@ export class SegmentRunner {
     while ((pipeline.hasUnsent || this.#hasMoreInput) && this.#maySendAhead && pipeline.requestRoom()) {
       if (!pipeline.hasUnsent) this.#collect();
       if (!pipeline.hasUnsent || this.#client.phase !== 'open') return;
-      if (this.#services.pause.holds(pipeline.next.hasWrite) || !this.#submit(pipeline.next)) return;
+      if (this.#services.pause.holds(pipeline.next.changesData) || !this.#submit(pipeline.next)) return;
     }
   }
 
@@ -343,6 +354,12 @@ export class SegmentRunner {
       return;
     }
     this.#activity = 'executing';
+    if (command.isWrite === true && command.blocks !== true) {
+      const { pause } = this.#services;
+      const end = (): number => pause.begunWrites--;
+      pause.begunWrites++;
+      result.then(end, end);
+    }
     result.then(
       reply => this.#finishExclusive(reply),
       (reason: unknown) => this.#finishExclusive(error(`ERR ${messageOf(reason)}`)),
@@ -396,7 +413,7 @@ export class SegmentRunner {
   /** Whether the next command of the store writes. Undefined if the next command is not one of the store. */
   get #isWriteNext(): boolean | undefined {
     const segment = this.#pipeline.next;
-    return segment.commands.length > 0 ? segment.hasWrite : this.#held?.command.isWrite;
+    return segment.commands.length > 0 ? segment.changesData : this.#held?.command.isWrite;
   }
 
   /**

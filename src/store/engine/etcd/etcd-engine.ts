@@ -54,7 +54,7 @@ export class EtcdEngine implements Engine {
     const expiredKeys = removesExpired ? new ExpiredKeys(client, range, maxOperations) : null;
     const runOptions = { scripts, readLimits };
     const reader = new Reader({ range, fetcher, keyspace, expiredKeys, runOptions, timeoutMs });
-    this.messages = new EtcdMessages(client, members, range.messageKey, timeoutMs);
+    this.messages = new EtcdMessages(client, members, range, timeoutMs);
     this.#timeoutMs = timeoutMs;
     this.#maxOperations = maxOperations;
     this.#client = client;

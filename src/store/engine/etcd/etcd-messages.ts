@@ -1,22 +1,29 @@
 /**
- * Carries the messages of PUBLISH between all gateways of a prefix. Each message is a revision of one reserved key, which every gateway
- * watches. So all subscribers see one order, and a gateway knows when it has missed a message.
+ * Carries the messages of PUBLISH between all gateways of a prefix. A message that another gateway wants (`presence.ts`) is a revision of one
+ * reserved key, which every gateway watches. So all subscribers see one order. Any other message stays in its gateway, because etcd keeps
+ * each revision until an operator compacts it.
+ *
+ * The key is not deleted while a gateway has subscribers. So its revision tells a gateway whether it has missed a message.
  *
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { IWatchResponse } from 'etcd3';
+import type { IRangeRequest, IWatchResponse } from 'etcd3';
 import type { Reply } from '../../kv/replies/reply.ts';
-import type { ChannelMessage, MessageBus, MessageListener } from '../engine.ts';
+import type { ChannelMessage, MessageBus, MessageListener, Topic } from '../engine.ts';
 import { failureReply } from '../outcome-replies.ts';
 import type { EtcdClient } from './etcd-client.ts';
 import { failureOf, outcomeOf } from './etcd-failure.ts';
+import { interestIn, wantsChannel } from './interest.ts';
+import type { KeyRange } from './key-range.ts';
 import type { MemberWatch } from './member-watch.ts';
+import { Presence } from './presence.ts';
 
 const RETRY_MS = 200;
 const LAG_LIMIT_MS = 1_000;
-/** The key is deleted after this time without a message, so that other programs rarely see it. */
-const LINGER_MS = 5_000;
+const RENEW_MS = 5_000;
+/** Subscriptions that end within this time share a write. */
+const LEAVE_MS = 100;
 
 const encode = ({ channel, text, isShard }: ChannelMessage): Buffer =>
   Buffer.from(`${isShard ? 's' : 'p'}${channel.length}:${channel}${text}`, 'latin1');
@@ -30,59 +37,90 @@ function decode(value: Buffer): ChannelMessage | null {
 
 export class EtcdMessages implements MessageBus {
   readonly #client: EtcdClient;
+  readonly #range: KeyRange;
   readonly #key: Buffer;
   readonly #timeoutMs: number;
   readonly #members: MemberWatch;
+  readonly #presence: Presence;
+  #listener: MessageListener | null = null;
   /** Every message up to this revision was delivered, or came before the watch. Null while the watch has no place to begin. */
   #revision: number | null = null;
   readonly #waiting = new Set<() => void>();
   #cancel = (): void => {};
-  #removal: NodeJS.Timeout | undefined;
+  #leaving: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(client: EtcdClient, members: MemberWatch, key: Buffer, timeoutMs: number) {
+  constructor(client: EtcdClient, members: MemberWatch, range: KeyRange, timeoutMs: number) {
     this.#client = client;
     this.#members = members;
-    this.#key = key;
+    this.#range = range;
+    this.#key = range.messageKey;
     this.#timeoutMs = timeoutMs;
+    this.#presence = new Presence(client, range, timeoutMs, () => this.#listener?.missed());
   }
 
-  get isListening(): boolean {
-    return this.#revision !== null;
+  obstacleTo(topics: readonly Topic[]): string | null {
+    return this.#revision !== null && this.#presence.has(interestIn(topics)) ? null : this.#presence.problem;
   }
 
   async listen(listener: MessageListener): Promise<void> {
+    this.#listener = listener;
+    const renewal = setInterval(() => void this.#renew(), RENEW_MS).unref();
     while (!this.#isClosed) {
-      // This read also selects a member that has a majority, and renews the token.
       const before = this.#revision ?? 0;
-      const now = await this.#read();
+      await this.#presence.renew();
+      // This read also selects a member that has a majority, and renews the token.
+      const now = await this.#read().catch(() => null);
       // An etcd that was restored from a backup repeats its revisions.
       if (now !== null && now.revision < before) this.#lose(listener);
       else if (now !== null) await this.#watch(listener);
       await sleep(RETRY_MS, undefined, { ref: false });
     }
+    clearInterval(renewal);
   }
 
   async publish(message: ChannelMessage): Promise<Reply> {
-    const request = { key: this.#key, value: encode(message) };
+    let isSent = false;
     try {
+      const { newest, interests } = await this.#read();
+      if (!interests.some(interest => wantsChannel(interest, message.channel))) {
+        await this.#reach(newest);
+        this.#listener?.published(message);
+        return null;
+      }
+      const request = { key: this.#key, value: encode(message) };
+      isSent = true;
       const { header } = await this.#client.once(this.#untilMs, (etcd, limit) => etcd.kv.put(request, limit));
-      clearTimeout(this.#removal);
-      this.#removal = setTimeout(() => this.#remove(), LINGER_MS).unref();
       await this.#reach(Number(header.revision));
       return null;
     } catch (error) {
-      return failureReply(outcomeOf(failureOf(error)));
+      const failure = failureOf(error);
+      return failureReply(
+        isSent ? outcomeOf(failure) : { kind: 'refused', code: failure.refusal, message: failure.message },
+      );
     }
   }
 
-  async catchUp(): Promise<void> {
-    await this.#reach((await this.#read())?.newest ?? 0);
+  async catchUp(joined: readonly Topic[]): Promise<void> {
+    await this.#presence.add(interestIn(joined));
+    await this.#reach((await this.#read().catch(() => null))?.newest ?? 0);
+  }
+
+  left(): void {
+    this.#leaving ??= setTimeout(() => {
+      this.#leaving = undefined;
+      void this.#announce();
+    }, LEAVE_MS).unref();
+  }
+
+  /** Tells the other gateways that this one needs no more messages. Gives up soon, because the lease does the same later. */
+  async withdraw(): Promise<void> {
+    await Promise.race([this.#presence.set(new Set()), sleep(LAG_LIMIT_MS, undefined, { ref: false })]);
   }
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#removal);
+    clearTimeout(this.#leaving);
     this.#cancel();
   }
 
@@ -90,16 +128,38 @@ export class EtcdMessages implements MessageBus {
     return performance.now() + this.#timeoutMs;
   }
 
-  /** Returns the revisions of etcd and of the newest message, or null if etcd does not answer. */
-  async #read(): Promise<{ readonly revision: number; readonly newest: number } | null> {
-    const request = { key: this.#key, keys_only: true };
-    const found = await this.#client
-      .repeatably(this.#untilMs, (etcd, limit) => etcd.kv.range(request, limit))
-      .catch(() => null);
-    if (found === null) return null;
-    const revision = Number(found.header.revision);
-    this.#revision ??= revision;
-    return { revision, newest: Number(found.kvs[0]?.mod_revision ?? 0) };
+  #announce(): Promise<void> {
+    return this.#presence.set(interestIn(this.#listener?.topics() ?? []));
+  }
+
+  async #renew(): Promise<void> {
+    if (this.#isClosed || this.#listener?.topics().length === 0) return;
+    await Promise.all([this.#presence.renew(), this.#announce(), this.#read().catch(() => null)]);
+  }
+
+  /** Returns the revisions of etcd and of the newest message, and the interests of the other gateways. @throws EtcdFailure */
+  async #read(): Promise<{
+    readonly revision: number;
+    readonly newest: number;
+    readonly interests: readonly Buffer[];
+  }> {
+    // A full etcd 3.4 refuses even a transaction that only reads.
+    const range = (request: IRangeRequest) =>
+      this.#client.repeatably(this.#untilMs, (etcd, limit) => etcd.kv.range(request, limit));
+    const [{ header, kvs: messages }, { kvs: presences }] = await Promise.all([
+      range({ key: this.#key, keys_only: true }),
+      range(this.#range.presenceKeys),
+    ]);
+    const revision = Number(header.revision);
+    const newest = Number(messages[0]?.mod_revision ?? 0);
+    // A watch that resumes here does not need the revisions that etcd may have compacted. The progress notifications of etcd would not do:
+    // in etcd 3.4.23, a requested one can overtake events (etcd-io/etcd#15220).
+    if (newest <= (this.#revision ?? newest)) this.#revision = Math.max(this.#revision ?? 0, revision);
+    return {
+      revision,
+      newest,
+      interests: presences.filter(({ key }) => !this.#presence.isOwn(key)).map(({ value }) => value),
+    };
   }
 
   /** Resolves when the stream has ended. The next one goes on at the same revision. */
@@ -119,7 +179,7 @@ export class EtcdMessages implements MessageBus {
     }, LAG_LIMIT_MS).unref();
     stream.on('data', ({ canceled, events }: IWatchResponse) => {
       for (const { kv } of events) {
-        this.#revision = Number(kv.mod_revision);
+        this.#revision = Math.max(this.#revision ?? 0, Number(kv.mod_revision));
         const message = decode(kv.value);
         if (message !== null) listener.published(message);
       }
@@ -153,13 +213,5 @@ export class EtcdMessages implements MessageBus {
       this.#waiting.add(check);
       check();
     });
-  }
-
-  /** If this fails, the key stays until the next message. */
-  #remove(): void {
-    const request = { key: this.#key };
-    void this.#client
-      .once(this.#untilMs, (etcd, limit) => etcd.kv.deleteRange(request, limit))
-      .catch(() => {});
   }
 }

@@ -31,6 +31,15 @@ export class KeyRange {
     return this.toEtcd(MESSAGE_KEY);
   }
 
+  /** The key in which a gateway says what its subscribers want (`presence.ts`). */
+  presenceKey(id: string): Buffer {
+    return this.toEtcd(`${MESSAGE_KEY}/${id}`);
+  }
+
+  get presenceKeys(): ByteRange {
+    return { key: this.presenceKey(''), range_end: this.toEtcd(`${MESSAGE_KEY}0`) };
+  }
+
   /** Returns false for an empty key, because etcd keys have at least one byte, and for the reserved keys. */
   canHold(key: string): boolean {
     return key.length + this.prefix.length > 0 && key < MESSAGE_KEY;

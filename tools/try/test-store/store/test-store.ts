@@ -54,6 +54,7 @@ export class TestStore extends ClientCalls implements StoreApi {
       nodes,
       config: { ...LOCAL_CONFIG, portStart: port, controlPort: null },
       threads: 'one',
+      isThrowaway: true,
       firstDatabase: from?.database ?? source?.database ?? 0,
       ...(lock === null ? {} : { users: lock.users }),
       ...(seed === null ? {} : { seed }),

@@ -5,10 +5,11 @@
  */
 import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.ts';
 import { type ErrorReply, error } from '../../../../store/kv/replies/reply.ts';
+import type { Caller } from '../../channels/client-request.ts';
 import { nodeOfClient } from '../../client-state.ts';
 import type { Client, GatewayServices } from '../../gateway-command.ts';
 import { typeOfClient } from './client-line.ts';
-import type { Caller, RunPart } from './node-part.ts';
+import type { RunPart } from './node-part.ts';
 
 const BAD_ID = error('ERR client-id should be greater than 0');
 const BAD_AGE = error('ERR maxage is not an integer or out of range');

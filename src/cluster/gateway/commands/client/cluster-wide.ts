@@ -9,7 +9,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { SYNTAX_ERROR } from '../../../../store/kv/replies/error-replies.ts';
 import { error, OK, type Reply, verbatim } from '../../../../store/kv/replies/reply.ts';
-import { CLIENT_TIMEOUT_MS } from '../../channels/peer-gateways.ts';
+import type { ClientRequest } from '../../channels/client-request.ts';
 import { nodeOfClient } from '../../client-state.ts';
 import type { GatewayServices } from '../../gateway-command.ts';
 import type { Subcommand } from '../subcommands.ts';
@@ -24,7 +24,9 @@ const NOT_AN_ID = error('ERR Invalid client ID');
 const NOT_A_TIMEOUT = error('ERR timeout is not an integer or out of range');
 const POLL_MS = 2;
 /** LIST waits only this long for a node that has missed the last request. Programs call it regularly, also while a node is down for hours. */
-const SILENT_TIMEOUT_MS = 100;
+const SILENT_TIMEOUT_MS = 200;
+/** PAUSE waits this long for the writes in flight. That outlasts an election with the default timeouts. */
+const WRITES_TIMEOUT_MS = 5000;
 
 /** Only an admin sees the connections of other users. RQ and BullMQ look for their own workers in this list. */
 const list: RunPart = ({ user, role }, args, gateway) => {
@@ -66,14 +68,25 @@ const pause: RunPart = (_caller, args, gateway) => {
   return { result: awaitWrites(gateway) };
 };
 
-/** A write that began before the pause must not change the data after the reply to PAUSE. */
-async function awaitWrites(gateway: GatewayServices): Promise<string | null> {
-  const endMs = performance.now() + CLIENT_TIMEOUT_MS;
-  while (gateway.hasWritesInFlight() && gateway.pause.holds(true)) {
-    if (performance.now() >= endMs) return null;
-    await delay(POLL_MS);
+/** A write that began before the pause must not change the data after the reply to PAUSE, also if its client has got `-TIMEOUT`. */
+async function awaitWrites({
+  pause,
+  hasWritesInFlight,
+  fenceWrites,
+}: GatewayServices): Promise<string | null> {
+  const endMs = performance.now() + WRITES_TIMEOUT_MS;
+  const waitUntil = async (isDone: () => boolean): Promise<boolean> => {
+    while (!isDone() && pause.holds(true) && performance.now() < endMs) await delay(POLL_MS);
+    return isDone();
+  };
+  let isFenced: boolean | null = null;
+  if (await waitUntil(() => pause.begunWrites === 0 && !hasWritesInFlight())) {
+    void fenceWrites().then(result => {
+      isFenced = result;
+    });
+    await waitUntil(() => isFenced !== null);
   }
-  return '';
+  return isFenced || !pause.holds(true) ? '' : null;
 }
 
 const unpause: RunPart = (_caller, _args, gateway) => {
@@ -81,19 +94,14 @@ const unpause: RunPart = (_caller, _args, gateway) => {
   return { result: '' };
 };
 
-/** The names travel between nodes, which may run different versions. */
-const PARTS = { list, kill, unblock, pause, unpause } as const;
-
-const isPart = (name: string): name is keyof typeof PARTS => Object.hasOwn(PARTS, name);
+const PARTS: Readonly<Record<ClientRequest['subcommand'], RunPart>> = { list, kill, unblock, pause, unpause };
 
 /** Executes this node's part of a subcommand that another node has sent. */
 export async function answerOtherNode(
-  words: readonly string[],
+  { subcommand, caller, args }: ClientRequest,
   gateway: GatewayServices,
 ): Promise<string | null> {
-  const [name = '', id, user = '', role = '', ...args] = words;
-  if (!isPart(name)) return null;
-  const part = PARTS[name]({ id: Number(id), user, role }, args, gateway);
+  const part = PARTS[subcommand](caller, args, gateway);
   return 'kind' in part ? null : await part.result;
 }
 
@@ -101,21 +109,16 @@ export async function answerOtherNode(
 type Combine = (results: readonly string[], missing: readonly number[], args: readonly string[]) => Reply;
 
 const atAllNodes =
-  (name: keyof typeof PARTS, combine: Combine, silentTimeoutMs?: number): Subcommand['run'] =>
+  (subcommand: ClientRequest['subcommand'], combine: Combine, silentTimeoutMs?: number): Subcommand['run'] =>
   async ({ state }, args, gateway) => {
-    const { id } = state;
-    const { name: user = '', role = '' } = state.user ?? {};
-    const own = PARTS[name]({ id, user, role }, args, gateway);
+    const caller = { id: state.id, user: state.user?.name ?? '', role: state.user?.role ?? '' };
+    const own = PARTS[subcommand](caller, args, gateway);
     if ('kind' in own) return own;
     const { node } = gateway.settings;
     const others =
       own.nodes?.every(each => each === node) === true
         ? []
-        : gateway.peers.client(
-            [name, String(id), user, role, ...args],
-            each => own.nodes?.includes(each) ?? true,
-            silentTimeoutMs,
-          );
+        : gateway.otherNodes.send({ subcommand, caller, args }, { nodes: own.nodes, silentTimeoutMs });
     const all = [[node, await own.result] as const, ...(await others)].sort(([one], [other]) => one - other);
     const missing = all.flatMap(([each, result]) => (result === null ? [each] : []));
     return combine(
@@ -175,7 +178,7 @@ export const CLUSTER_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     summary: 'Delays all commands, or only writes, at all nodes for some milliseconds',
     run: atAllNodes('pause', (_results, missing) =>
       missing.length > 0
-        ? unconfirmed(missing, 'clients may still write there. All other nodes are paused')
+        ? unconfirmed(missing, 'writes from there may still take effect. All other nodes are paused')
         : OK,
     ),
   },

@@ -4,14 +4,8 @@
  * @module
  */
 import type { ErrorReply } from '../../../../store/kv/replies/reply.ts';
+import type { Caller } from '../../channels/client-request.ts';
 import type { GatewayServices } from '../../gateway-command.ts';
-
-/** The client that has sent the subcommand. It may be connected to another node. */
-export interface Caller {
-  readonly id: number;
-  readonly user: string;
-  readonly role: string;
-}
 
 export interface NodePart {
   /** Null if the node could not finish its part. */
