@@ -9,15 +9,11 @@ import type { ClusterStatus } from '../src/contract/status/status.ts';
 const ASK_TIMEOUT_MS = 2_000;
 
 async function statusAt(port: number): Promise<ClusterStatus> {
-  const client = await connect({ host: '127.0.0.1', port, timeoutMs: ASK_TIMEOUT_MS });
-  try {
-    const reply = await client.command(['RAFT', 'STATUS']);
-    const text = plain(reply);
-    if (typeof text !== 'string') throw new Error('RAFT STATUS did not answer with text');
-    return JSON.parse(text) as ClusterStatus;
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port, timeoutMs: ASK_TIMEOUT_MS });
+  const reply = await client.command(['RAFT', 'STATUS']);
+  const text = plain(reply);
+  if (typeof text !== 'string') throw new Error('RAFT STATUS did not answer with text');
+  return JSON.parse(text) as ClusterStatus;
 }
 
 /** Returns the 0-based number of the leader, or null if there is no leader or the node does not know it. */

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-export interface Scratch {
+export interface Scratch extends Disposable {
   readonly path: string;
   remove(): void;
 }
@@ -24,11 +24,9 @@ const removeFolder = (path: string): void => rmSync(path, { recursive: true, for
 export function scratchFolder(name: string): Scratch {
   const path = mkdtempSync(join(tmpdir(), `raftkv-bench-${name}-`));
   kept.add(path);
-  return {
-    path,
-    remove() {
-      kept.delete(path);
-      removeFolder(path);
-    },
+  const remove = (): void => {
+    kept.delete(path);
+    removeFolder(path);
   };
+  return { path, remove, [Symbol.dispose]: remove };
 }

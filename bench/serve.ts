@@ -30,7 +30,7 @@ export interface ServeOptions {
   readonly program?: string;
 }
 
-export interface Served {
+export interface Served extends AsyncDisposable {
   readonly ports: readonly number[];
   readonly pid: number;
   /** Empty if the nodes are in memory. */
@@ -106,6 +106,9 @@ export async function serve(options: ServeOptions): Promise<Served> {
       async restart(signal) {
         await child.stop(signal);
         child = await start();
+      },
+      [Symbol.asyncDispose](this: Served) {
+        return this.stop();
       },
       async stop() {
         await child.stop();

@@ -6,7 +6,7 @@
 import * as assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -59,45 +59,41 @@ async function run(
   seed = '',
 ): Promise<Run> {
   // The folder is inside this project, so that uvu is found.
-  const project = mkdtempSync(join(import.meta.dirname, '../dist/tried-'));
-  const directory = join(project, 'tests');
-  try {
-    mkdirSync(directory, { recursive: true });
-    mkdirSync(join(project, 'dist'));
-    const tiers = Object.keys(files)
-      .filter(name => name !== 'stray')
-      .map(name => `${name} ${isTier(name) ? name : 'quick'}\n`);
-    writeFileSync(join(project, LIST), tiers.join(''));
-    copyFileSync(join(import.meta.dirname, 'run.ts'), join(directory, 'run.ts'));
-    cpSync(join(import.meta.dirname, 'helpers/hang-limit.ts'), join(directory, 'helpers/hang-limit.ts'));
-    cpSync(join(import.meta.dirname, 'runner'), join(directory, 'runner'), {
-      recursive: true,
-      // The tests of the runner itself do not belong to the run.
-      filter: file => !/\.test\.\w+$/.test(file),
+  using project = mkdtempDisposableSync(join(import.meta.dirname, '../dist/tried-'));
+  const directory = join(project.path, 'tests');
+  mkdirSync(directory, { recursive: true });
+  mkdirSync(join(project.path, 'dist'));
+  const tiers = Object.keys(files)
+    .filter(name => name !== 'stray')
+    .map(name => `${name} ${isTier(name) ? name : 'quick'}\n`);
+  writeFileSync(join(project.path, LIST), tiers.join(''));
+  copyFileSync(join(import.meta.dirname, 'run.ts'), join(directory, 'run.ts'));
+  cpSync(join(import.meta.dirname, 'helpers/hang-limit.ts'), join(directory, 'helpers/hang-limit.ts'));
+  cpSync(join(import.meta.dirname, 'runner'), join(directory, 'runner'), {
+    recursive: true,
+    // The tests of the runner itself do not belong to the run.
+    filter: file => !/\.test\.\w+$/.test(file),
+  });
+  symlinkSync(join(import.meta.dirname, '../src'), join(project.path, 'src'));
+  writeFileSync(join(project.path, 'package.json'), '{"type":"module"}');
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, `${name}.test.ts`), text);
+  const child = spawn(process.execPath, [join(directory, 'run.ts'), ...args], {
+    env: {
+      ...process.env,
+      RAFTKV_LONG_TESTS: undefined,
+      TEST_FILE_TIMEOUT_MS: String(timeoutMs),
+      TEST_SEED: seed,
+    },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
     });
-    symlinkSync(join(import.meta.dirname, '../src'), join(project, 'src'));
-    writeFileSync(join(project, 'package.json'), '{"type":"module"}');
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, `${name}.test.ts`), text);
-    const child = spawn(process.execPath, [join(directory, 'run.ts'), ...args], {
-      env: {
-        ...process.env,
-        RAFTKV_LONG_TESTS: undefined,
-        TEST_FILE_TIMEOUT_MS: String(timeoutMs),
-        TEST_SEED: seed,
-      },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    let output = '';
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text: string) => {
-        output += text;
-      });
-    }
-    const code = await new Promise<number | null>(resolve => child.on('close', resolve));
-    return { code, output, lastLine: output.trimEnd().split('\n').at(-1) ?? '', times: readTimes(directory) };
-  } finally {
-    rmSync(project, { recursive: true });
   }
+  const code = await new Promise<number | null>(resolve => child.on('close', resolve));
+  return { code, output, lastLine: output.trimEnd().split('\n').at(-1) ?? '', times: readTimes(directory) };
 }
 
 test('a file that fails only once fails the run; the second run says which file fails again', async () => {

@@ -49,27 +49,23 @@ end`;
 
 /** @param pid process ID of the store */
 export async function measureSidekiq(pid: number, ports: QueuePorts, jobs: number): Promise<Run> {
-  const scratch = scratchFolder('sidekiq');
-  try {
-    const program = join(scratch.path, 'jobs.rb');
-    writeFileSync(program, PROGRAM);
-    const env = {
-      ...process.env,
-      JOBS: String(jobs),
-      REDIS_URL: `redis://127.0.0.1:${ports.worker}`,
-      PRODUCER_URL: `redis://127.0.0.1:${ports.producer}`,
-    };
-    const before = usageOf([pid]).cpuSeconds;
-    const { stdout } = await promisify(execFile)('sidekiq', ['-r', program, '-c', '10'], {
-      env,
-      timeout: JOBS_WITHIN_MS,
-      killSignal: 'SIGKILL',
-    });
-    const cpuMicroseconds = ((usageOf([pid]).cpuSeconds - before) * 1e6) / jobs;
-    const perSecond = Number(stdout.trim().split('\n').at(-1));
-    if (!(perSecond > 0)) throw new Error(`Sidekiq printed no rate:\n${stdout}`);
-    return { perSecond, cpuMicroseconds };
-  } finally {
-    scratch.remove();
-  }
+  using scratch = scratchFolder('sidekiq');
+  const program = join(scratch.path, 'jobs.rb');
+  writeFileSync(program, PROGRAM);
+  const env = {
+    ...process.env,
+    JOBS: String(jobs),
+    REDIS_URL: `redis://127.0.0.1:${ports.worker}`,
+    PRODUCER_URL: `redis://127.0.0.1:${ports.producer}`,
+  };
+  const before = usageOf([pid]).cpuSeconds;
+  const { stdout } = await promisify(execFile)('sidekiq', ['-r', program, '-c', '10'], {
+    env,
+    timeout: JOBS_WITHIN_MS,
+    killSignal: 'SIGKILL',
+  });
+  const cpuMicroseconds = ((usageOf([pid]).cpuSeconds - before) * 1e6) / jobs;
+  const perSecond = Number(stdout.trim().split('\n').at(-1));
+  if (!(perSecond > 0)) throw new Error(`Sidekiq printed no rate:\n${stdout}`);
+  return { perSecond, cpuMicroseconds };
 }

@@ -77,19 +77,15 @@ function check(path: string): Promise<Measured> {
 
 /** Records the default workloads against one node, and checks the saved history. */
 async function checkWorkloads(testSeconds: number): Promise<Measured & { readonly historyMb: number }> {
-  const scratch = scratchFolder('check');
-  try {
-    const path = join(scratch.path, 'history.jsonl');
-    const test = `concurrent-test static --nodes 1 --seed 1 --rate ${CALLS_PER_SECOND} --seconds ${testSeconds}`;
-    say(`raftkv ${test}`);
-    execFileSync(process.execPath, [RAFTKV, ...test.split(' '), '--history', path], {
-      stdio: 'pipe',
-      encoding: 'utf8',
-    });
-    return { ...(await check(path)), historyMb: statSync(path).size / 2 ** 20 };
-  } finally {
-    scratch.remove();
-  }
+  using scratch = scratchFolder('check');
+  const path = join(scratch.path, 'history.jsonl');
+  const test = `concurrent-test static --nodes 1 --seed 1 --rate ${CALLS_PER_SECOND} --seconds ${testSeconds}`;
+  say(`raftkv ${test}`);
+  execFileSync(process.execPath, [RAFTKV, ...test.split(' '), '--history', path], {
+    stdio: 'pipe',
+    encoding: 'utf8',
+  });
+  return { ...(await check(path)), historyMb: statSync(path).size / 2 ** 20 };
 }
 
 async function benchGuarantees(flags: BenchFlags): Promise<void> {
@@ -111,27 +107,23 @@ export const benchChecker = (flags: BenchFlags): Promise<void> =>
   flags.names.includes('guarantees') ? benchGuarantees(flags) : benchShapes(flags);
 
 async function benchShapes(flags: BenchFlags): Promise<void> {
-  const scratch = scratchFolder('check');
-  try {
-    const rows = [];
-    for (const shape of SHAPES) {
-      const path = join(scratch.path, 'history.jsonl');
-      writeRecordedHistory(path, { ...shape, seed: 1 });
-      const measured: Measured[] = [];
-      for (let round = 0; round < flags.rounds; round++) measured.push(await check(path));
-      const seconds = spreadOf(measured.map(one => one.checkSeconds));
-      const residentMb = Math.max(...measured.map(one => one.residentMb));
-      const isMet = seconds.median < shape.goalSeconds && residentMb < GOAL_MB;
-      const row = { ...shape, seconds, wholeSeconds: spreadOf(measured.map(one => one.seconds)), residentMb };
-      rows.push(row);
-      flags.targets.check(rowText(row), isMet);
-      if (!flags.json) process.stdout.write(`${rowText(row)} ${isMet ? '✓' : '✗'}\n`);
-    }
-    if (flags.json) process.stdout.write(`${JSON.stringify(rows)}\n`);
-    say(`kept in ${keepResult('checker', rows)}`);
-  } finally {
-    scratch.remove();
+  using scratch = scratchFolder('check');
+  const rows = [];
+  for (const shape of SHAPES) {
+    const path = join(scratch.path, 'history.jsonl');
+    writeRecordedHistory(path, { ...shape, seed: 1 });
+    const measured: Measured[] = [];
+    for (let round = 0; round < flags.rounds; round++) measured.push(await check(path));
+    const seconds = spreadOf(measured.map(one => one.checkSeconds));
+    const residentMb = Math.max(...measured.map(one => one.residentMb));
+    const isMet = seconds.median < shape.goalSeconds && residentMb < GOAL_MB;
+    const row = { ...shape, seconds, wholeSeconds: spreadOf(measured.map(one => one.seconds)), residentMb };
+    rows.push(row);
+    flags.targets.check(rowText(row), isMet);
+    if (!flags.json) process.stdout.write(`${rowText(row)} ${isMet ? '✓' : '✗'}\n`);
   }
+  if (flags.json) process.stdout.write(`${JSON.stringify(rows)}\n`);
+  say(`kept in ${keepResult('checker', rows)}`);
 }
 
 type Spread = ReturnType<typeof spreadOf>;

@@ -38,30 +38,26 @@ export async function benchCommandGrowth(flags: BenchFlags): Promise<void> {
     throw new Error(`unknown command ${unknown}; expected a name in lower case, such as setbit`);
   const names = Object.keys(SAMPLES).filter(name => flags.names.length === 0 || flags.names.includes(name));
   const sizes = [SMALL, flags.quick ? QUICK_LARGE : LARGE];
-  const ours = await serve({ nodes: 1, durable: false, portStart: flags.port });
+  await using ours = await serve({ nodes: 1, durable: false, portStart: flags.port });
+  const redis = await startRedis(flags.port + REDIS_PORT_OFFSET, { appendonly: 'no' });
   try {
-    const redis = await startRedis(flags.port + REDIS_PORT_OFFSET, { appendonly: 'no' });
-    try {
-      const port = ours.ports[0] ?? flags.port;
-      // The first pass lets the engine compile the commands.
-      await timesOf(port, names, SMALL);
-      const [here, there]: [Times[], Times[]] = [[], []];
-      for (const size of sizes) {
-        say(`${names.length} commands on values of ${size} elements`);
-        here.push(await timesOf(port, names, size));
-        there.push(await timesOf(redis.port, names, size));
-      }
-      const of = (times: readonly Times[], name: string) => times.map(each => each.get(name) ?? null);
-      report(
-        names.map(command => ({ command, ours: of(here, command), redis: of(there, command) })),
-        sizes,
-        flags,
-      );
-    } finally {
-      await redis.stop();
+    const port = ours.ports[0] ?? flags.port;
+    // The first pass lets the engine compile the commands.
+    await timesOf(port, names, SMALL);
+    const [here, there]: [Times[], Times[]] = [[], []];
+    for (const size of sizes) {
+      say(`${names.length} commands on values of ${size} elements`);
+      here.push(await timesOf(port, names, size));
+      there.push(await timesOf(redis.port, names, size));
     }
+    const of = (times: readonly Times[], name: string) => times.map(each => each.get(name) ?? null);
+    report(
+      names.map(command => ({ command, ours: of(here, command), redis: of(there, command) })),
+      sizes,
+      flags,
+    );
   } finally {
-    await ours.stop();
+    await redis.stop();
   }
 }
 

@@ -59,27 +59,23 @@ const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
 export async function benchCrowd({ names, rounds, durationMs, port, targets }: BenchFlags): Promise<void> {
   const [idle = 5000, busy = 500, bad = 1] = names.map(Number);
-  const served = await serve({ nodes: 3, durable: false, portStart: port });
+  await using served = await serve({ nodes: 3, durable: false, portStart: port });
   const { ports } = served;
   const alone: LoadResult[] = [];
   const beside: LoadResult[] = [];
-  try {
-    const idlers = await startCrowd({ ports, idle, bad: 0 });
-    say(`${idle} idle connections held`);
-    for (let round = 0; round < rounds; round++) {
-      const quiet = await load(ports, busy, durationMs);
-      alone.push(quiet);
-      say(line('alone', quiet));
-      const villains = await startCrowd({ ports, idle: 0, bad });
-      const disturbed = await load(ports, busy, durationMs);
-      await villains.stop();
-      beside.push(disturbed);
-      say(line('beside bad', disturbed));
-    }
-    await idlers.stop();
-  } finally {
-    await served.stop();
+  const idlers = await startCrowd({ ports, idle, bad: 0 });
+  say(`${idle} idle connections held`);
+  for (let round = 0; round < rounds; round++) {
+    const quiet = await load(ports, busy, durationMs);
+    alone.push(quiet);
+    say(line('alone', quiet));
+    const villains = await startCrowd({ ports, idle: 0, bad });
+    const disturbed = await load(ports, busy, durationMs);
+    await villains.stop();
+    beside.push(disturbed);
+    say(line('beside bad', disturbed));
   }
+  await idlers.stop();
 
   for (const name of ['p50Ms', 'p99Ms'] as const) {
     const ratios = beside.map((result, round) => result[name] / (alone[round]?.[name] ?? Number.NaN));

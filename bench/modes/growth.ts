@@ -68,46 +68,42 @@ export async function benchGrowth(flags: BenchFlags): Promise<void> {
 async function measure(keys: number, flags: BenchFlags): Promise<Size> {
   const program = flags.build === null ? {} : { program: join(resolve(flags.build), 'src/cli/main.js') };
   const options = { nodes: NODES, durable: true, portStart: flags.port, ...program };
-  const served = await serve(options);
-  try {
-    const port = await leaderPort(served.ports);
-    await warmUp(port, flags);
-    const emptyBytes = usageOf([served.pid]).residentBytes;
-    const fillSeconds = await runFill(port, keys);
-    const load = { ...DEFAULT_LOAD, ports: [port], keys, pipeline: 1, durationMs: flags.durationMs };
-    const set = await measureLoad([served.pid], { ...load, command: 'set' });
-    const get = await measureLoad([served.pid], { ...load, command: 'get' });
-    const { residentBytes } = usageOf([served.pid]);
-    const snapshotWorstMs: number[] = [];
-    const diskWorstMs: number[] = [];
-    const durationMs = flags.durationMs + Math.ceil(keys / KEYS_A_MILLISECOND);
-    for (let taken = 0; taken < SNAPSHOTS; taken++) {
-      const disk = watchDisk();
-      try {
-        const [{ maxMs }] = await Promise.all([
-          measureLoad([served.pid], { ...load, command: 'set', durationMs }),
-          takeSnapshot(port),
-        ]);
-        snapshotWorstMs.push(maxMs);
-      } finally {
-        diskWorstMs.push(await disk.stop());
-      }
+  await using served = await serve(options);
+  const port = await leaderPort(served.ports);
+  await warmUp(port, flags);
+  const emptyBytes = usageOf([served.pid]).residentBytes;
+  const fillSeconds = await runFill(port, keys);
+  const load = { ...DEFAULT_LOAD, ports: [port], keys, pipeline: 1, durationMs: flags.durationMs };
+  const set = await measureLoad([served.pid], { ...load, command: 'set' });
+  const get = await measureLoad([served.pid], { ...load, command: 'get' });
+  const { residentBytes } = usageOf([served.pid]);
+  const snapshotWorstMs: number[] = [];
+  const diskWorstMs: number[] = [];
+  const durationMs = flags.durationMs + Math.ceil(keys / KEYS_A_MILLISECOND);
+  for (let taken = 0; taken < SNAPSHOTS; taken++) {
+    const disk = watchDisk();
+    try {
+      const [{ maxMs }] = await Promise.all([
+        measureLoad([served.pid], { ...load, command: 'set', durationMs }),
+        takeSnapshot(port),
+      ]);
+      snapshotWorstMs.push(maxMs);
+    } finally {
+      diskWorstMs.push(await disk.stop());
     }
-    const restartSeconds = await restart(served);
-    return {
-      keys,
-      fillSeconds,
-      set,
-      get,
-      snapshotWorstMs,
-      diskWorstMs,
-      residentBytes,
-      emptyBytes,
-      restartSeconds,
-    };
-  } finally {
-    await served.stop();
   }
+  const restartSeconds = await restart(served);
+  return {
+    keys,
+    fillSeconds,
+    set,
+    get,
+    snapshotWorstMs,
+    diskWorstMs,
+    residentBytes,
+    emptyBytes,
+    restartSeconds,
+  };
 }
 
 /** Runs a load on few keys. Memory that a process needs for its work is then not counted as memory for data. */
@@ -127,12 +123,8 @@ async function warmUp(port: number, { durationMs }: BenchFlags): Promise<void> {
 /** Takes a snapshot after the load has started, so that clients experience it like an automatic snapshot. */
 async function takeSnapshot(port: number): Promise<void> {
   await setTimeout(DEFAULT_LOAD.warmupMs + SNAPSHOT_AFTER_MS);
-  const client = await connect({ host: '127.0.0.1', port, timeoutMs: SNAPSHOT_WITHIN_MS });
-  try {
-    await client.command(['SAVE']);
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port, timeoutMs: SNAPSHOT_WITHIN_MS });
+  await client.command(['SAVE']);
 }
 
 async function restart(served: Served): Promise<number> {

@@ -129,13 +129,9 @@ async function leaderAddress({
   host,
   port,
 }: Side): Promise<{ readonly host: string; readonly port: number }> {
-  const client = await connect({ host, port, timeoutMs: ASK_TIMEOUT_MS });
-  try {
-    const status = JSON.parse(String(plain(await client.command(['RAFT', 'STATUS'])))) as ClusterStatus;
-    return status.nodes.find(({ node }) => node === status.leader) ?? { host, port };
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host, port, timeoutMs: ASK_TIMEOUT_MS });
+  const status = JSON.parse(String(plain(await client.command(['RAFT', 'STATUS'])))) as ClusterStatus;
+  return status.nodes.find(({ node }) => node === status.leader) ?? { host, port };
 }
 
 function show({ load, ratios, alone, linked }: Row): string {

@@ -75,16 +75,12 @@ export async function benchIdle(flags: BenchFlags): Promise<void> {
 }
 
 async function measure(nodes: number, durable: boolean, flags: BenchFlags): Promise<IdleRow> {
-  const cluster = await serve({ nodes, durable, portStart: flags.port });
-  try {
-    await sleep(SETTLE_MS);
-    const before = usageOf([cluster.pid]);
-    const startedAt = performance.now();
-    await sleep(Math.max(flags.durationMs, SHORTEST_MEASUREMENT_MS));
-    return rowOf(nodes, durable, before, usageOf([cluster.pid]), performance.now() - startedAt);
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await serve({ nodes, durable, portStart: flags.port });
+  await sleep(SETTLE_MS);
+  const before = usageOf([cluster.pid]);
+  const startedAt = performance.now();
+  await sleep(Math.max(flags.durationMs, SHORTEST_MEASUREMENT_MS));
+  return rowOf(nodes, durable, before, usageOf([cluster.pid]), performance.now() - startedAt);
 }
 
 function rowOf(

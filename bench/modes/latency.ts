@@ -58,12 +58,8 @@ async function withCluster<T>(
   portStart: number,
   use: (cluster: Served) => Promise<T>,
 ): Promise<T> {
-  const cluster = await serve({ nodes: NODES, durable: true, portStart, program: programOf(build) });
-  try {
-    return await use(cluster);
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await serve({ nodes: NODES, durable: true, portStart, program: programOf(build) });
+  return await use(cluster);
 }
 
 /** Returns the writes per second of the third round of `fresh`. */

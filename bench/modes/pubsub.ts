@@ -141,18 +141,14 @@ async function measure(store: string, leader: number, follower: number, rounds: 
 }
 
 async function measureOwn({ port, rounds }: BenchFlags): Promise<Row> {
-  const cluster = await serve({ nodes: 3, durable: true, portStart: port });
-  try {
-    const leader = await leaderPort(cluster.ports);
-    return await measure(
-      'raftkv, 3 nodes',
-      leader,
-      cluster.ports.find(each => each !== leader) ?? leader,
-      rounds,
-    );
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await serve({ nodes: 3, durable: true, portStart: port });
+  const leader = await leaderPort(cluster.ports);
+  return await measure(
+    'raftkv, 3 nodes',
+    leader,
+    cluster.ports.find(each => each !== leader) ?? leader,
+    rounds,
+  );
 }
 
 async function measureRedis({ port, rounds }: BenchFlags): Promise<readonly Row[]> {

@@ -102,12 +102,8 @@ async function runJob(job: Job, size: number, port: number, pids: readonly numbe
 }
 
 async function onThisStore(job: Job, size: number, portStart: number): Promise<number> {
-  const served = await serve({ nodes: 3, durable: true, portStart });
-  try {
-    return await runJob(job, size, await leaderPort(served.ports), [served.pid]);
-  } finally {
-    await served.stop();
-  }
+  await using served = await serve({ nodes: 3, durable: true, portStart });
+  return await runJob(job, size, await leaderPort(served.ports), [served.pid]);
 }
 
 async function onRedis(job: Job, size: number, port: number): Promise<number | null> {

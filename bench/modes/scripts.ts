@@ -130,12 +130,8 @@ async function microsecondsAt(port: number): Promise<number> {
 }
 
 async function ask(port: number, ...words: string[]): Promise<string> {
-  const client = await connect({ host: '127.0.0.1', port, timeoutMs: 10_000 });
-  try {
-    return String(plain(await client.command(words)));
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port, timeoutMs: 10_000 });
+  return String(plain(await client.command(words)));
 }
 
 /** Measures the latency of PING, which needs only the attention of the node's thread, for another client of the same node. */

@@ -46,16 +46,12 @@ const inTurn =
   };
 
 async function coldWrites(program: string, flags: BenchFlags): Promise<number> {
-  const served = await serve({ ...FOLLOWERS.cluster, portStart: flags.port, program });
-  try {
-    const leader = await leaderPort(served.ports);
-    const ports = served.ports.filter(port => port !== leader);
-    const { command, pipeline, connections } = SET_AT_ALL_FOLLOWERS;
-    const load = { ...DEFAULT_LOAD, ports, command, pipeline, connections, warmupMs: 0, durationMs: COLD_MS };
-    return (await measureLoadHere([served.pid], load)).perSecond;
-  } finally {
-    await served.stop();
-  }
+  await using served = await serve({ ...FOLLOWERS.cluster, portStart: flags.port, program });
+  const leader = await leaderPort(served.ports);
+  const ports = served.ports.filter(port => port !== leader);
+  const { command, pipeline, connections } = SET_AT_ALL_FOLLOWERS;
+  const load = { ...DEFAULT_LOAD, ports, command, pipeline, connections, warmupMs: 0, durationMs: COLD_MS };
+  return (await measureLoadHere([served.pid], load)).perSecond;
 }
 
 async function simulatedCalls(program: string): Promise<number> {

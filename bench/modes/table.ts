@@ -41,20 +41,16 @@ function plotOf(rows: readonly Row[]): Plot {
 }
 
 async function measure(nodes: number, durable: boolean, flags: BenchFlags): Promise<Row[]> {
-  const cluster = await serve({ nodes, durable, portStart: flags.port });
-  try {
-    const ports = [await leaderPort(cluster.ports)];
-    const rows: Row[] = [];
-    for (const [command, pipeline] of flags.loads) {
-      const load = { ...DEFAULT_LOAD, ports, command, pipeline, durationMs: flags.durationMs };
-      await warmUp(load);
-      const result = await measureLoad([cluster.pid], load);
-      rows.push({ nodes, durable, command, pipeline, ...result });
-      const disk = durable ? 'durable' : 'memory';
-      say(`${nodes} nodes ${disk} ${command} pipeline ${pipeline}: ${Math.round(result.perSecond)}/s`);
-    }
-    return rows;
-  } finally {
-    await cluster.stop();
+  await using cluster = await serve({ nodes, durable, portStart: flags.port });
+  const ports = [await leaderPort(cluster.ports)];
+  const rows: Row[] = [];
+  for (const [command, pipeline] of flags.loads) {
+    const load = { ...DEFAULT_LOAD, ports, command, pipeline, durationMs: flags.durationMs };
+    await warmUp(load);
+    const result = await measureLoad([cluster.pid], load);
+    rows.push({ nodes, durable, command, pipeline, ...result });
+    const disk = durable ? 'durable' : 'memory';
+    say(`${nodes} nodes ${disk} ${command} pipeline ${pipeline}: ${Math.round(result.perSecond)}/s`);
   }
+  return rows;
 }

@@ -81,16 +81,12 @@ async function startServer(port: number, more: Readonly<Record<string, string>>)
 
 /** @throws Error if a replica has not caught up before the timeout */
 async function untilFollowed(port: number): Promise<void> {
-  const client = await connect({ host: '127.0.0.1', port, timeoutMs: REPLICATED_WITHIN_MS });
-  try {
-    const dueMs = performance.now() + REPLICATED_WITHIN_MS;
-    for (;;) {
-      const text = String(plain(await client.command(['INFO', 'replication'])));
-      if ((text.match(/state=online/g) ?? []).length === REPLICAS) return;
-      if (performance.now() > dueMs) throw new Error(`the replicas of Redis do not follow:\n${text}`);
-      await new Promise(resolve => setTimeout(resolve, ASK_AGAIN_MS));
-    }
-  } finally {
-    client.close();
+  using client = await connect({ host: '127.0.0.1', port, timeoutMs: REPLICATED_WITHIN_MS });
+  const dueMs = performance.now() + REPLICATED_WITHIN_MS;
+  for (;;) {
+    const text = String(plain(await client.command(['INFO', 'replication'])));
+    if ((text.match(/state=online/g) ?? []).length === REPLICAS) return;
+    if (performance.now() > dueMs) throw new Error(`the replicas of Redis do not follow:\n${text}`);
+    await new Promise(resolve => setTimeout(resolve, ASK_AGAIN_MS));
   }
 }

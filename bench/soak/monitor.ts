@@ -111,10 +111,6 @@ export class Monitor {
 }
 
 async function ask<T>(port: number, use: (client: ClientConnection) => Promise<T>): Promise<T> {
-  const client = await connect({ host: HOST, port, timeoutMs: ANSWER_WITHIN_MS });
-  try {
-    return await use(client);
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: HOST, port, timeoutMs: ANSWER_WITHIN_MS });
+  return await use(client);
 }

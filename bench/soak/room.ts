@@ -51,12 +51,8 @@ export function removedOpenFiles({ pid }: Served): readonly number[] {
 
 /** Returns the fields of `INFO memory` in bytes. The heap fields describe the thread of the node that answers. */
 async function threadMemory(port: number): Promise<ReadonlyMap<string, number>> {
-  const client = await connect({ host: '127.0.0.1', port, timeoutMs: 60_000 });
-  try {
-    const text = String(plain(await client.command(['INFO', 'memory'])));
-    const fields = text.split('\r\n').map(field => field.split(':'));
-    return new Map(fields.map(([name = '', value]) => [name, Number(value)]));
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port, timeoutMs: 60_000 });
+  const text = String(plain(await client.command(['INFO', 'memory'])));
+  const fields = text.split('\r\n').map(field => field.split(':'));
+  return new Map(fields.map(([name = '', value]) => [name, Number(value)]));
 }

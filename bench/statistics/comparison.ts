@@ -57,17 +57,9 @@ export async function compareInTurn(
   loads: readonly ComparedLoad[],
   flags: BenchFlags,
 ): Promise<readonly Comparison[]> {
-  const servedOurs = await serve(ours);
-  try {
-    const servedOther = await serve(other);
-    try {
-      return await alternate(servedOurs, servedOther, loads, flags);
-    } finally {
-      await servedOther.stop();
-    }
-  } finally {
-    await servedOurs.stop();
-  }
+  await using servedOurs = await serve(ours);
+  await using servedOther = await serve(other);
+  return await alternate(servedOurs, servedOther, loads, flags);
 }
 
 /** Compares this build with an earlier one. @param program path of `src/cli/main.js` in the earlier build */

@@ -36,7 +36,7 @@ const SNAPSHOT_ENTRIES = 200;
 const CATCH_UP_LIMIT_MS = 60_000;
 
 export async function measureCatchUp(options: CatchUpOptions): Promise<CatchUp> {
-  const cluster = await startCluster({
+  await using cluster = await startCluster({
     nodes: NODES,
     dataDirectory: options.directory,
     seed: 3,
@@ -47,11 +47,7 @@ export async function measureCatchUp(options: CatchUpOptions): Promise<CatchUp> 
       electionTimeoutMaxMs: 1_000,
     },
   });
-  try {
-    return await measure(cluster, options);
-  } finally {
-    await cluster.stop();
-  }
+  return await measure(cluster, options);
 }
 
 async function measure(

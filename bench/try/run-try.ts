@@ -56,11 +56,7 @@ export async function runTry(
   limitMs = 0,
   cwd?: string,
 ): Promise<TimedResult> {
-  const scratch = scratchFolder('try');
+  using scratch = scratchFolder('try');
   const setting = { folder: cwd ?? scratch.path, limitMs };
-  try {
-    return await tryCommand([process.execPath, ...program], ['--shorten', '0', ...options], setting);
-  } finally {
-    scratch.remove();
-  }
+  return await tryCommand([process.execPath, ...program], ['--shorten', '0', ...options], setting);
 }

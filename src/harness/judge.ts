@@ -56,9 +56,8 @@ export class Judge {
   /** @param isFinal whether the operation is a read after the load */
   take(operation: Operation, isFinal: boolean): void {
     if (isProbeCall(operation.op)) {
-      const calls = this.#probes.get(operation.key) ?? [];
+      const calls = this.#probes.getOrInsert(operation.key, []);
       calls.push(operation);
-      this.#probes.set(operation.key, calls);
     } else {
       this.#keys.take(operation, isFinal);
       this.#reads.take(operation);

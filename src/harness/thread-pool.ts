@@ -46,6 +46,5 @@ export const openThreadPool = <Task, Result>(options: PoolOptions): Piscina<Task
   new ThreadPool<Task, Result>({
     ...options,
     resourceLimits: { ...codeRange(), ...options.resourceLimits },
-    // piscina 5 tries `require` before `import`. Node.js 20.20 aborts the process if a thread ends while `require` loads an ES module.
-    execArgv: ['--no-experimental-require-module', ...THREAD_FLAGS],
+    execArgv: THREAD_FLAGS,
   }).on('message', ({ passedBug }: PassedBug) => addBug(passedBug));

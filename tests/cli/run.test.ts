@@ -99,26 +99,22 @@ const WRONG: readonly (readonly [expectation: string, seen: RegExp])[] = [
 inLongForm(test)(
   'a wrong expectation of each kind fails, ends the script, and says what was seen',
   async () => {
-    const cluster = await startCluster({ nodes: 3, seed: 3, config: STABLE_ELECTIONS });
-    try {
-      const setUp = await runLines(cluster, 3, SET_UP);
-      assert.ok(setUp.ok, setUp.failure?.result.text);
-      for (const [expectation, seen] of WRONG) {
-        const report = await runLines(cluster, 3, ['put k 1', expectation, 'put k after']);
-        assert.equal([report.ok, report.steps, report.expectations], [false, 2, 0], expectation);
-        assert.is(report.failure?.line, 2);
-        assert.match(report.failure?.result.text ?? '', seen, expectation);
-      }
-      await runLines(cluster, 3, ['kill all', 'wait until up = 0']);
-      const converged = await runLines(cluster, 3, ['expect converged within 300ms']);
-      assert.match(converged.failure?.result.text ?? '', /; seen: no leader, term \d+$/);
-      const leader = await runLines(cluster, 3, ['expect leader within 300ms']);
-      assert.match(leader.failure?.result.text ?? '', /; seen: no leader, term \d+$/);
-      const hashes = await runLines(cluster, 3, ['revive 0', 'isolate 0', 'expect leader']);
-      assert.match(hashes.failure?.result.text ?? '', /; seen: no leader, term \d+$/);
-    } finally {
-      await cluster.stop();
+    await using cluster = await startCluster({ nodes: 3, seed: 3, config: STABLE_ELECTIONS });
+    const setUp = await runLines(cluster, 3, SET_UP);
+    assert.ok(setUp.ok, setUp.failure?.result.text);
+    for (const [expectation, seen] of WRONG) {
+      const report = await runLines(cluster, 3, ['put k 1', expectation, 'put k after']);
+      assert.equal([report.ok, report.steps, report.expectations], [false, 2, 0], expectation);
+      assert.is(report.failure?.line, 2);
+      assert.match(report.failure?.result.text ?? '', seen, expectation);
     }
+    await runLines(cluster, 3, ['kill all', 'wait until up = 0']);
+    const converged = await runLines(cluster, 3, ['expect converged within 300ms']);
+    assert.match(converged.failure?.result.text ?? '', /; seen: no leader, term \d+$/);
+    const leader = await runLines(cluster, 3, ['expect leader within 300ms']);
+    assert.match(leader.failure?.result.text ?? '', /; seen: no leader, term \d+$/);
+    const hashes = await runLines(cluster, 3, ['revive 0', 'isolate 0', 'expect leader']);
+    assert.match(hashes.failure?.result.text ?? '', /; seen: no leader, term \d+$/);
   },
 );
 

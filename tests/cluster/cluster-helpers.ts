@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,12 +34,8 @@ export async function withCluster(
 }
 
 export async function withDirectory(use: (path: string) => Promise<void>): Promise<void> {
-  const path = mkdtempSync(join(tmpdir(), 'raftkv-'));
-  try {
-    await use(path);
-  } finally {
-    rmSync(path, { recursive: true, force: true });
-  }
+  using path = mkdtempDisposableSync(join(tmpdir(), 'raftkv-'));
+  await use(path.path);
 }
 
 /** Retries a write until the cluster acknowledges it. */

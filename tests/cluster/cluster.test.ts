@@ -135,12 +135,8 @@ cluster('a killed node’s port is closed, a revived one’s open again at the s
 );
 
 cluster('the only server of a config has nobody to wait for', async () => {
-  const started = await startCluster({ nodes: 1, host: '127.0.0.1' });
-  try {
-    assert.equal((await started.put('key', 'value')).ok, true);
-  } finally {
-    await started.stop();
-  }
+  await using started = await startCluster({ nodes: 1, host: '127.0.0.1' });
+  assert.equal((await started.put('key', 'value')).ok, true);
 });
 
 cluster('a port in use is named, and nothing stays behind', async () => {

@@ -73,39 +73,31 @@ inLongForm(test)('each job is with a worker or in the list after a stop without 
 });
 
 inLongForm(test)('each job is with a worker or in the list after the removal of their node', async () => {
-  const cluster = await startCluster(OPTIONS);
-  try {
-    const nodes = await servingNodes(cluster);
-    await assertNoJobLost(nodes.slice(2), () => cluster.removeNode(2).then(() => nodes[0]));
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster(OPTIONS);
+  const nodes = await servingNodes(cluster);
+  await assertNoJobLost(nodes.slice(2), () => cluster.removeNode(2).then(() => nodes[0]));
 });
 
 inLongForm(test)('a node whose removal cannot be completed serves again', async () => {
-  const cluster = await startCluster(OPTIONS);
-  try {
-    const nodes = await servingNodes(cluster);
-    const { leader } = await cluster.waitFor(status => status.leader !== null, PATIENTLY);
-    const [dead, leaving] = nodes.filter(({ node }) => node !== leader);
-    assert.ok(dead && leaving);
-    await cluster.kill(dead.node);
-    // The leader stays, but no majority can store the change.
-    await cluster.execute(`disk ${leaving.node} full`);
-    // Without `force`, the leader would refuse the removal before the node drains.
-    const removal = cluster.execute(`remove ${leaving.node} force`);
-    for (const phase of ['draining', 'serving']) {
-      await eventually(phase, async () =>
-        (await cluster.status()).nodes[leaving.node]?.phase === phase ? true : undefined,
-      );
-    }
-    const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: HANG_MS });
-    assert.is(plain(await connection.command(['ECHO', 'again'])), 'again');
-    connection.close();
-    assert.is((await removal).kind, 'failed');
-  } finally {
-    await cluster.stop();
+  await using cluster = await startCluster(OPTIONS);
+  const nodes = await servingNodes(cluster);
+  const { leader } = await cluster.waitFor(status => status.leader !== null, PATIENTLY);
+  const [dead, leaving] = nodes.filter(({ node }) => node !== leader);
+  assert.ok(dead && leaving);
+  await cluster.kill(dead.node);
+  // The leader stays, but no majority can store the change.
+  await cluster.execute(`disk ${leaving.node} full`);
+  // Without `force`, the leader would refuse the removal before the node drains.
+  const removal = cluster.execute(`remove ${leaving.node} force`);
+  for (const phase of ['draining', 'serving']) {
+    await eventually(phase, async () =>
+      (await cluster.status()).nodes[leaving.node]?.phase === phase ? true : undefined,
+    );
   }
+  const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: HANG_MS });
+  assert.is(plain(await connection.command(['ECHO', 'again'])), 'again');
+  connection.close();
+  assert.is((await removal).kind, 'failed');
 });
 
 test.run();

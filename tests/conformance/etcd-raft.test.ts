@@ -1,6 +1,6 @@
 /** Tests that the conformance run reads clones as they are, and reports every difference. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -29,16 +29,12 @@ const CONF_CHANGE =
   "leave-joint\n----\ncan't leave a non-joint config\n\nsimple\nv1\n----\nvoters=(1)\n1: StateProbe match=0 next=1\n";
 
 function withCorpus(files: Readonly<Record<string, string>>, check: (folder: string) => void): void {
-  const folder = mkdtempSync(join(tmpdir(), 'conformance-'));
-  try {
-    for (const [name, text] of Object.entries(files)) {
-      mkdirSync(join(folder, name, '..'), { recursive: true });
-      writeFileSync(join(folder, name), text);
-    }
-    check(folder);
-  } finally {
-    rmSync(folder, { recursive: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'conformance-'));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(join(folder.path, name, '..'), { recursive: true });
+    writeFileSync(join(folder.path, name), text);
   }
+  check(folder.path);
 }
 
 function run(...args: readonly string[]) {

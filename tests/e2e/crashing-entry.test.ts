@@ -37,12 +37,8 @@ const withBug = (...args: readonly string[]) =>
 const raftkv = (...args: readonly string[]) => withBug(RAFTKV, ...args);
 
 async function withCluster(dataDirectory: string, use: (cluster: Cluster) => Promise<void>): Promise<void> {
-  const cluster = await startCluster({ nodes: 1, dataDirectory });
-  try {
-    await use(cluster);
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({ nodes: 1, dataDirectory });
+  await use(cluster);
 }
 
 let [throwing, filling] = [0, 0];

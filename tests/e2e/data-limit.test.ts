@@ -30,13 +30,9 @@ limits.before(async () => {
 limits.after(() => cluster.stop());
 
 async function at(node: number, ...args: string[]): Promise<string> {
-  const client = await connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs: HANG_MS });
-  try {
-    const outcome = await client.execute(args);
-    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs: HANG_MS });
+  const outcome = await client.execute(args);
+  return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
 }
 
 /** Writes keys until a write is refused. Returns the number of successful writes. */
@@ -168,21 +164,17 @@ limits(
 inLongForm(limits)(
   'scripts that begin with a change end at the reserve, before the heap is full',
   async () => {
-    const small = await startCluster({ nodes: 1, maxHeapMb: 96, config: PATIENT });
+    await using small = await startCluster({ nodes: 1, maxHeapMb: 96, config: PATIENT });
     const script =
       "redis.call('expire', 'session', 9999) for i = 1, 300 do redis.call('hsetex', ARGV[1] .. i, 'ex', 9999, 'fields', 1, 'f', i) end";
-    try {
-      await small.put('session', '1');
-      let calls = 0;
-      const add = () => small.command(['EVAL', script, '0', `user:${calls++}:`]);
-      let result = await add();
-      while (result.ok) result = await add();
-      assert.match(result.text, /OOM .*data_limit_mb/);
-      assert.is((await small.delete('user:0:1')).ok, true);
-      assert.is((await small.status()).nodes[0]?.restarts, 0);
-    } finally {
-      await small.stop();
-    }
+    await small.put('session', '1');
+    let calls = 0;
+    const add = () => small.command(['EVAL', script, '0', `user:${calls++}:`]);
+    let result = await add();
+    while (result.ok) result = await add();
+    assert.match(result.text, /OOM .*data_limit_mb/);
+    assert.is((await small.delete('user:0:1')).ok, true);
+    assert.is((await small.status()).nodes[0]?.restarts, 0);
   },
 );
 

@@ -30,13 +30,9 @@ trouble.after(async () => {
 
 /** Returns the reply of this node only, or the text of its error. */
 async function at(node: number, ...args: string[]): Promise<string> {
-  const client = await connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs: 5_000 });
-  try {
-    const outcome = await client.execute(args);
-    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs: 5_000 });
+  const outcome = await client.execute(args);
+  return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
 }
 
 /** Sends a line of the command language to the first node that accepts it. */

@@ -44,13 +44,9 @@ const small = mountSmall();
 async function ask(cluster: Cluster, ...args: string[]): Promise<string> {
   const leader = await cluster.waitForLeader(PATIENTLY);
   const { nodes } = await cluster.status();
-  const client = await connect({ host: '127.0.0.1', port: nodes[leader]?.port ?? 0, timeoutMs: 4_000 });
-  try {
-    const outcome = await client.execute(args);
-    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host: '127.0.0.1', port: nodes[leader]?.port ?? 0, timeoutMs: 4_000 });
+  const outcome = await client.execute(args);
+  return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
 }
 
 /** Retries until the reply is certain, because the leader can change on a busy machine. */
@@ -62,12 +58,8 @@ const surely = (cluster: Cluster, ...args: string[]): Promise<string> =>
 
 async function withCluster(dataDirectory: string, use: (cluster: Cluster) => Promise<void>): Promise<void> {
   const config = { electionTimeoutMinMs: 300, electionTimeoutMaxMs: 600 };
-  const cluster = await startCluster({ nodes: NODES, dataDirectory, config });
-  try {
-    await use(cluster);
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({ nodes: NODES, dataDirectory, config });
+  await use(cluster);
 }
 
 const test = small === null ? full.skip : full;

@@ -99,20 +99,16 @@ check('a spawned etcd shows its alarm', () =>
 );
 
 inLongForm(check)('a spawned etcd drops old versions by itself', async () => {
-  const cluster = await startEtcdCluster({
+  await using cluster = await startEtcdCluster({
     nodes: 1,
     config: { servers: ['127.0.0.1'], portStart: 0, heartbeatMs: 20 },
   });
-  try {
-    for (let write = 0; write < 20; write++) await cluster.put('key', `${write}`.padEnd(500_000));
-    await cluster.waitFor(({ nodes }) => (nodes[0]?.dataBytes ?? 0) > 5_000_000, { timeoutMs: HANG_MS });
-    await eventually('the compaction', async () => {
-      await cluster.put('small', 'write');
-      return ((await cluster.status()).nodes[0]?.dataBytes ?? 0) < 3_000_000 || undefined;
-    });
-  } finally {
-    await cluster.stop();
-  }
+  for (let write = 0; write < 20; write++) await cluster.put('key', `${write}`.padEnd(500_000));
+  await cluster.waitFor(({ nodes }) => (nodes[0]?.dataBytes ?? 0) > 5_000_000, { timeoutMs: HANG_MS });
+  await eventually('the compaction', async () => {
+    await cluster.put('small', 'write');
+    return ((await cluster.status()).nodes[0]?.dataBytes ?? 0) < 3_000_000 || undefined;
+  });
 });
 
 test.run();

@@ -26,12 +26,8 @@ faults.after(async () => {
 });
 
 async function ask(node: number, ...args: string[]): Promise<string> {
-  const client = await connect({ ...address(node), timeoutMs: HANG_MS });
-  try {
-    return String(plain(await client.command(args)));
-  } finally {
-    client.close();
-  }
+  using client = await connect({ ...address(node), timeoutMs: HANG_MS });
+  return String(plain(await client.command(args)));
 }
 
 const status = async (node: number): Promise<ClusterStatus> =>

@@ -64,24 +64,20 @@ test('the text example gets back what it put in', () => {
 });
 
 test('with latin1, other text is refused with the remedy, and each character is one byte', async () => {
-  const cluster = await startCluster({ nodes: 1, encoding: 'latin1' });
-  try {
-    for (const call of [() => cluster.put('city', '東京'), () => cluster.get('京')]) {
-      const refused = await call().then(
-        () => null,
-        (error: unknown) => error as { code?: string; message?: string },
-      );
-      assert.is(refused?.code, 'bad-value');
-      assert.match(String(refused?.message), 'without the option encoding');
-    }
-    const encoded = Buffer.from('東京').toString('latin1');
-    await cluster.put('city', encoded);
-    assert.is((await cluster.get('city')).value, encoded);
-    const shown = await cluster.execute('get city');
-    assert.match(JSON.stringify(shown), '東京');
-  } finally {
-    await cluster.stop();
+  await using cluster = await startCluster({ nodes: 1, encoding: 'latin1' });
+  for (const call of [() => cluster.put('city', '東京'), () => cluster.get('京')]) {
+    const refused = await call().then(
+      () => null,
+      (error: unknown) => error as { code?: string; message?: string },
+    );
+    assert.is(refused?.code, 'bad-value');
+    assert.match(String(refused?.message), 'without the option encoding');
   }
+  const encoded = Buffer.from('東京').toString('latin1');
+  await cluster.put('city', encoded);
+  assert.is((await cluster.get('city')).value, encoded);
+  const shown = await cluster.execute('get city');
+  assert.match(JSON.stringify(shown), '東京');
 });
 
 test('three nodes start and stop; every thread is gone then', async () => {

@@ -101,51 +101,47 @@ async function changeMembers(cluster: Cluster): Promise<void> {
 membership(
   'two nodes join, leadership moves, the leader is removed: every acknowledged write stays',
   async () => {
-    const cluster = await startCluster({ nodes: 3, seed: 7 });
+    await using cluster = await startCluster({ nodes: 3, seed: 7 });
+    await cluster.waitForLeader(PATIENTLY);
+    const { nodes } = await cluster.status();
+    const addresses = nodes.map(({ host, port }) => ({ host, port }));
+    await cluster.setLink(null, null, { drop: DROP });
+    const history: Operation[] = [];
+    let stopped = false;
+    const clients = Array.from({ length: CLIENTS }, (_, id) =>
+      new RecordingClient(
+        id,
+        new ClusterClient({ nodes: addresses, timeoutMs: 1_500, deadlineMs: 1_500 }),
+        history,
+      ).run(() => stopped),
+    );
     try {
-      await cluster.waitForLeader(PATIENTLY);
-      const { nodes } = await cluster.status();
-      const addresses = nodes.map(({ host, port }) => ({ host, port }));
-      await cluster.setLink(null, null, { drop: DROP });
-      const history: Operation[] = [];
-      let stopped = false;
-      const clients = Array.from({ length: CLIENTS }, (_, id) =>
-        new RecordingClient(
-          id,
-          new ClusterClient({ nodes: addresses, timeoutMs: 1_500, deadlineMs: 1_500 }),
-          history,
-        ).run(() => stopped),
-      );
-      try {
-        await eventually('acknowledged appends', async () => {
-          const appends = history.filter(({ op, ok }) => ok === true && op === 'append');
-          return appends.length > 30 || undefined;
-        });
-        await changeMembers(cluster);
-      } finally {
-        stopped = true;
-        await Promise.all(clients);
-      }
-      await cluster.heal();
-      await cluster.waitForConverged(PATIENTLY);
-      for (let id = 0; id < CLIENTS; id += 1) {
-        const callNs = nowNs();
-        const value = await getSurely(cluster, `log${id}`);
-        history.push({
-          client: 9_000 + id,
-          op: 'get',
-          key: `log${id}`,
-          output: value,
-          ok: true,
-          callNs,
-          returnNs: nowNs(),
-        });
-      }
-      const { verdict, violations } = checkLinearizable(history);
-      assert.is(verdict, 'linearizable', violations.map(({ explanation }) => explanation).join('\n'));
+      await eventually('acknowledged appends', async () => {
+        const appends = history.filter(({ op, ok }) => ok === true && op === 'append');
+        return appends.length > 30 || undefined;
+      });
+      await changeMembers(cluster);
     } finally {
-      await cluster.stop();
+      stopped = true;
+      await Promise.all(clients);
     }
+    await cluster.heal();
+    await cluster.waitForConverged(PATIENTLY);
+    for (let id = 0; id < CLIENTS; id += 1) {
+      const callNs = nowNs();
+      const value = await getSurely(cluster, `log${id}`);
+      history.push({
+        client: 9_000 + id,
+        op: 'get',
+        key: `log${id}`,
+        output: value,
+        ok: true,
+        callNs,
+        returnNs: nowNs(),
+      });
+    }
+    const { verdict, violations } = checkLinearizable(history);
+    assert.is(verdict, 'linearizable', violations.map(({ explanation }) => explanation).join('\n'));
   },
 );
 

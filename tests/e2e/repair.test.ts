@@ -23,12 +23,8 @@ const { data } = place;
 repairs.after(() => place.remove());
 
 async function withCluster(use: (cluster: Cluster) => Promise<void>): Promise<void> {
-  const cluster = await startCluster({ nodes: NODES, dataDirectory: data });
-  try {
-    await use(cluster);
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({ nodes: NODES, dataDirectory: data });
+  await use(cluster);
 }
 
 /** Changes one byte in the records of the first log segment. */

@@ -58,13 +58,9 @@ const anotherLeader = async (old: number): Promise<number> => {
 /** Returns what a client reads at the gateway of a member. */
 async function ask({ nodes }: ClusterStatus, node: number, ...command: readonly string[]): Promise<string> {
   const { host = '', port = 0 } = nodes[node] ?? {};
-  const client = await connect({ host, port, timeoutMs: HANG_MS });
-  try {
-    const outcome = await client.execute(command);
-    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host, port, timeoutMs: HANG_MS });
+  const outcome = await client.execute(command);
+  return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
 }
 
 /** Retries until the member returns the expected reply. The member may not know its new leader yet, or may be behind. */

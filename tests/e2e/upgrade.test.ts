@@ -34,7 +34,7 @@ async function actOnEachOther(config: string): Promise<void> {
     [0, 1],
     [1, 0],
   ] as const) {
-    const client = new ClusterClient({
+    using client = new ClusterClient({
       nodes: endpoints.filter((_, node) => node === asked),
       timeoutMs: HANG_MS,
       deadlineMs: HANG_MS,
@@ -44,20 +44,16 @@ async function actOnEachOther(config: string): Promise<void> {
       return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
     };
     const chaos = (line: string): Promise<string> => ask(`CHAOS ${line}`);
-    try {
-      assert.match(await chaos(`clock ${target} +2s 1`), /offset 2000 ms/);
-      assert.match(await chaos(`disk ${target} slow 1`), /slow 1 ms/);
-      const { nodes } = JSON.parse(await ask('RAFT STATUS')) as ClusterStatus;
-      assert.is(nodes[target]?.clockOffsetMs, 2000);
-      assert.is(nodes[target]?.diskFault, 'slow');
-      assert.match(await chaos(`debug commit ${target}`), /^\d+$/);
-      for (const line of ['pause', 'resume', 'kill', 'revive'])
-        assert.match(await chaos(`${line} ${target}`), new RegExp(`^${line}e?d: ${target}$`));
-      assert.match(await chaos(`disk ${target} ok`), /ok/);
-      assert.match(await chaos(`clock ${target} 0`), /offset 0 ms/);
-    } finally {
-      client.close();
-    }
+    assert.match(await chaos(`clock ${target} +2s 1`), /offset 2000 ms/);
+    assert.match(await chaos(`disk ${target} slow 1`), /slow 1 ms/);
+    const { nodes } = JSON.parse(await ask('RAFT STATUS')) as ClusterStatus;
+    assert.is(nodes[target]?.clockOffsetMs, 2000);
+    assert.is(nodes[target]?.diskFault, 'slow');
+    assert.match(await chaos(`debug commit ${target}`), /^\d+$/);
+    for (const line of ['pause', 'resume', 'kill', 'revive'])
+      assert.match(await chaos(`${line} ${target}`), new RegExp(`^${line}e?d: ${target}$`));
+    assert.match(await chaos(`disk ${target} ok`), /ok/);
+    assert.match(await chaos(`clock ${target} 0`), /offset 0 ms/);
   }
 }
 

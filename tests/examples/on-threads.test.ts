@@ -15,12 +15,8 @@ const onThreads = EXAMPLES.filter(file => hasWorkload(file) || THREAD_FAULTS.inc
 
 for (const file of casesOf(onThreads, 4)) {
   test(basename(file.path), async () => {
-    const cluster = await startCluster(optionsOf(file));
-    try {
-      await assertHolds(cluster, file);
-    } finally {
-      await cluster.stop();
-    }
+    await using cluster = await startCluster(optionsOf(file));
+    await assertHolds(cluster, file);
   });
 }
 

@@ -7,14 +7,13 @@ import { startCluster } from '../../src/index.ts';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
 
 test('the snapshot scene reaches its end with the default length of the log', async () => {
-  const cluster = await startCluster({ nodes: 3, config: { ...STABLE_ELECTIONS, rpcTimeoutMs: 20_000 } });
-  try {
-    for (const step of SNAPSHOT.play(new Stage(cluster))) await step.act();
-    const { events } = await cluster.status();
-    assert.ok(events.some(({ detail }) => detail?.code === 'snapshot-installed'));
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({
+    nodes: 3,
+    config: { ...STABLE_ELECTIONS, rpcTimeoutMs: 20_000 },
+  });
+  for (const step of SNAPSHOT.play(new Stage(cluster))) await step.act();
+  const { events } = await cluster.status();
+  assert.ok(events.some(({ detail }) => detail?.code === 'snapshot-installed'));
 });
 
 test.run();

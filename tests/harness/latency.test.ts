@@ -1,5 +1,5 @@
 /** Tests which calls of a history count for its latency. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -19,14 +19,10 @@ const timedOut = (waitedMs: number) =>
   call(0, { ok: 'unknown', error: 'timeout', return_ns: null, waited_ms: waitedMs });
 
 function latencyOf(...calls: readonly object[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-latency-'));
-  try {
-    const path = join(folder, 'history.jsonl');
-    writeFileSync(path, calls.map(line => `${JSON.stringify(line)}\n`).join(''));
-    return measureHistory(path, 1_000).latency;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-latency-'));
+  const path = join(folder.path, 'history.jsonl');
+  writeFileSync(path, calls.map(line => `${JSON.stringify(line)}\n`).join(''));
+  return measureHistory(path, 1_000).latency;
 }
 
 test('a call that timed out counts with the time that its client waited', () => {

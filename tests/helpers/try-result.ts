@@ -4,7 +4,7 @@
  * @module
  */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -19,16 +19,12 @@ export interface TryRequest {
 }
 
 export async function tryResult({ program, fault, flags = [] }: TryRequest): Promise<TryResult> {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-try-'));
-  try {
-    writeFileSync(join(folder, 'fault.chaos'), `nodes 1\nclients ${fault}\n`);
-    const script = fault === undefined ? [] : ['--script', 'fault.chaos'];
-    const words = ['try', '--json', '--quiet', ...script, ...flags, '--', ...program];
-    const child = spawn(process.execPath, [RAFTKV, ...words], { cwd: folder });
-    const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)]);
-    if (!output.startsWith('{')) throw new Error(`raftkv ${words.join(' ')}: ${errors}`);
-    return JSON.parse(output) as TryResult;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-try-'));
+  writeFileSync(join(folder.path, 'fault.chaos'), `nodes 1\nclients ${fault}\n`);
+  const script = fault === undefined ? [] : ['--script', 'fault.chaos'];
+  const words = ['try', '--json', '--quiet', ...script, ...flags, '--', ...program];
+  const child = spawn(process.execPath, [RAFTKV, ...words], { cwd: folder.path });
+  const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)]);
+  if (!output.startsWith('{')) throw new Error(`raftkv ${words.join(' ')}: ${errors}`);
+  return JSON.parse(output) as TryResult;
 }

@@ -8,10 +8,10 @@ import {
   copyFileSync,
   existsSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   utimesSync,
   writeFileSync,
@@ -272,15 +272,13 @@ test('npx starts a built clone without a build, even after a change', async () =
 
 /** A new project needs the registry for the package's dependency. The empty cache keeps npm from answering without it. */
 async function hasRegistry(): Promise<boolean> {
-  const cache = mkdtempSync(join(tmpdir(), 'raftkv-cache-'));
+  using cache = mkdtempDisposableSync(join(tmpdir(), 'raftkv-cache-'));
   try {
-    await run(cache, 'npm', 'view', 'piscina', 'version', '--cache', cache, '--fetch-retries', '0');
+    await run(cache.path, 'npm', 'view', 'piscina', 'version', '--cache', cache.path, '--fetch-retries', '0');
     return true;
   } catch (error) {
     process.stdout.write(`skipped: needs npm's registry, which does not answer\n${error}\n`);
     return false;
-  } finally {
-    rmSync(cache, { recursive: true, force: true });
   }
 }
 

@@ -123,13 +123,9 @@ posixTest('raftkv try --target puts the same fault in front of a server that alr
 });
 
 test('startRedis starts a store that keeps a key', async () => {
-  const server = await startRedis();
-  try {
-    await resultOf(server.port, 'set', 'greeting', 'hello');
-    assert.match(await resultOf(server.port, 'get', 'greeting'), 'hello');
-  } finally {
-    await server.stop();
-  }
+  await using server = await startRedis();
+  await resultOf(server.port, 'set', 'greeting', 'hello');
+  assert.match(await resultOf(server.port, 'get', 'greeting'), 'hello');
 });
 
 posixTest('raftkv challenge passes a correct node', async () => {

@@ -53,34 +53,33 @@ test('the screen never shows the password of a login, and the command keeps it',
 });
 
 test('Redis commands run on a cluster, and a revived leader is never reported in its old role', async () => {
-  const cluster = await startCluster({ nodes: 3, config: { ...STABLE_ELECTIONS, rpcTimeoutMs: 20_000 } });
-  try {
-    const execute = executeWithFiles(cluster, 'tui');
-    const text = async (line: string): Promise<string> => (await execute(line)).text;
-    assert.is(await text('RPUSH jobs "a b" c'), '(integer) 2');
-    assert.is(await text('n1> lrange jobs 0 -1'), '1) "a b"\n2) "c"');
-    assert.is(await text('ping'), 'PONG');
-    assert.match(await text('set a'), /wrong number of arguments/);
-    assert.match(await text('MULTI'), 'begin the line with `as NAME`');
-    const { leader, term } = await cluster.waitFor(status => status.leader !== null);
-    assert.equal(await execute(`kill ${leader}`), {
-      kind: 'done',
-      text: `killed: ${leader}`,
-      data: { done: 'killed', line: `kill ${leader}`, groups: [[leader]] },
-    });
-    let isRevived = false;
-    const revived = execute(`revive ${leader}`).then(() => {
-      isRevived = true;
-    });
-    for (let isLast = false; !isLast;) {
-      isLast = isRevived;
-      const { state, raft } = (await cluster.status()).nodes[leader ?? 0] ?? {};
-      assert.not.ok(state !== 'down' && raft?.role === 'leader' && raft.term === term, state);
-    }
-    await revived;
-  } finally {
-    await cluster.stop();
+  await using cluster = await startCluster({
+    nodes: 3,
+    config: { ...STABLE_ELECTIONS, rpcTimeoutMs: 20_000 },
+  });
+  const execute = executeWithFiles(cluster, 'tui');
+  const text = async (line: string): Promise<string> => (await execute(line)).text;
+  assert.is(await text('RPUSH jobs "a b" c'), '(integer) 2');
+  assert.is(await text('n1> lrange jobs 0 -1'), '1) "a b"\n2) "c"');
+  assert.is(await text('ping'), 'PONG');
+  assert.match(await text('set a'), /wrong number of arguments/);
+  assert.match(await text('MULTI'), 'begin the line with `as NAME`');
+  const { leader, term } = await cluster.waitFor(status => status.leader !== null);
+  assert.equal(await execute(`kill ${leader}`), {
+    kind: 'done',
+    text: `killed: ${leader}`,
+    data: { done: 'killed', line: `kill ${leader}`, groups: [[leader]] },
+  });
+  let isRevived = false;
+  const revived = execute(`revive ${leader}`).then(() => {
+    isRevived = true;
+  });
+  for (let isLast = false; !isLast;) {
+    isLast = isRevived;
+    const { state, raft } = (await cluster.status()).nodes[leader ?? 0] ?? {};
+    assert.not.ok(state !== 'down' && raft?.role === 'leader' && raft.term === term, state);
   }
+  await revived;
 });
 
 test('the help opens one page with the main keys; tab shows the rest', () => {
@@ -160,15 +159,11 @@ test('a check without operations is called wrong, and killed nodes have the name
 });
 
 test('the replies of other faults name their nodes in the same way', async () => {
-  const cluster = await startCluster({ nodes: 3, threads: 'one' });
-  try {
-    const shown = async (line: string): Promise<string> => replyOnScreen(await cluster.execute(line));
-    assert.is(await shown('isolate n2'), 'isolated n2');
-    assert.is(await shown('partition 0,1 | 2'), 'partitioned n0, n1 | n2');
-    assert.is(await shown('restart 1'), 'restarted n1');
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({ nodes: 3, threads: 'one' });
+  const shown = async (line: string): Promise<string> => replyOnScreen(await cluster.execute(line));
+  assert.is(await shown('isolate n2'), 'isolated n2');
+  assert.is(await shown('partition 0,1 | 2'), 'partitioned n0, n1 | n2');
+  assert.is(await shown('restart 1'), 'restarted n1');
 });
 
 test('at 80 columns, the hint, the list of commands and a syntax error are complete', () => {

@@ -136,6 +136,10 @@ export class LiveScreen {
     this.#store.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #happen(event: SessionEvent): void {
     const { state, effects } = update(this.#store.state, event, CHAOS_LANGUAGE);
     this.#store.set(state, 'input');

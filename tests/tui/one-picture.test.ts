@@ -47,76 +47,56 @@ test('a replay opens at its first leader, without keys, load or timers', () => {
 
 test('a typed call has one line from its start to its whole reply, above the prompt', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {
-    const screen = new LiveScreen(cluster, 80, 24);
-    try {
-      await screen.reply('filter leader * AppendEntries');
-      screen.run('set greeting bye');
-      await screen.shows(/client → n\d {2}set greeting bye {2}waiting for a majority/);
-      const text = await screen.shows(/client → n\d {2}set greeting bye → \? outcome unknown/);
-      assert.match(text.replace(/\s+/g, ' '), screen.replies.get('set greeting bye') ?? 'no reply');
-      assert.not.match(text, /✗|waiting for/);
-      assert.match(text, /\nPress : to begin a command$/);
-    } finally {
-      await screen.close();
-    }
+    await using screen = new LiveScreen(cluster, 80, 24);
+    await screen.reply('filter leader * AppendEntries');
+    screen.run('set greeting bye');
+    await screen.shows(/client → n\d {2}set greeting bye {2}waiting for a majority/);
+    const text = await screen.shows(/client → n\d {2}set greeting bye → \? outcome unknown/);
+    assert.match(text.replace(/\s+/g, ' '), screen.replies.get('set greeting bye') ?? 'no reply');
+    assert.not.match(text, /✗|waiting for/);
+    assert.match(text, /\nPress : to begin a command$/);
   }));
 
 test('a call has one line, however the user has quoted it, and however long it is', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {
-    const screen = new LiveScreen(cluster, 80, 24);
-    try {
-      for (const line of ['set a "b"', `set b '{"c": 1}'`, 'set  c  1', `set d ${'x'.repeat(300)}`]) {
-        await screen.reply(line);
-        await screen.shows(/client → n\d {2}set .* → ✓ OK, index/);
-      }
-      await screen.reply('as ann start blpop jobs 1');
-      const text = await screen.shows(/you reply of ann[\s\S]*ann → n\d {2}blpop jobs 1 → ✓/);
-      assert.not.match(text, 'reply of ann →');
-    } finally {
-      await screen.close();
+    await using screen = new LiveScreen(cluster, 80, 24);
+    for (const line of ['set a "b"', `set b '{"c": 1}'`, 'set  c  1', `set d ${'x'.repeat(300)}`]) {
+      await screen.reply(line);
+      await screen.shows(/client → n\d {2}set .* → ✓ OK, index/);
     }
+    await screen.reply('as ann start blpop jobs 1');
+    const text = await screen.shows(/you reply of ann[\s\S]*ann → n\d {2}blpop jobs 1 → ✓/);
+    assert.not.match(text, 'reply of ann →');
   }));
 
 test('a reply does not replace the line of another call with the same words', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {
-    const screen = new LiveScreen(cluster, 80, 24);
-    try {
-      await screen.reply('rpush jobs a');
-      await screen.reply('typo rpush jobs a');
-      await screen.shows(/client → n\d {2}rpush jobs a → ✓/);
-      screen.run('blpop jobs 0\nblpop jobs 0');
-      await screen.shows(/blpop jobs 0 → ✓.*\n.*blpop jobs 0 {2}waiting/);
-    } finally {
-      await screen.close();
-    }
+    await using screen = new LiveScreen(cluster, 80, 24);
+    await screen.reply('rpush jobs a');
+    await screen.reply('typo rpush jobs a');
+    await screen.shows(/client → n\d {2}rpush jobs a → ✓/);
+    screen.run('blpop jobs 0\nblpop jobs 0');
+    await screen.shows(/blpop jobs 0 → ✓.*\n.*blpop jobs 0 {2}waiting/);
   }));
 
 test('the late reply to a change of the cluster does not replace the reply to a call', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {
-    const screen = new LiveScreen(cluster, 80, 24);
-    try {
-      await screen.reply('set a 1');
-      await screen.reply('as ann get a');
-      await screen.reply('as ann start transfer follower');
-      await screen.shows(/ann → n\d {2}get a → ✓ "1"\n reply of ann → ✓ node \d leads/);
-    } finally {
-      await screen.close();
-    }
+    await using screen = new LiveScreen(cluster, 80, 24);
+    await screen.reply('set a 1');
+    await screen.reply('as ann get a');
+    await screen.reply('as ann start transfer follower');
+    await screen.shows(/ann → n\d {2}get a → ✓ "1"\n reply of ann → ✓ node \d leads/);
   }));
 
 test('an invalid line shows its error, although it ends like an earlier call', () =>
   withVirtualCluster({ nodes: 3 }, async cluster => {
-    const screen = new LiveScreen(cluster, 120, 24);
-    try {
-      for (const [call, reply] of Object.entries({ 'rpush jobs a': '✓', 'incr jobs': '✗ .*WRONGTYPE' })) {
-        await screen.reply(call);
-        for (const line of [`start ${call}`, `try typo ${call}`, `typo ${call}`]) {
-          await screen.reply(line);
-          await screen.shows(new RegExp(`client → n\\d {2}${call} → ${reply}.*\n.*✗ .*column \\d`));
-        }
+    await using screen = new LiveScreen(cluster, 120, 24);
+    for (const [call, reply] of Object.entries({ 'rpush jobs a': '✓', 'incr jobs': '✗ .*WRONGTYPE' })) {
+      await screen.reply(call);
+      for (const line of [`start ${call}`, `try typo ${call}`, `typo ${call}`]) {
+        await screen.reply(line);
+        await screen.shows(new RegExp(`client → n\\d {2}${call} → ${reply}.*\n.*✗ .*column \\d`));
       }
-    } finally {
-      await screen.close();
     }
   }));
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -50,19 +50,15 @@ for (const [line, said] of MISTAKES) {
 }
 
 test('no file is no mistake; one that cannot be read is', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-settings-'));
-  try {
-    const path = settingsPath({ XDG_CONFIG_HOME: folder });
-    assert.equal(loadSettings(path), { settings: DEFAULT_SETTINGS, mistakes: [] });
-    mkdirSync(join(folder, 'raftkv'));
-    writeFileSync(path, 'theme: light\r\n');
-    assert.is(loadSettings(path).settings.theme, 'light');
-    rmSync(path);
-    mkdirSync(path);
-    assert.equal(loadSettings(path).mistakes, ['expected a file, found a folder']);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-settings-'));
+  const path = settingsPath({ XDG_CONFIG_HOME: folder.path });
+  assert.equal(loadSettings(path), { settings: DEFAULT_SETTINGS, mistakes: [] });
+  mkdirSync(join(folder.path, 'raftkv'));
+  writeFileSync(path, 'theme: light\r\n');
+  assert.is(loadSettings(path).settings.theme, 'light');
+  rmSync(path);
+  mkdirSync(path);
+  assert.equal(loadSettings(path).mistakes, ['expected a file, found a folder']);
 });
 
 test('own keys hold in the panels, not while typing, and stand in the help', () => {

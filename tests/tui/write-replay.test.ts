@@ -14,24 +14,20 @@ const PATIENT = { electionTimeoutMinMs: 6_000, electionTimeoutMaxMs: 7_000, rpcT
 
 /** Types a write after the faults, and returns the frame of the first sentence that matches. */
 async function replayed(cluster: Cluster, faults: readonly string[], sentence: RegExp): Promise<string> {
-  const screen = new LiveScreen(cluster, 80, 24);
-  try {
-    await cluster.execute('wait until converged');
-    await screen.shows(/writable[\s\S]*The store is empty/);
-    for (const fault of faults) assert.is((await cluster.execute(fault)).kind, 'done', fault);
-    screen.run('set a 1');
-    const said = new Set<string>();
-    for (let look = 0; look < 300; look++) {
-      await sleep(100);
-      screen.tick();
-      const text = replayMomentOf(screen.state)?.text ?? '';
-      if (sentence.test(text)) return ringWords(screen.text());
-      said.add(text);
-    }
-    return assert.unreachable([...said].join('\n')) as never;
-  } finally {
-    await screen.close();
+  await using screen = new LiveScreen(cluster, 80, 24);
+  await cluster.execute('wait until converged');
+  await screen.shows(/writable[\s\S]*The store is empty/);
+  for (const fault of faults) assert.is((await cluster.execute(fault)).kind, 'done', fault);
+  screen.run('set a 1');
+  const said = new Set<string>();
+  for (let look = 0; look < 300; look++) {
+    await sleep(100);
+    screen.tick();
+    const text = replayMomentOf(screen.state)?.text ?? '';
+    if (sentence.test(text)) return ringWords(screen.text());
+    said.add(text);
   }
+  return assert.unreachable([...said].join('\n')) as never;
 }
 
 const inBothDirections = (fault: string, rest = ''): readonly string[] => [

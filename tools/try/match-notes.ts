@@ -91,8 +91,7 @@ function groupsOf<Own extends Note>(calls: readonly RecordedCall[], notes: reado
   const ofNote = new Map<Own | undefined, Group<Own>>();
   for (const call of calls) {
     const id = idOf(call.args, scriptOf(call));
-    const group = byId.get(id) ?? { notes: [], next: 0, resent: 0 };
-    byId.set(id, group);
+    const group = byId.getOrInsertComputed(id, () => ({ notes: [], next: 0, resent: 0 }));
     ofCall.set(call, group);
     group.resent++;
   }

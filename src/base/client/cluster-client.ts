@@ -104,6 +104,10 @@ export class ClusterClient {
     this.#connections.clear();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   async #attempt(args: readonly ClientArgument[]): Promise<CommandOutcome> {
     const node = this.#options.nodes[this.#current];
     if (node === undefined || this.#closed) {

@@ -134,6 +134,10 @@ export class ClientConnection {
     this.#closeBecause('the connection was closed by the client');
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #send(args: readonly ClientArgument[], settle: PendingCommand['settle']): void {
     if (this.#closed) {
       settle(new ClientError('not-connected', 'the connection is closed'));

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { OperationFailed } from '../console/cli-error.ts';
 
-/** The path of a socket has at most 103 bytes on macOS, and 107 on Linux. Node.js 24 silently cuts a longer one. */
+/** The path of a socket has at most 103 bytes on macOS, and 107 on Linux. Node.js 26 rejects a longer one with EINVAL. */
 const MAX_PATH_BYTES = 103;
 /** Room for the characters that `mkdtemp` adds, and for the name of the socket. */
 const RESERVED_BYTES = 16;

@@ -10,7 +10,7 @@ const PROFILING = process.execArgv.filter(flag => /^--cpu-prof(-(dir|interval)=.
 /**
  * Lets a thread start after the working directory was deleted. The first `process.cwd()` of a thread then throws, and
  * later calls return an empty path. Without a preloaded module, the first call ends the thread. The loader of preloaded
- * modules calls it earlier and catches the error (lib/internal/main/worker_thread.js in Node.js 20.20).
+ * modules calls it earlier and catches the error (seen on Node.js 26.15).
  */
 const PRELOAD = '--require=node:path';
 

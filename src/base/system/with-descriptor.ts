@@ -1,8 +1,8 @@
 /**
  * Opens a file for asynchronous work in a thread that can be killed.
  *
- * Node.js closes the descriptors of a terminated thread, except those whose asynchronous `open` or `close` is under way (seen on Node.js 20.20
- * and 24.16). Such a descriptor stays open until the process ends. So both calls run in the thread itself.
+ * Node.js closes the descriptors of a terminated thread, except those whose asynchronous `open` or `close` is under way (seen on Node.js
+ * 26.15). Such a descriptor stays open until the process ends. So both calls run in the thread itself.
  *
  * @module
  */

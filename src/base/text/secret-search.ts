@@ -70,7 +70,7 @@ export class SecretSearch {
     const text = block.secret.slice(block.offset, block.offset + length);
     if (!this.#blocks.has(text)) this.#blocks.set(text, block);
     const hash = prefixHash(text, 0);
-    this.#lengthsByPrefix.set(hash, (this.#lengthsByPrefix.get(hash) ?? new Set<number>()).add(length));
+    this.#lengthsByPrefix.getOrInsert(hash, new Set()).add(length);
   }
 }
 

@@ -29,14 +29,10 @@ export const readdressCommand = (): Command =>
     .action(run);
 
 const run = async (directory: string, names: HostNames, flags: { readonly json?: true }): Promise<void> => {
-  const lock = await DirectoryLock.acquireExisting(directory);
-  try {
-    const renamed = renameHosts(directory, names);
-    const { host } = renamed;
-    const others = currentHostsOf(renamed).filter(other => other !== host);
-    if (flags.json) printJson({ directory, host, others });
-    else print(`${directory} is that of host ${host}; the others are ${others.join(', ')}`);
-  } finally {
-    lock.release();
-  }
+  using _lock = await DirectoryLock.acquireExisting(directory);
+  const renamed = renameHosts(directory, names);
+  const { host } = renamed;
+  const others = currentHostsOf(renamed).filter(other => other !== host);
+  if (flags.json) printJson({ directory, host, others });
+  else print(`${directory} is that of host ${host}; the others are ${others.join(', ')}`);
 };

@@ -37,15 +37,11 @@ export const repairCommand = (): Command =>
 
 const run = async (directory: string, node: number, flags: RepairFlags): Promise<void> => {
   // The lock ensures that the cluster is stopped, because a running cluster changes its files.
-  const lock = await DirectoryLock.acquireExisting(directory);
-  try {
-    const plan = await planRepairWithReplay(directory, node);
-    if (flags.yes !== true) explain(plan, flags);
-    else if (plan.objection?.code === 'nothing-to-repair') explain(plan, flags);
-    else rebuild(directory, node, plan, flags);
-  } finally {
-    lock.release();
-  }
+  using _lock = await DirectoryLock.acquireExisting(directory);
+  const plan = await planRepairWithReplay(directory, node);
+  if (flags.yes !== true) explain(plan, flags);
+  else if (plan.objection?.code === 'nothing-to-repair') explain(plan, flags);
+  else rebuild(directory, node, plan, flags);
 };
 
 const explain = (plan: RepairPlan, flags: RepairFlags): void => {

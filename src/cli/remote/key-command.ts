@@ -40,19 +40,15 @@ export async function runKeyCommand(
     return (await findServing(config, access, words).catch(explainSearch)).reply;
   const { node } = await findServing(config, access).catch(explainSearch);
   const others = nodesOf(config).filter(({ host, port }) => host !== node.host || port !== node.port);
-  const client = new ClusterClient({
+  using client = new ClusterClient({
     ...access,
     nodes: [node, ...others],
     timeoutMs: Math.min(LONGEST_TIMER_MS, config.rpcTimeoutMs + ANSWER_MARGIN_MS + waitMs),
     deadlineMs: config.rpcTimeoutMs,
   });
-  try {
-    // A script is sent only once, so another command must follow the redirections.
-    if (mayFailAfterWriting(words)) await client.execute(ACCEPTS_WRITES);
-    return await client.command(words);
-  } finally {
-    client.close();
-  }
+  // A script is sent only once, so another command must follow the redirections.
+  if (mayFailAfterWriting(words)) await client.execute(ACCEPTS_WRITES);
+  return await client.command(words);
 }
 
 /** Returns how long the command may wait for data. The node rejects an invalid timeout at once. */

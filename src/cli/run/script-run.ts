@@ -77,27 +77,23 @@ export async function runOnNewCluster(file: ScriptFile, settings: RunSettings): 
 async function onRealCluster(file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
   const { seed, threads = 'many', trace, node } = settings;
   const startCluster = await loadStart(settings);
-  const cluster = await startCluster({
+  await using cluster = await startCluster({
     nodes: file.nodes,
     config: file.config,
     seed,
     threads,
     ...(trace !== undefined && { traceFile: trace }),
   });
-  try {
-    const beforeVerdict = node === undefined ? () => askNodes(cluster, settings.signal) : undefined;
-    const ran = await runOn(cluster, file, { ...settings, beforeVerdict });
-    const ignoresSwitches = node !== undefined && file.config.switches !== undefined;
-    const run = ignoresSwitches
-      ? { ...ran, notes: [...ran.notes, 'a node program ignores pre_vote, check_quorum and concede'] }
-      : ran;
-    const needs = node === undefined || run.outcome.ok ? null : needsOf(file);
-    if (needs === null) return run;
-    const why = `The script needs ${needs}, so a correct Raft program can fail it. \`raftkv challenge raft\` works with any.`;
-    return { ...overruled(run, 'UNDECIDED', why), needs };
-  } finally {
-    await cluster.stop();
-  }
+  const beforeVerdict = node === undefined ? () => askNodes(cluster, settings.signal) : undefined;
+  const ran = await runOn(cluster, file, { ...settings, beforeVerdict });
+  const ignoresSwitches = node !== undefined && file.config.switches !== undefined;
+  const run = ignoresSwitches
+    ? { ...ran, notes: [...ran.notes, 'a node program ignores pre_vote, check_quorum and concede'] }
+    : ran;
+  const needs = node === undefined || run.outcome.ok ? null : needsOf(file);
+  if (needs === null) return run;
+  const why = `The script needs ${needs}, so a correct Raft program can fail it. \`raftkv challenge raft\` works with any.`;
+  return { ...overruled(run, 'UNDECIDED', why), needs };
 }
 
 /** A script may end before the runtime notices that a node hangs. So this function waits until each node has answered, or counts as hanging. */

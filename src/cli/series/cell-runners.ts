@@ -4,7 +4,7 @@
  * @module
  */
 
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempDisposableSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { threadEntry } from '../../base/system/entries.ts';
@@ -36,18 +36,14 @@ type RunOnce = (task: RunTask, signal: AbortSignal) => Promise<RunResult>;
 const withHistory =
   (load: SeriesLoad, { report }: RunnerFolders, runOnce: RunOnce): SeriesRunner['run'] =>
   async ({ cell, cellNumber, round, seed }, signal) => {
-    const folder = mkdtempSync(join(tmpdir(), 'raftkv-series-'));
-    const historyPath = join(folder, 'history.jsonl');
-    try {
-      writeOutputFile(historyPath, '');
-      const result = await runOnce({ settings: cell.settings, load, seed, historyPath }, signal);
-      if (result.verdict !== 'FAIL' || report === null || signal.aborted) return result;
-      const history = join(report, `history-cell-${cellNumber}-run-${round}.jsonl`);
-      copyFileSync(historyPath, history);
-      return { ...result, history };
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-series-'));
+    const historyPath = join(folder.path, 'history.jsonl');
+    writeOutputFile(historyPath, '');
+    const result = await runOnce({ settings: cell.settings, load, seed, historyPath }, signal);
+    if (result.verdict !== 'FAIL' || report === null || signal.aborted) return result;
+    const history = join(report, `history-cell-${cellNumber}-run-${round}.jsonl`);
+    copyFileSync(historyPath, history);
+    return { ...result, history };
   };
 
 export interface RealRunner extends OpenRunner {

@@ -119,6 +119,10 @@ export class DirectoryLock {
     this.#card?.server?.close();
   }
 
+  [Symbol.dispose](): void {
+    this.release();
+  }
+
   /** Gives the files that root has created to the owner of the data. Every writer holds the lock, and its release does this too. */
   keepOwner(): void {
     if (this.#dataOwner !== null) returnFiles(this.#directory, this.#dataOwner);

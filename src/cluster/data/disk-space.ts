@@ -40,7 +40,7 @@ export function freeBytesAt(directory: string): number | null {
 
 type BlockCounts = Pick<StatsFs, 'blocks' | 'bavail' | 'bsize'> & { readonly frsize?: number };
 
-/** The unit of the counts is `frsize`, which older versions of Node.js do not report. On most file systems it equals `bsize`. */
+/** The unit of the counts is `frsize`, which an early release of Node.js 26 may lack. On most file systems it equals `bsize`. */
 export const freeBytesOf = ({ blocks, bavail, bsize, frsize }: BlockCounts): number | null =>
   blocks === 0 ? null : bavail * (frsize || bsize);
 

@@ -130,12 +130,8 @@ export class HostLog {
     const source = this.#sources.find(each => each.node === node);
     if (source === undefined) return null;
     try {
-      const reader = SnapshotReader.open(source.disk, snapshotName(index), null);
-      try {
-        return reader.owner.clusterId === this.#clusterId ? read(reader) : null;
-      } finally {
-        reader.close();
-      }
+      using reader = SnapshotReader.open(source.disk, snapshotName(index), null);
+      return reader.owner.clusterId === this.#clusterId ? read(reader) : null;
     } catch (error) {
       const isLost = error instanceof DiskError && error.code === 'not-found';
       if (isLost || (error instanceof StorageError && error.code === 'snapshot-damaged')) return null;

@@ -85,6 +85,6 @@ export function hashEvidence(directory: DataDirectory): HashEvidence {
 function usualHashes(files: readonly StoredHashes[]): Map<number, string | null> {
   const byIndex = new Map<number, string[]>();
   for (const { hashes } of files)
-    for (const { index, hash } of hashes) byIndex.set(index, [...(byIndex.get(index) ?? []), hash]);
+    for (const { index, hash } of hashes) byIndex.getOrInsert(index, []).push(hash);
   return new Map([...byIndex].map(([index, hashes]) => [index, usualHash(hashes)]));
 }

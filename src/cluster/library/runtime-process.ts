@@ -44,8 +44,9 @@ const SILENCE = { looks: 10, lookMs: 500 };
 
 export class RuntimeProcess {
   readonly rpc: RpcClient<RuntimeApi>;
+  readonly #ended = Promise.withResolvers<NodeGone>();
   /** Resolves when the runtime and all nodes have ended. Never rejects. */
-  readonly ended: Promise<NodeGone>;
+  readonly ended = this.#ended.promise;
   onChange: (status: ClusterStatus) => void = () => {};
   /** Empty until `stop` has resolved. */
   unresolvedPops: readonly UnresolvedPop[] = [];
@@ -54,7 +55,6 @@ export class RuntimeProcess {
   readonly #statusPort: MessagePort;
   readonly #progress = sharedProgress();
   #cause: Promise<Error> | undefined;
-  #settleEnded: (gone: NodeGone) => void = () => {};
 
   constructor(
     spec: RuntimeSpec,
@@ -95,9 +95,6 @@ export class RuntimeProcess {
       statusPort: status.port2,
       progress: this.#progress,
     };
-    this.ended = new Promise(resolve => {
-      this.#settleEnded = resolve;
-    });
     const resourceLimits = spec.threads === 'one' ? limitsOfNodes(spec.memory) : codeRange();
     this.#task = startTask(
       { entry, name: 'runtime', resourceLimits, data, ports: [control.port2, status.port2, ...ports] },
@@ -158,6 +155,6 @@ export class RuntimeProcess {
     const gone = new NodeGone('the runtime', exitCode, this.#cause && (await this.#cause));
     this.rpc.end(gone);
     this.#statusPort.close();
-    this.#settleEnded(gone);
+    this.#ended.resolve(gone);
   }
 }

@@ -76,10 +76,8 @@ export function nodeApi(
     connection: action => {
       if (action.request.kind !== 'call') return gateway.connection(action);
       const before = driver.newestRequests;
-      let identify = (_request: OperatorRequest | null): void => {};
-      operatorRequest = new Promise(resolve => {
-        identify = resolve;
-      });
+      const { promise, resolve: identify } = Promise.withResolvers<OperatorRequest | null>();
+      operatorRequest = promise;
       const onSent = (isWrite: boolean): void => {
         const { batch, readId } = driver.newestRequests;
         identify(requestBetween(before, isWrite ? { ...before, batch } : { ...before, readId }));

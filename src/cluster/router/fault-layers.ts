@@ -89,8 +89,7 @@ export class FaultLayers {
   }
 
   add(name: string, from: number, to: number, change: Partial<LinkFaults>): void {
-    const layer = this.#layers.get(name) ?? new LinkTable();
-    this.#layers.set(name, layer);
+    const layer = this.#layers.getOrInsertComputed(name, () => new LinkTable());
     layer.set(from, to, change);
     this.#update(from, to);
   }

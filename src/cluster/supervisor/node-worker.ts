@@ -101,10 +101,12 @@ const PAUSE_TIME_LIMIT_MS = 5_000;
 export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
   readonly mailbox: Mailbox;
   readonly rpc: RpcClient<Api>;
+  readonly #ready = Promise.withResolvers<void>();
   /** Resolves when the node is ready to serve. Rejects if the node cannot start. */
-  readonly ready: Promise<void>;
+  readonly ready = this.#ready.promise;
+  readonly #ended = Promise.withResolvers<NodeExit>();
   /** Resolves when the node has ended. Never rejects. */
-  readonly ended: Promise<NodeExit>;
+  readonly ended = this.#ended.promise;
   readonly #name: string;
   readonly #task: ThreadTask;
   readonly #linkEnd: LinkEnd;
@@ -115,8 +117,6 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
   readonly #hooks: NodeWorkerHooks<Signal>;
   #endReason: 'stopped' | 'killed' | null = null;
   #failure: { readonly error: Error; readonly code: string } | null = null;
-  #settleReady: { readonly resolve: () => void; readonly reject: (error: Error) => void };
-  #settleEnded: (exit: NodeExit) => void = () => {};
   #onPaused: (() => void) | null = null;
   #pausing: Promise<void> | null = null;
 
@@ -137,16 +137,9 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
     data.port1.on('message', (frames: readonly Frame[]) => {
       for (const frame of frames) hooks.onFrame(frame);
     });
-    this.#settleReady = { resolve: () => {}, reject: () => {} };
-    this.ready = new Promise((resolve, reject) => {
-      this.#settleReady = { resolve, reject };
-    });
     // The caller that starts the process awaits this promise. If the thread exits earlier, that must not become an
     // unhandled rejection.
     this.ready.catch(() => {});
-    this.ended = new Promise(resolve => {
-      this.#settleEnded = resolve;
-    });
     this.#task = this.#start(options, {
       spec: options.spec,
       flags: shared,
@@ -262,11 +255,11 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
   #onExit(exitCode: number): void {
     const exit = this.#describeExit(exitCode);
     const gone = new NodeGone(this.#name, exitCode, exit.error ?? undefined);
-    this.#settleReady.reject(exit.error ?? gone);
+    this.#ready.reject(exit.error ?? gone);
     this.rpc.end(gone);
     this.#dataPort.close();
     this.#clusterPort.close();
-    this.#settleEnded(exit);
+    this.#ended.resolve(exit);
     this.#hooks.onExit(exit);
   }
 
@@ -299,7 +292,7 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
   #onReady(): void {
     try {
       this.#hooks.onReady?.();
-      this.#settleReady.resolve();
+      this.#ready.resolve();
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       this.#fail(error, describeError(error).code);

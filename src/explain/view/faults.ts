@@ -20,7 +20,7 @@ function linksText(links: readonly LinkStatus[], members: number): string {
   const senders = new Map<string, number[]>();
   for (const from of new Set(links.map(link => link.from))) {
     const receivers = links.flatMap(link => (link.from === from ? [link.to] : [])).join(',');
-    senders.set(receivers, [...(senders.get(receivers) ?? []), from]);
+    senders.getOrInsert(receivers, []).push(from);
   }
   const short = (nodes: string): string =>
     members > 2 && nodes.split(',').length === members - 1 ? '*' : nodes;

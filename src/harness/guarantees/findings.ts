@@ -42,8 +42,10 @@ export class Findings {
 
   /** A key counts as one violation. */
   add(guarantee: GuaranteeName, violation: Violation): void {
-    const broken = this.#broken.get(guarantee) ?? { keys: new Set<string>(), proofs: [] };
-    this.#broken.set(guarantee, broken);
+    const broken = this.#broken.getOrInsertComputed(guarantee, () => ({
+      keys: new Set<string>(),
+      proofs: [],
+    }));
     broken.keys.add(violation.key);
     const proofs = [...broken.proofs, violation].sort((a, b) => endOf(a) - endOf(b));
     const [shortest] = shortestFirst(proofs);

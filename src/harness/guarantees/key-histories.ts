@@ -36,8 +36,7 @@ export class KeyHistories {
 
   take(operation: Operation, isFinal: boolean): void {
     const { op, key, ok } = operation;
-    const history = this.#keys.get(key) ?? { writes: [], final: null };
-    this.#keys.set(key, history);
+    const history = this.#keys.getOrInsertComputed(key, () => ({ writes: [], final: null }));
     if (WRITES.has(op)) history.writes.push(operation);
     if (isFinal && READS.has(op) && ok === true) history.final = operation;
   }

@@ -16,8 +16,10 @@ export class ReadsAfterWrites {
   /** The operations may come in any order. */
   take({ op, key, ok, output, callNs, returnNs }: Operation): void {
     if (ok !== true || returnNs === null) return;
-    const times = this.#keys.get(key) ?? { firstAcknowledgedNs: Number.POSITIVE_INFINITY, readsNs: [] };
-    this.#keys.set(key, times);
+    const times = this.#keys.getOrInsertComputed(key, () => ({
+      firstAcknowledgedNs: Number.POSITIVE_INFINITY,
+      readsNs: [],
+    }));
     if (READS.has(op)) times.readsNs.push(callNs);
     else if (output !== false) times.firstAcknowledgedNs = Math.min(times.firstAcknowledgedNs, returnNs);
   }

@@ -42,7 +42,7 @@ export class ConnectionPool {
 
   give(node: number, connection: ClientConnection): void {
     if (connection.closed) this.#all.delete(connection);
-    else this.#idle.set(node, [...(this.#idle.get(node) ?? []), connection]);
+    else this.#idle.getOrInsert(node, []).push(connection);
   }
 
   /** Also closes the connections that are in use. Their calls end with an unknown outcome. */

@@ -53,7 +53,7 @@ export function plotLayout({ plan, cells }: SeriesResult, axisName?: string): Pl
   const lines = new Map<string, CellResult[]>();
   for (const cell of cells) {
     const name = cellName(variedLabels(cell, others));
-    lines.set(name, [...(lines.get(name) ?? []), cell]);
+    lines.getOrInsert(name, []).push(cell);
   }
   return { axis, lines: Array.from(lines, ([name, ofLine]) => ({ name, cells: ofLine })) };
 }

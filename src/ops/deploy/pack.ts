@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { DeployError } from './deploy-error.ts';
@@ -14,20 +14,16 @@ export const PROGRAM_ARCHIVE = 'program.tar.gz';
 
 /** Returns the content of the archive. @throws DeployError `local` */
 export async function packProgram({ files }: ProgramFiles): Promise<Buffer> {
-  const staging = mkdtempSync(join(tmpdir(), 'raftkv-program-'));
-  try {
-    for (const [file, content] of files) {
-      const copy = join(staging, file);
-      mkdirSync(dirname(copy), { recursive: true });
-      const isScript = content.toString('latin1', 0, 2) === '#!';
-      writeFileSync(copy, content, { mode: isScript ? 0o755 : 0o644 });
-    }
-    const archive = join(staging, PROGRAM_ARCHIVE);
-    await tar(archive, staging);
-    return readFileSync(archive);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
+  using staging = mkdtempDisposableSync(join(tmpdir(), 'raftkv-program-'));
+  for (const [file, content] of files) {
+    const copy = join(staging.path, file);
+    mkdirSync(dirname(copy), { recursive: true });
+    const isScript = content.toString('latin1', 0, 2) === '#!';
+    writeFileSync(copy, content, { mode: isScript ? 0o755 : 0o644 });
   }
+  const archive = join(staging.path, PROGRAM_ARCHIVE);
+  await tar(archive, staging.path);
+  return readFileSync(archive);
 }
 
 /**

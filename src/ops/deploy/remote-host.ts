@@ -167,9 +167,8 @@ function parseAnswers(stdout: string): Answers {
   for (const line of stdout.split('\n')) {
     const [, name, value] = ANSWER_LINE.exec(line) ?? [];
     if (name === undefined || value === undefined) continue;
-    const values = answers.get(name) ?? [];
+    const values = answers.getOrInsert(name, []);
     values.push(value);
-    answers.set(name, values);
   }
   return answers;
 }

@@ -89,7 +89,7 @@ export async function openRedis(given: RedisAddress): Promise<StoreEnd> {
   const masters = new Map<string, SlotRange[]>();
   for (const range of slotRangesOf(slots, address.host)) {
     const place = `${range.host} ${range.port}`;
-    masters.set(place, [...(masters.get(place) ?? []), range]);
+    masters.getOrInsert(place, []).push(range);
   }
   // The only master of a cluster may announce an address that cannot be reached from here.
   const isWhole =

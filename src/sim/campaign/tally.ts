@@ -58,14 +58,13 @@ export class Tally {
     if (report.violation !== null) this.#failed += 1;
     else if (report.vacuous !== null) {
       this.#vacuous += 1;
-      this.#reasons.set(report.vacuous, [...(this.#reasons.get(report.vacuous) ?? []), report.seed]);
+      this.#reasons.getOrInsert(report.vacuous, []).push(report.seed);
     }
     for (const [what, count] of Object.entries(report.coverage)) {
       if (count === 0) continue;
-      const known = this.#counts.get(what) ?? { count: 0, runs: 0 };
+      const known = this.#counts.getOrInsertComputed(what, () => ({ count: 0, runs: 0 }));
       known.count += count;
       known.runs += 1;
-      this.#counts.set(what, known);
     }
   }
 

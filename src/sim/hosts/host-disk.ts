@@ -92,8 +92,7 @@ export class HostDisk implements DirectoryFiles {
   }
 
   diskOf(node: number): MemoryDisk {
-    const disk = this.#nodes.get(node) ?? new MemoryDisk();
-    this.#nodes.set(node, disk);
+    const disk = this.#nodes.getOrInsertComputed(node, () => new MemoryDisk());
     return disk;
   }
 

@@ -40,8 +40,7 @@ export class JudgedDrivers {
   watch(driver: NodeDriver): void {
     const parts = driver.inspect();
     const { raft, storage, outbox, options } = parts;
-    const member = this.#members.get(raft.id) ?? new JudgedMember(this.judge, raft.id);
-    this.#members.set(raft.id, member);
+    const member = this.#members.getOrInsertComputed(raft.id, () => new JudgedMember(this.judge, raft.id));
     member.recovered(storage);
     const core = new JudgedCore(member, raft, options.leaseReads ? options.electionTicks : 0);
     intercept(outbox, 'add', add => message => {

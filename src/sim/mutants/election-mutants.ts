@@ -120,8 +120,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
         original =>
           function (id, granted) {
             const outcome = original.call(this, id, granted);
-            const votes = grantedTo.get(this) ?? new Set();
-            grantedTo.set(this, votes);
+            const votes = grantedTo.getOrInsert(this, new Set());
             if (granted) votes.add(id);
             return outcome === 'pending' && votes.size * 2 >= this.voters.length ? 'won' : outcome;
           },

@@ -80,15 +80,15 @@ export class Patches {
   undo(): void {
     for (const undo of this.#undo.splice(0).reverse()) undo();
   }
+
+  [Symbol.dispose](): void {
+    this.undo();
+  }
 }
 
 /** Runs `work` with the mutant installed, and restores the store afterwards. */
 export async function withMutant<T>(mutant: Mutant | null, work: () => T | Promise<T>): Promise<T> {
-  const patches = new Patches();
-  try {
-    if (mutant !== null) patches.installMutant(mutant);
-    return await work();
-  } finally {
-    patches.undo();
-  }
+  using patches = new Patches();
+  if (mutant !== null) patches.installMutant(mutant);
+  return await work();
 }

@@ -198,7 +198,7 @@ export function checkerOf(names: readonly RuleName[]): (world: World, step: Step
   for (const name of names) {
     const { says: _, ...conditions } = RULES[name];
     for (const [kind, allows] of Object.entries(conditions))
-      byKind.set(kind, [...(byKind.get(kind) ?? []), { name, allows: allows as Condition }]);
+      byKind.getOrInsert(kind, []).push({ name, allows: allows as Condition });
   }
   return (world, step) => byKind.get(step.kind)?.find(({ allows }) => !allows(world, step))?.name ?? null;
 }

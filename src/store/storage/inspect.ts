@@ -144,13 +144,9 @@ function inspectSnapshot(disk: Disk, file: string, problems: string[]): Snapshot
   opened.close();
   const before = problems.length;
   const snapshot = attempt(problems, () => {
-    const reader = SnapshotReader.open(disk, file, null);
-    try {
-      reader.verify();
-      return reader.snapshot;
-    } finally {
-      reader.close();
-    }
+    using reader = SnapshotReader.open(disk, file, null);
+    reader.verify();
+    return reader.snapshot;
   });
   return { file, bytes, snapshot, problem: problems[before] ?? null };
 }

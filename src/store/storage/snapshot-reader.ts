@@ -106,6 +106,10 @@ export class SnapshotReader {
     this.#file.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Returns the data of a block, valid until the next call. */
   #load(number: number): Uint8Array {
     const length = Math.min(BLOCK_BYTES, this.dataBytes - number * BLOCK_BYTES);

@@ -6,7 +6,7 @@
  * @module
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
@@ -42,19 +42,15 @@ process.exit(0);`;
 (hasProgram('cc') && process.platform === 'linux' ? test : test.skip)(
   'a port that can be shared is not free while somebody accepts there (needs cc)',
   () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raftkv-port-'));
-    try {
-      const library = join(folder, 'sharing.so');
-      execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-', '-ldl'], { input: SHARING });
-      const output = execFileSync(process.execPath, ['--input-type=module', '-e', PROGRAM], {
-        cwd: resolve(import.meta.dirname, '../../..'),
-        env: { ...process.env, LD_PRELOAD: library },
-        encoding: 'utf8',
-      });
-      assert.equal(JSON.parse(output), { isOther: true, store: 'port-in-use' });
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-port-'));
+    const library = join(folder.path, 'sharing.so');
+    execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-', '-ldl'], { input: SHARING });
+    const output = execFileSync(process.execPath, ['--input-type=module', '-e', PROGRAM], {
+      cwd: resolve(import.meta.dirname, '../../..'),
+      env: { ...process.env, LD_PRELOAD: library },
+      encoding: 'utf8',
+    });
+    assert.equal(JSON.parse(output), { isOther: true, store: 'port-in-use' });
   },
 );
 

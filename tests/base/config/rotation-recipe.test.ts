@@ -1,7 +1,7 @@
 /** @module Runs the manual's steps for a change of the secrets on files as operators write them. */
 import * as assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -24,36 +24,32 @@ test('after each step, exactly the intended secrets are valid', () => {
   const steps = readFileSync(shippedFile('docs/operate/hosts.md'), 'utf8').match(
     /^# step \d.*?\n(?=\n|```)/gms,
   );
-  const cwd = mkdtempSync(join(tmpdir(), 'raftkv-recipe-'));
+  using cwd = mkdtempDisposableSync(join(tmpdir(), 'raftkv-recipe-'));
   const config = {
     usersFile: '',
-    passwordFile: join(cwd, 'password'),
-    linkSecretFile: join(cwd, 'link-secret'),
+    passwordFile: join(cwd.path, 'password'),
+    linkSecretFile: join(cwd.path, 'link-secret'),
   };
-  try {
-    for (const [file, password] of FORMS) {
-      writeFileSync(config.passwordFile, file.replace('@', 'old'));
-      writeFileSync(`${config.passwordFile}.new`, file.replace('@', 'new'));
-      writeFileSync(config.linkSecretFile, '# old\nunused\n');
-      writeFileSync(`${config.linkSecretFile}.new`, '# links\nnew\n');
-      const [old, next] = [password.replace('@', 'old'), password.replace('@', 'new')];
-      const valid = steps?.map(step => {
-        execFileSync('sh', ['-ec', step], { cwd });
-        const users = new Users(loadUsers(config));
-        const passwords = [old, next, '# admin', '#v2', 'given-up', ''].filter(each =>
-          users.logIn('default', each),
-        );
-        // Version 0.14.0 takes the comment as the secret, and the recipe must lead away from it.
-        return [...passwords, runningLinkSecret(config, {}), ...loadAcceptedLinkSecrets(config, {})];
-      });
-      assert.deepEqual(valid, [
-        [old, next, '# old', 'new'],
-        [old, next, 'new', '# old'],
-        [next, 'new'],
-      ]);
-    }
-  } finally {
-    rmSync(cwd, { recursive: true });
+  for (const [file, password] of FORMS) {
+    writeFileSync(config.passwordFile, file.replace('@', 'old'));
+    writeFileSync(`${config.passwordFile}.new`, file.replace('@', 'new'));
+    writeFileSync(config.linkSecretFile, '# old\nunused\n');
+    writeFileSync(`${config.linkSecretFile}.new`, '# links\nnew\n');
+    const [old, next] = [password.replace('@', 'old'), password.replace('@', 'new')];
+    const valid = steps?.map(step => {
+      execFileSync('sh', ['-ec', step], { cwd: cwd.path });
+      const users = new Users(loadUsers(config));
+      const passwords = [old, next, '# admin', '#v2', 'given-up', ''].filter(each =>
+        users.logIn('default', each),
+      );
+      // Version 0.14.0 takes the comment as the secret, and the recipe must lead away from it.
+      return [...passwords, runningLinkSecret(config, {}), ...loadAcceptedLinkSecrets(config, {})];
+    });
+    assert.deepEqual(valid, [
+      [old, next, '# old', 'new'],
+      [old, next, 'new', '# old'],
+      [next, 'new'],
+    ]);
   }
 });
 

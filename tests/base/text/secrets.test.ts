@@ -5,7 +5,7 @@
  */
 
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -161,21 +161,17 @@ test('the output of a child loses a secret that arrives in two pieces', async ()
 });
 
 test('a trace and the log of a node lose a secret, and the numbers of a trace stay', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-secrets-'));
-  try {
-    const text = `put a ${addSecret('123456789012345')}`;
-    const trace = new TraceFile(join(folder, 'trace'));
-    trace.add(0, { ev: 'told', detail: { text }, id: 123456789012345 });
-    trace.close();
-    const { detail, id } = JSON.parse(readFileSync(join(folder, 'trace'), 'utf8'));
-    assert.equal([detail, id], [{ text: 'put a ***' }, 123456789012345]);
-    const log = new LogFile(join(folder, 'log'));
-    log.add(text);
-    await log.close();
-    assert.is(readFileSync(join(folder, 'log'), 'utf8'), 'put a ***\n');
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-secrets-'));
+  const text = `put a ${addSecret('123456789012345')}`;
+  const trace = new TraceFile(join(folder.path, 'trace'));
+  trace.add(0, { ev: 'told', detail: { text }, id: 123456789012345 });
+  trace.close();
+  const { detail, id } = JSON.parse(readFileSync(join(folder.path, 'trace'), 'utf8'));
+  assert.equal([detail, id], [{ text: 'put a ***' }, 123456789012345]);
+  const log = new LogFile(join(folder.path, 'log'));
+  log.add(text);
+  await log.close();
+  assert.is(readFileSync(join(folder.path, 'log'), 'utf8'), 'put a ***\n');
 });
 
 test.run();

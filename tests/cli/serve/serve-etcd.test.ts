@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -67,18 +67,14 @@ test('says which member does not answer, and why', async () => {
 });
 
 test('--etcd-tls trusts whom the machine trusts, --etcd-ca nobody else', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-ca-'));
-  const file = join(folder, 'own.pem');
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-ca-'));
+  const file = join(folder.path, 'own.pem');
   writeFileSync(file, 'OWN AUTHORITY');
-  try {
-    const caOf = (flags: EtcdAccessFlags): string =>
-      String(etcdAccessOf('a:1', flags, { SSL_CERT_FILE: file }).tls?.ca);
-    const trusted = caOf({ etcdTls: true });
-    assert.ok(trusted.includes('BEGIN CERTIFICATE') && trusted.includes('OWN AUTHORITY'));
-    assert.is(caOf({ etcdCa: file }), 'OWN AUTHORITY');
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const caOf = (flags: EtcdAccessFlags): string =>
+    String(etcdAccessOf('a:1', flags, { SSL_CERT_FILE: file }).tls?.ca);
+  const trusted = caOf({ etcdTls: true });
+  assert.ok(trusted.includes('BEGIN CERTIFICATE') && trusted.includes('OWN AUTHORITY'));
+  assert.is(caOf({ etcdCa: file }), 'OWN AUTHORITY');
 });
 
 test.run();

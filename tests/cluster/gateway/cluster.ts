@@ -21,16 +21,12 @@ export async function withCluster(
   redirect: boolean,
   use: (cluster: Cluster, nodes: readonly NodeAddress[]) => Promise<void>,
 ): Promise<void> {
-  const cluster = await startCluster({
+  await using cluster = await startCluster({
     nodes: NODES,
     seed: 11,
     config: { ...STABLE_ELECTIONS, followerWrites: redirect ? 'redirect' : 'forward' },
   });
-  try {
-    await use(cluster, await addressesOf(cluster));
-  } finally {
-    await cluster.stop();
-  }
+  await use(cluster, await addressesOf(cluster));
 }
 
 /** Retries a write until it succeeds, like an application. */

@@ -70,17 +70,13 @@ test('each unknown option is rejected with the nearest name', async () => {
 });
 
 test('the faults of startRedis reject unknown options too', async () => {
-  const server = await startRedis();
-  try {
-    assert.is(await hintOf(server.loseReply('GET', { time: 2 } as never)), 'time; did you mean times?');
-    await server.refuseNext('SET', { code: 'CLUSTERDOWN', times: 2 });
-    assert.is(
-      await hintOf(server.hold('INCR', { until: 'DEL', within: 5 } as never)),
-      'within; did you mean withinMs?',
-    );
-  } finally {
-    await server.stop();
-  }
+  await using server = await startRedis();
+  assert.is(await hintOf(server.loseReply('GET', { time: 2 } as never)), 'time; did you mean times?');
+  await server.refuseNext('SET', { code: 'CLUSTERDOWN', times: 2 });
+  assert.is(
+    await hintOf(server.hold('INCR', { until: 'DEL', within: 5 } as never)),
+    'within; did you mean withinMs?',
+  );
 });
 
 test('an unknown value is rejected', async () => {

@@ -108,38 +108,30 @@ withProc(
 withProc(
   'by default it holds the file once it is written to often, and lets it go when it is not',
   async () => {
-    const cluster = await startCluster({ nodes: 1 });
-    try {
-      await cluster.put('key', 'value');
-      assert.is(isOpen(LATENCY_FILE), false);
-      if (isWritable(LATENCY_FILE) && cpus().length <= 4) {
-        const startedAtMs = performance.now();
-        while (!isOpen(LATENCY_FILE)) {
-          assert.ok(performance.now() - startedAtMs < 60_000, 'the file was not opened');
-          await Promise.all(Array.from({ length: 500 }, () => cluster.put('key', 'value')));
-        }
-      } else {
-        for (let i = 0; i < 20; i++) {
-          await Promise.all(Array.from({ length: 50 }, () => cluster.put('key', 'value')));
-        }
-        assert.is(isOpen(LATENCY_FILE), false);
+    await using cluster = await startCluster({ nodes: 1 });
+    await cluster.put('key', 'value');
+    assert.is(isOpen(LATENCY_FILE), false);
+    if (isWritable(LATENCY_FILE) && cpus().length <= 4) {
+      const startedAtMs = performance.now();
+      while (!isOpen(LATENCY_FILE)) {
+        assert.ok(performance.now() - startedAtMs < 60_000, 'the file was not opened');
+        await Promise.all(Array.from({ length: 500 }, () => cluster.put('key', 'value')));
       }
-      await until('the cores to be let sleep', () => !isOpen(LATENCY_FILE));
-    } finally {
-      await cluster.stop();
+    } else {
+      for (let i = 0; i < 20; i++) {
+        await Promise.all(Array.from({ length: 50 }, () => cluster.put('key', 'value')));
+      }
+      assert.is(isOpen(LATENCY_FILE), false);
     }
+    await until('the cores to be let sleep', () => !isOpen(LATENCY_FILE));
   },
 );
 
 withProc('with `sleep` it never does', async () => {
-  const cluster = await startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
-  try {
-    for (let i = 0; i < 20; i++) {
-      await Promise.all(Array.from({ length: 50 }, () => cluster.put('key', 'value')));
-      assert.is(isOpen(LATENCY_FILE), false);
-    }
-  } finally {
-    await cluster.stop();
+  await using cluster = await startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
+  for (let i = 0; i < 20; i++) {
+    await Promise.all(Array.from({ length: 50 }, () => cluster.put('key', 'value')));
+    assert.is(isOpen(LATENCY_FILE), false);
   }
 });
 

@@ -51,13 +51,9 @@ function contents(folder: string): readonly string[] {
 }
 
 async function ask(host: string, ...command: readonly string[]): Promise<string> {
-  const client = await connect({ host, port: PORT, timeoutMs: HANG_MS, password: 'secret' });
-  try {
-    const outcome = await client.execute(command);
-    return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
-  } finally {
-    client.close();
-  }
+  using client = await connect({ host, port: PORT, timeoutMs: HANG_MS, password: 'secret' });
+  const outcome = await client.execute(command);
+  return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
 }
 
 const processesIn = ({ stdout }: Ran): readonly string[] => stdout.match(/process \d+/g) ?? [];

@@ -1,5 +1,5 @@
 /** Tests that the fast line scanner agrees with the JSON parser, or leaves the line to that parser. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -127,30 +127,26 @@ test('a line of another share is known by its key, without reading on', () => {
 });
 
 test('lines end with LF or CRLF or the file, may be empty, and may be longer than a chunk', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-lines-'));
-  try {
-    const path = join(folder, 'lines');
-    const linesOf = (content: string): string[] => {
-      writeFileSync(path, content);
-      const lines: string[] = [];
-      readLineBytes(path, {
-        onLine: (bytes, start, end, line) => lines.push(`${line} ${bytes.toString('utf8', start, end)}`),
-      });
-      return lines;
-    };
-    assert.equal(linesOf(''), []);
-    assert.equal(linesOf('a\r\n\r\nb\n\nc'), ['1 a', '2 ', '3 b', '4 ', '5 c']);
-    assert.equal(linesOf('\ufeffa\n\ufeffb'), ['1 a', '2 \ufeffb']);
-    const long = 'x'.repeat(3_000_000);
-    assert.equal(linesOf(`a\n${long}\nb`), ['1 a', `2 ${long}`, '3 b']);
-    const many = Array.from({ length: 200_000 }, (_, index) => `${index + 1} line é ${index}`);
-    assert.equal(linesOf(many.map(line => line.replace(/^\d+ /, '')).join('\r\n')), many);
-    const item = { client: 1, op: 'put', key: 'k', value: 'é', ok: true, callNs: 1, returnNs: 2 } as const;
-    writeFileSync(path, `\ufeff${formatOperation(item)}\r\n\r\n${formatOperation(item)}`);
-    assert.equal(readHistory(path), [item, item]);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-lines-'));
+  const path = join(folder.path, 'lines');
+  const linesOf = (content: string): string[] => {
+    writeFileSync(path, content);
+    const lines: string[] = [];
+    readLineBytes(path, {
+      onLine: (bytes, start, end, line) => lines.push(`${line} ${bytes.toString('utf8', start, end)}`),
+    });
+    return lines;
+  };
+  assert.equal(linesOf(''), []);
+  assert.equal(linesOf('a\r\n\r\nb\n\nc'), ['1 a', '2 ', '3 b', '4 ', '5 c']);
+  assert.equal(linesOf('\ufeffa\n\ufeffb'), ['1 a', '2 \ufeffb']);
+  const long = 'x'.repeat(3_000_000);
+  assert.equal(linesOf(`a\n${long}\nb`), ['1 a', `2 ${long}`, '3 b']);
+  const many = Array.from({ length: 200_000 }, (_, index) => `${index + 1} line é ${index}`);
+  assert.equal(linesOf(many.map(line => line.replace(/^\d+ /, '')).join('\r\n')), many);
+  const item = { client: 1, op: 'put', key: 'k', value: 'é', ok: true, callNs: 1, returnNs: 2 } as const;
+  writeFileSync(path, `\ufeff${formatOperation(item)}\r\n\r\n${formatOperation(item)}`);
+  assert.equal(readHistory(path), [item, item]);
 });
 
 test.run();

@@ -78,40 +78,36 @@ async function untilItFails(cluster: Cluster, run: TestRun, hunt: Hunt): Promise
 }
 
 async function hunted(hunt: Hunt): Promise<Caught> {
-  const cluster = await startCluster({ ...hunt.options, seed: SEED });
-  try {
-    const run = new TestRun(await underTest(cluster), {
-      clients: 8,
-      seed: SEED,
-      historyPath: join(folder, `history-${hunt.workloads.join('-')}.jsonl`),
-      timeoutMs: 500,
-      distribution: 'uniform',
-      valueBytes: 16,
-      faultIntervalMs: 500,
-      convergeMs: 1_000,
-      signal: new AbortController().signal,
-      cleanUp: false,
-    });
-    const script = async (): Promise<string> => {
-      try {
-        return await untilItFails(cluster, run, hunt);
-      } finally {
-        run.load.stop();
-      }
-    };
-    const phases = hunt.workloads.map(name => ({
-      name,
-      workloads: [name],
-      readShare: 0.3,
-      durationMs: 100_000,
-      clients: 4,
-      ...(hunt.rate === undefined ? {} : { rate: hunt.rate }),
-    }));
-    const [seen] = await Promise.all([script(), ...phases.map(phase => run.phase(phase))]);
-    return { result: await run.finish(), seen };
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({ ...hunt.options, seed: SEED });
+  const run = new TestRun(await underTest(cluster), {
+    clients: 8,
+    seed: SEED,
+    historyPath: join(folder, `history-${hunt.workloads.join('-')}.jsonl`),
+    timeoutMs: 500,
+    distribution: 'uniform',
+    valueBytes: 16,
+    faultIntervalMs: 500,
+    convergeMs: 1_000,
+    signal: new AbortController().signal,
+    cleanUp: false,
+  });
+  const script = async (): Promise<string> => {
+    try {
+      return await untilItFails(cluster, run, hunt);
+    } finally {
+      run.load.stop();
+    }
+  };
+  const phases = hunt.workloads.map(name => ({
+    name,
+    workloads: [name],
+    readShare: 0.3,
+    durationMs: 100_000,
+    clients: 4,
+    ...(hunt.rate === undefined ? {} : { rate: hunt.rate }),
+  }));
+  const [seen] = await Promise.all([script(), ...phases.map(phase => run.phase(phase))]);
+  return { result: await run.finish(), seen };
 }
 
 const page = (result: TestResult): string =>

@@ -65,17 +65,13 @@ export class Stage {
     config: Partial<ClusterConfig> = {},
   ): Promise<void> {
     const stage = new Stage(layout);
-    const patches = new Patches();
+    using patches = new Patches();
     stage.#observe(patches);
-    try {
-      await stage.room.operate(async () => {
-        await stage.#found(voters, config);
-        await work(stage);
-        stage.#checkIds();
-      });
-    } finally {
-      patches.undo();
-    }
+    await stage.room.operate(async () => {
+      await stage.#found(voters, config);
+      await work(stage);
+      stage.#checkIds();
+    });
   }
 
   async #found(voters: number, config: Partial<ClusterConfig>): Promise<void> {

@@ -28,16 +28,12 @@ test(
   planted(async () => {
     const change =
       CHANGES.find(({ name, voters }) => name === 'remove a follower' && voters === 2) ?? assert.fail();
-    const patches = new Patches();
+    using patches = new Patches();
     patches.method(Raft, 'learnCommit', () => () => {});
-    try {
-      const cuts = (await trialsOf(change, false)).filter(
-        ({ fault }) => fault.kind === 'crash' && fault.node === 0,
-      );
-      assert.match((await failuresOf(cuts)).join(), /the cluster serves no read/);
-    } finally {
-      patches.undo();
-    }
+    const cuts = (await trialsOf(change, false)).filter(
+      ({ fault }) => fault.kind === 'crash' && fault.node === 0,
+    );
+    assert.match((await failuresOf(cuts)).join(), /the cluster serves no read/);
   }),
 );
 

@@ -23,13 +23,9 @@ for (const trial of casesOf(SAMPLE, 2))
 async function assertFinds(name: string, failure: RegExp, plant: (patches: Patches) => void): Promise<void> {
   const trial = { ...(TRIALS.find(one => nameOf(one) === name) ?? assert.fail(name)), seed: 1 };
   await runTrial(trial);
-  const patches = new Patches();
+  using patches = new Patches();
   plant(patches);
-  try {
-    await assert.rejects(runTrial(trial), { message: failure });
-  } finally {
-    patches.undo();
-  }
+  await assert.rejects(runTrial(trial), { message: failure });
 }
 
 inLongForm(test)('the sweep finds the leak if a node keeps all work that waits for its full disk', () =>

@@ -42,16 +42,12 @@ for (const subject of SUBJECT_NAMES) {
 }
 
 test('the ending reports a healthy voter that never catches up', () => {
-  const patches = new Patches();
+  using patches = new Patches();
   patches.method(Snapshots, 'receiveChunk', () => () => {});
-  try {
-    let violation = null;
-    for (let seed = 1; seed <= COUNTS.drivers && violation === null; seed++)
-      violation = play('drivers', seed).violation;
-    assert.is(violation?.kind, 'no-progress');
-  } finally {
-    patches.undo();
-  }
+  let violation = null;
+  for (let seed = 1; seed <= COUNTS.drivers && violation === null; seed++)
+    violation = play('drivers', seed).violation;
+  assert.is(violation?.kind, 'no-progress');
 });
 
 async function assertCaught(subject: SubjectName, name: string): Promise<void> {

@@ -34,16 +34,12 @@ for (const [family, commands] of Object.entries(RECORDED_COMMANDS[8])) {
 }
 
 (isRedisInstalled(8) ? test : test.skip)('as the installed redis-server 8 answers', async () => {
-  const redis = await RedisProcess.start(PORT, 8);
-  try {
-    for (const seed of SEEDS) {
-      for (const [family, commands] of Object.entries(laterCommands(seed, COUNT))) {
-        for (const protocol of [2, 3] as const)
-          assert.is(await firstDisagreement(redis, commands, protocol), null, family);
-      }
+  await using redis = await RedisProcess.start(PORT, 8);
+  for (const seed of SEEDS) {
+    for (const [family, commands] of Object.entries(laterCommands(seed, COUNT))) {
+      for (const protocol of [2, 3] as const)
+        assert.is(await firstDisagreement(redis, commands, protocol), null, family);
     }
-  } finally {
-    await redis.stop();
   }
 });
 

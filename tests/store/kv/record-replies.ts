@@ -9,14 +9,10 @@ import { isRedisInstalled, RedisProcess } from './redis-process.ts';
 
 for (const version of [7, 8] as const) {
   if (!isRedisInstalled(version)) continue;
-  const redis = await RedisProcess.start(7301, version);
-  try {
-    const topics = Object.entries(await record(redis, version)).map(([topic, replies]) => {
-      const lines = replies.map(reply => `    ${JSON.stringify(reply)}`);
-      return `  ${JSON.stringify(topic)}: [\n${lines.join(',\n')}\n  ]`;
-    });
-    writeFileSync(recordingOf(version), `{\n${topics.join(',\n')}\n}\n`);
-  } finally {
-    await redis.stop();
-  }
+  await using redis = await RedisProcess.start(7301, version);
+  const topics = Object.entries(await record(redis, version)).map(([topic, replies]) => {
+    const lines = replies.map(reply => `    ${JSON.stringify(reply)}`);
+    return `  ${JSON.stringify(topic)}: [\n${lines.join(',\n')}\n  ]`;
+  });
+  writeFileSync(recordingOf(version), `{\n${topics.join(',\n')}\n}\n`);
 }

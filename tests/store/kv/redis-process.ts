@@ -96,6 +96,10 @@ export class RedisProcess {
     await exited;
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   #receive(text: string): void {
     this.#received += text;
     for (;;) {

@@ -26,13 +26,9 @@ async function tryAt(other: RedisServer): Promise<readonly [string, unknown]> {
 }
 
 test('is stopped after one run', async () => {
-  const other = await startRedis();
-  try {
-    const [cause, runs] = await tryAt(other);
-    assert.equal([cause.includes('to another Redis'), runs], [true, '1']);
-  } finally {
-    await other.stop();
-  }
+  await using other = await startRedis();
+  const [cause, runs] = await tryAt(other);
+  assert.equal([cause.includes('to another Redis'), runs], [true, '1']);
 });
 
 test.run();

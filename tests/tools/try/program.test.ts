@@ -4,7 +4,7 @@
  * @module
  */
 
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -49,19 +49,15 @@ test('a program that is not there is told so, and a line of the shell how it can
     /for a line of the shell: sh -c 'echo a && echo b'$/,
   );
   assert.match(String(await refusal([import.meta.dirname])), /it may not be executed$/);
-  const folder = mkdtempSync(join(tmpdir(), 'try-program-'));
-  try {
-    const file = join(folder, 'shop.py');
-    writeFileSync(file, '#!/usr/bin/python3\r\nprint(1)\r\n');
-    assert.match(String(await refusal([file])), /shop\.py: it may not be executed: chmod \+x it/);
-    chmodSync(file, 0o755);
-    assert.match(
-      String(await refusal([file])),
-      /shop\.py: what its first line names is not there; with line ends/,
-    );
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'try-program-'));
+  const file = join(folder.path, 'shop.py');
+  writeFileSync(file, '#!/usr/bin/python3\r\nprint(1)\r\n');
+  assert.match(String(await refusal([file])), /shop\.py: it may not be executed: chmod \+x it/);
+  chmodSync(file, 0o755);
+  assert.match(
+    String(await refusal([file])),
+    /shop\.py: what its first line names is not there; with line ends/,
+  );
 });
 
 test('a program is told the password and the encryption of the store', () => {

@@ -79,7 +79,7 @@ function wordsOf(name: string, key: string, isDisguised: boolean): readonly stri
 }
 
 async function explored(words: readonly string[], fault: string): Promise<string> {
-  const server = await startRedis();
+  await using server = await startRedis();
   const { hostname, port } = new URL(server.url);
   const env = { ...process.env, REDIS_URL: server.url, REDIS_HOST: hostname, REDIS_PORT: port };
   const body = async (): Promise<void> => {
@@ -93,8 +93,6 @@ async function explored(words: readonly string[], fault: string): Promise<string
   } catch (error) {
     if (!(error instanceof ExploreError)) throw error;
     return error.code === 'explore-failed' ? 'fail' : 'undecided';
-  } finally {
-    await server.stop();
   }
 }
 

@@ -118,37 +118,33 @@ class Impatient extends TimeLimits {
 }
 
 programTest('a slow run goes on, and the user learns its fault and its limit', async () => {
-  const cluster = await startCluster({ nodes: 1, threads: 'one' });
+  await using cluster = await startCluster({ nodes: 1, threads: 'one' });
   const stop = new AbortController();
   let printed = '';
   const progress = new RunProgress({ write: (text: string) => (printed += text) } as never);
   const limits = new Impatient(undefined);
-  try {
-    const trial = await new ProgramRunner({
-      words: [process.execPath, '-e', 'setTimeout(() => {}, 100_000)'],
-      flags: { env: {}, sourceLines: false },
-      environment: {
-        cluster,
-        nodes: (await cluster.status()).nodes,
-        access: {},
-        script: null,
-        execute: line => cluster.execute(line),
-      },
-      limits,
-      signal: stop.signal,
-      onSlow: run => {
-        progress.tellSlowRun(run, 300);
-        stop.abort('SIGTERM');
-      },
-    }).run({ purpose: 'search', schedule: scheduleOf(['clients break before reply of next lpop']), seed: 1 });
-    assert.is(trial.end.how, 'called-off');
-    assert.match(
-      printed,
-      /takes 0\.3 s\n {2}fault: clients break before reply of next lpop\n.*no command\n.* up to 120 s/,
-    );
-  } finally {
-    await cluster.stop();
-  }
+  const trial = await new ProgramRunner({
+    words: [process.execPath, '-e', 'setTimeout(() => {}, 100_000)'],
+    flags: { env: {}, sourceLines: false },
+    environment: {
+      cluster,
+      nodes: (await cluster.status()).nodes,
+      access: {},
+      script: null,
+      execute: line => cluster.execute(line),
+    },
+    limits,
+    signal: stop.signal,
+    onSlow: run => {
+      progress.tellSlowRun(run, 300);
+      stop.abort('SIGTERM');
+    },
+  }).run({ purpose: 'search', schedule: scheduleOf(['clients break before reply of next lpop']), seed: 1 });
+  assert.is(trial.end.how, 'called-off');
+  assert.match(
+    printed,
+    /takes 0\.3 s\n {2}fault: clients break before reply of next lpop\n.*no command\n.* up to 120 s/,
+  );
 });
 
 test.run();

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
@@ -118,18 +118,14 @@ test('errors that the program only passes on are listed in a pass, and a failure
 });
 
 inLongForm(test)('no pass if the program failed in a further run without faults', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-test-'));
   // The second run prints another number, so the third is a run without faults that shows which output varies.
   const line = 'echo >> "$0"; n=$(wc -l < "$0"); echo $n; "$@" && test $n -ne 3';
-  try {
-    const { verdict, doubt } = await tryResult({
-      program: ['sh', '-c', line, join(folder, 'runs'), ...program('evict')],
-      flags: [...QUICK, '--faults', 'reply', '--runs', '1'],
-    });
-    assert.equal([verdict, doubt], ['undecided', 'the program also fails without faults']);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const { verdict, doubt } = await tryResult({
+    program: ['sh', '-c', line, join(folder.path, 'runs'), ...program('evict')],
+    flags: [...QUICK, '--faults', 'reply', '--runs', '1'],
+  });
+  assert.equal([verdict, doubt], ['undecided', 'the program also fails without faults']);
 });
 
 inLongForm(test)(
@@ -171,17 +167,13 @@ test('two jobs cover what one covers', async () => {
 
 for (const loser of casesOf(['first', 'second'], 1)) {
   test(`two jobs do not blame a program that cannot run beside itself, if the ${loser} job fails`, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-test-'));
     const port = await freePorts(1);
     // The first run of one job fails before it has sent a command.
     const line = `if test "$REDIS_PORT" ${loser === 'first' ? '=' : '!='} ${port} && mkdir "$0/refused"; then exit 9; fi; "$@"`;
-    try {
-      const flags = [...QUICK, '--jobs', '2', '--port', `${port}`];
-      const ended = tryResult({ program: ['sh', '-c', line, folder, ...program('evict')], flags });
-      assert.match(await ended.then(JSON.stringify, String), /--jobs needs a program .* exit status 9/);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const flags = [...QUICK, '--jobs', '2', '--port', `${port}`];
+    const ended = tryResult({ program: ['sh', '-c', line, folder.path, ...program('evict')], flags });
+    assert.match(await ended.then(JSON.stringify, String), /--jobs needs a program .* exit status 9/);
   });
 }
 
@@ -194,18 +186,14 @@ test('no pass if the fault of a script never strikes', async () => {
 });
 
 test('no pass if the program failed once, even if it does not fail again', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-test-'));
   // The second run is the first under a fault. Only that one fails.
   const line = 'echo >> "$0"; test "$(wc -l < "$0")" -eq 2 && "$@" && exit 3; exec "$@"';
-  try {
-    const { verdict, script, faults } = await tryResult({
-      program: ['sh', '-c', line, join(folder, 'runs'), ...program('evict')],
-      flags: [...QUICK, '--faults', 'connect', '--runs', '2'],
-    });
-    assert.equal([verdict, script, faults.length], ['undecided', 'try-1.chaos', 1]);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const { verdict, script, faults } = await tryResult({
+    program: ['sh', '-c', line, join(folder.path, 'runs'), ...program('evict')],
+    flags: [...QUICK, '--faults', 'connect', '--runs', '2'],
+  });
+  assert.equal([verdict, script, faults.length], ['undecided', 'try-1.chaos', 1]);
 });
 
 test.run();

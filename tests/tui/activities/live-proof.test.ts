@@ -139,20 +139,19 @@ test('a paused load writes nothing for two windows, and goes on afterwards', () 
   }));
 
 test('a load among the keys of the user deletes its keys when it stops, also if a node is down', async () => {
-  const cluster = await startCluster({ nodes: 3, config: { ...STABLE_ELECTIONS, rpcTimeoutMs: 10_000 } });
-  try {
-    const { nodes, leader } = await cluster.status();
-    await cluster.put('mine', '1');
-    await cluster.kill(leader === 0 ? 1 : 0);
-    const proof = new Proof(cluster, nodes, false);
-    const keys = async (): Promise<string> => (await cluster.command(['KEYS', '*'])).text;
-    while (!(await keys()).includes('~live:'));
-    proof.load.stop();
-    assert.ok(await proof.ended);
-    assert.is(await keys(), '1) "mine"');
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({
+    nodes: 3,
+    config: { ...STABLE_ELECTIONS, rpcTimeoutMs: 10_000 },
+  });
+  const { nodes, leader } = await cluster.status();
+  await cluster.put('mine', '1');
+  await cluster.kill(leader === 0 ? 1 : 0);
+  const proof = new Proof(cluster, nodes, false);
+  const keys = async (): Promise<string> => (await cluster.command(['KEYS', '*'])).text;
+  while (!(await keys()).includes('~live:'));
+  proof.load.stop();
+  assert.ok(await proof.ended);
+  assert.is(await keys(), '1) "mine"');
 });
 
 test('a store that somebody has emptied is not accused, and its keys are not among those of the user', async () => {

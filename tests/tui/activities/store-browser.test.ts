@@ -82,35 +82,27 @@ test('each type shows its size and some of its content', async () => {
 });
 
 test('the window of a key needs no port, so that it meets no client fault', async () => {
-  const cluster = await startCluster({ nodes: 1 });
+  await using cluster = await startCluster({ nodes: 1 });
   const browser = new StoreBrowser(new KeySources(cluster, {}));
-  try {
-    await cluster.waitForLeader(PATIENTLY);
-    const status = await cluster.status();
-    const closed = { ...status, nodes: status.nodes.map(node => ({ ...node, port: 0 })) };
-    for (const line of ['set "a, b%" text', 'expire "a, b%" 3000']) await cluster.execute(line);
-    assert.match(
-      (await browser.read(closed, 'a, b%')).join('\n'),
-      /^string, 4 bytes; it expires in .*\n\ntext\n/,
-    );
-  } finally {
-    await cluster.stop();
-  }
+  await cluster.waitForLeader(PATIENTLY);
+  const status = await cluster.status();
+  const closed = { ...status, nodes: status.nodes.map(node => ({ ...node, port: 0 })) };
+  for (const line of ['set "a, b%" text', 'expire "a, b%" 3000']) await cluster.execute(line);
+  assert.match(
+    (await browser.read(closed, 'a, b%')).join('\n'),
+    /^string, 4 bytes; it expires in .*\n\ntext\n/,
+  );
 });
 
 test('the keys stay listed, without an error, if the leader dies before the status says so', async () => {
-  const cluster = await startCluster({ nodes: 3, gateway: false });
-  try {
-    for (const line of ['wait until leader', 'put a 1', 'wait until converged']) await cluster.execute(line);
-    const status = await cluster.status();
-    await cluster.execute(`kill ${status.leader}`);
-    const browser = new StoreBrowser(new KeySources(cluster, {}));
-    const interest = { status, followed: null, selected: null, before: null, isCompared: true };
-    const { store } = await browser.look(interest);
-    assert.equal([store.problem, store.keys.map(({ key }) => key)], ['', ['a']]);
-  } finally {
-    await cluster.stop();
-  }
+  await using cluster = await startCluster({ nodes: 3, gateway: false });
+  for (const line of ['wait until leader', 'put a 1', 'wait until converged']) await cluster.execute(line);
+  const status = await cluster.status();
+  await cluster.execute(`kill ${status.leader}`);
+  const browser = new StoreBrowser(new KeySources(cluster, {}));
+  const interest = { status, followed: null, selected: null, before: null, isCompared: true };
+  const { store } = await browser.look(interest);
+  assert.equal([store.problem, store.keys.map(({ key }) => key)], ['', ['a']]);
 });
 
 test.run();

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -210,104 +210,90 @@ test('the player draws its moments into the same panels and refuses commands', a
 });
 
 test('the trace of a cluster tells its links, commands, speed and messages as they were', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-replay-'));
-  try {
-    const traceFile = join(folder, 'trace.jsonl');
-    const cluster = await startCluster({ nodes: 3, traceFile, config: TIMING });
-    const run = (line: string) => cluster.execute(line, 'tui');
-    for (const line of ['edit 0 1 0.4', 'clog 2 0', 'speed 0.5', 'pause 1', 'heal', 'speed 1', 'resume 1']) {
-      const { kind, text } = await run(line);
-      assert.is(kind, 'done', text);
-    }
-    await cluster.stop();
-    const replay = new Replay(readTrace(traceFile));
-    const seen = new Map<string, string>();
-    let hasVoteRequest = false;
-    for (;;) {
-      const { position } = replay.view(false);
-      replay.stepToEvent(1);
-      if (replay.view(false).position === position) break;
-      const { status } = replay.picture;
-      const faults = (status?.links ?? []).filter(link => link.faults.drop > 0 || link.faults.clogged);
-      const links = faults.map(
-        ({ from, to, faults: { drop, clogged } }) => `${from}${to} ${drop} ${clogged}`,
-      );
-      const text = replay.eventLines().lines.at(-1)?.text ?? '';
-      // A vote joins an earlier line, so a command can still be the last line when the next one takes effect.
-      if (!seen.has(text))
-        seen.set(text, `${links.join(', ')} | ${status?.speed} | ${status?.nodes[1]?.state}`);
-      // A link shows only its newest messages, so heartbeats can replace the votes before the end.
-      const messages = [0, 1, 2].flatMap(node => replay.messagesBetween(node, (node + 1) % 3));
-      hasVoteRequest ||= messages.some(({ kind, fate }) => kind === 'RequestVote' && fate === 'delivered');
-    }
-    assert.is(seen.get('edit 0 1 0.4'), '01 0.4 false | 1 | up');
-    assert.is(seen.get('clog 2 0'), '01 0.4 false, 20 0 true | 1 | up');
-    assert.is(seen.get('speed 0.5'), '01 0.4 false, 20 0 true | 0.5 | up');
-    assert.is(seen.get('pause 1'), '01 0.4 false, 20 0 true | 0.5 | up');
-    assert.is(seen.get('paused'), '01 0.4 false, 20 0 true | 0.5 | paused');
-    assert.is(seen.get('heal'), ' | 0.5 | paused');
-    assert.is(seen.get('resumed'), ' | 1 | up');
-    assert.ok(hasVoteRequest);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-replay-'));
+  const traceFile = join(folder.path, 'trace.jsonl');
+  const cluster = await startCluster({ nodes: 3, traceFile, config: TIMING });
+  const run = (line: string) => cluster.execute(line, 'tui');
+  for (const line of ['edit 0 1 0.4', 'clog 2 0', 'speed 0.5', 'pause 1', 'heal', 'speed 1', 'resume 1']) {
+    const { kind, text } = await run(line);
+    assert.is(kind, 'done', text);
   }
+  await cluster.stop();
+  const replay = new Replay(readTrace(traceFile));
+  const seen = new Map<string, string>();
+  let hasVoteRequest = false;
+  for (;;) {
+    const { position } = replay.view(false);
+    replay.stepToEvent(1);
+    if (replay.view(false).position === position) break;
+    const { status } = replay.picture;
+    const faults = (status?.links ?? []).filter(link => link.faults.drop > 0 || link.faults.clogged);
+    const links = faults.map(({ from, to, faults: { drop, clogged } }) => `${from}${to} ${drop} ${clogged}`);
+    const text = replay.eventLines().lines.at(-1)?.text ?? '';
+    // A vote joins an earlier line, so a command can still be the last line when the next one takes effect.
+    if (!seen.has(text))
+      seen.set(text, `${links.join(', ')} | ${status?.speed} | ${status?.nodes[1]?.state}`);
+    // A link shows only its newest messages, so heartbeats can replace the votes before the end.
+    const messages = [0, 1, 2].flatMap(node => replay.messagesBetween(node, (node + 1) % 3));
+    hasVoteRequest ||= messages.some(({ kind, fate }) => kind === 'RequestVote' && fate === 'delivered');
+  }
+  assert.is(seen.get('edit 0 1 0.4'), '01 0.4 false | 1 | up');
+  assert.is(seen.get('clog 2 0'), '01 0.4 false, 20 0 true | 1 | up');
+  assert.is(seen.get('speed 0.5'), '01 0.4 false, 20 0 true | 0.5 | up');
+  assert.is(seen.get('pause 1'), '01 0.4 false, 20 0 true | 0.5 | up');
+  assert.is(seen.get('paused'), '01 0.4 false, 20 0 true | 0.5 | paused');
+  assert.is(seen.get('heal'), ' | 0.5 | paused');
+  assert.is(seen.get('resumed'), ' | 1 | up');
+  assert.ok(hasVoteRequest);
 });
 
 test('the trace of a real cluster ends where the cluster did', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-replay-'));
-  try {
-    const traceFile = join(folder, 'trace.jsonl');
-    const cluster = await startCluster({ nodes: 3, traceFile, config: TIMING });
-    for (let at = 0; at < 20; at++) await cluster.execute(`put k${at} ${at}`);
-    const old = await cluster.waitForLeader(PATIENTLY);
-    await cluster.execute(`kill ${old}`);
-    await cluster.execute(`wait until leader is not ${old} within 60s`);
-    const { index } = await cluster.put('after', '1');
-    const status = await cluster.waitFor(
-      ({ nodes, leader }) => index !== null && (nodes[leader ?? -1]?.raft?.commit ?? 0) >= index,
-    );
-    await cluster.stop();
-    assert.ok(readFileSync(traceFile, 'utf8').length > 1000);
-    const replay = new Replay(readTrace(traceFile));
-    replay.moveTo(replay.endMs);
-    const shown = replay.picture.status;
-    assert.is(shown?.nodes.length, 3);
-    assert.is(shown?.term, status.term);
-    assert.is(shown?.leader, status.leader);
-    assert.is(shown?.commit, status.commit);
-    assert.is(shown?.nodes[old]?.state, 'down');
-    const leader = status.leader ?? 0;
-    const tail = (terms: readonly number[] | undefined): string => (terms ?? []).slice(-20).join(' ');
-    assert.is(tail(shown?.nodes[leader]?.raft?.tailTerms), tail(status.nodes[leader]?.raft?.tailTerms));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-replay-'));
+  const traceFile = join(folder.path, 'trace.jsonl');
+  const cluster = await startCluster({ nodes: 3, traceFile, config: TIMING });
+  for (let at = 0; at < 20; at++) await cluster.execute(`put k${at} ${at}`);
+  const old = await cluster.waitForLeader(PATIENTLY);
+  await cluster.execute(`kill ${old}`);
+  await cluster.execute(`wait until leader is not ${old} within 60s`);
+  const { index } = await cluster.put('after', '1');
+  const status = await cluster.waitFor(
+    ({ nodes, leader }) => index !== null && (nodes[leader ?? -1]?.raft?.commit ?? 0) >= index,
+  );
+  await cluster.stop();
+  assert.ok(readFileSync(traceFile, 'utf8').length > 1000);
+  const replay = new Replay(readTrace(traceFile));
+  replay.moveTo(replay.endMs);
+  const shown = replay.picture.status;
+  assert.is(shown?.nodes.length, 3);
+  assert.is(shown?.term, status.term);
+  assert.is(shown?.leader, status.leader);
+  assert.is(shown?.commit, status.commit);
+  assert.is(shown?.nodes[old]?.state, 'down');
+  const leader = status.leader ?? 0;
+  const tail = (terms: readonly number[] | undefined): string => (terms ?? []).slice(-20).join(' ');
+  assert.is(tail(shown?.nodes[leader]?.raft?.tailTerms), tail(status.nodes[leader]?.raft?.tailTerms));
 });
 
 test('a second run in one file begins with perfect links, and without the nodes of the first', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'raftkv-runs-'));
-  const traceFile = join(directory, 'trace.jsonl');
-  try {
-    for (const { nodes, line } of [
-      { nodes: 4, line: 'edit 2 1 1' },
-      { nodes: 3, line: 'put a 1' },
-    ]) {
-      const cluster = await startCluster({ nodes, traceFile, config: TIMING });
-      assert.is((await cluster.execute(line)).kind, 'done');
-      await cluster.stop();
-    }
-    assert.match(readFileSync(traceFile, 'utf8'), /"from":2,"to":1,"faults":\{"drop":1\}/);
-    const replay = new Replay(readTrace(traceFile));
-    replay.moveTo(replay.endMs);
-    const { status } = replay.picture;
-    assert.is(status?.links.filter(({ faults }) => faults.drop > 0).length, 0);
-    assert.equal(
-      status?.nodes.map(({ state }) => state === 'up'),
-      [true, true, true, false],
-    );
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'raftkv-runs-'));
+  const traceFile = join(directory.path, 'trace.jsonl');
+  for (const { nodes, line } of [
+    { nodes: 4, line: 'edit 2 1 1' },
+    { nodes: 3, line: 'put a 1' },
+  ]) {
+    const cluster = await startCluster({ nodes, traceFile, config: TIMING });
+    assert.is((await cluster.execute(line)).kind, 'done');
+    await cluster.stop();
   }
+  assert.match(readFileSync(traceFile, 'utf8'), /"from":2,"to":1,"faults":\{"drop":1\}/);
+  const replay = new Replay(readTrace(traceFile));
+  replay.moveTo(replay.endMs);
+  const { status } = replay.picture;
+  assert.is(status?.links.filter(({ faults }) => faults.drop > 0).length, 0);
+  assert.equal(
+    status?.nodes.map(({ state }) => state === 'up'),
+    [true, true, true, false],
+  );
 });
 
 test.run();

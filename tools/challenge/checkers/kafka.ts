@@ -119,8 +119,7 @@ class Log {
     const byOffset = new Map<string, Map<number, Place>>();
     const byMessage = new Map<string, Place>();
     for (const place of places) {
-      const offsets = byOffset.get(place.key) ?? new Map<number, Place>();
-      byOffset.set(place.key, offsets);
+      const offsets = byOffset.getOrInsert(place.key, new Map());
       const there = offsets.get(place.offset);
       if (there === undefined) offsets.set(place.offset, place);
       else if (there.message !== place.message) this.conflicts.push([there, place]);

@@ -46,7 +46,7 @@ class TestTraffic {
         const { value, index, command } = event;
         const write = this.clients.begin(node, { type: 'write', key: value, value }, command);
         const key = `${index} ${command}`;
-        this.#writes.set(key, [...(this.#writes.get(key) ?? []), write]);
+        this.#writes.getOrInsert(key, []).push(write);
         return;
       }
       case 'applied':

@@ -158,8 +158,7 @@ function findingsOf(results: readonly SceneResult[]): readonly Finding[] {
   for (const one of failed) {
     const cause = causeOf(one, failed);
     const key = keyOf(cause, one);
-    const group = groups.get(key) ?? { cause, members: [] };
-    groups.set(key, group);
+    const group = groups.getOrInsertComputed(key, () => ({ cause, members: [] }));
     group.members.push(one);
   }
   const findings = [...groups.values()].flatMap(({ cause, members }) => findingOf(cause, members) ?? []);

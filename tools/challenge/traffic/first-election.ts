@@ -146,8 +146,7 @@ export class FirstElection {
 }
 
 function entriesOf<Value>(byNode: Map<string, Map<string, Value>>, node: string): Map<string, Value> {
-  const entries = byNode.get(node) ?? new Map<string, Value>();
-  byNode.set(node, entries);
+  const entries = byNode.getOrInsert(node, new Map());
   return entries;
 }
 

@@ -28,12 +28,8 @@ export const restoreKeysCommand = (): Command =>
     .action(run);
 
 const run = async (path: string, flags: Flags): Promise<void> => {
-  const data = new ServerData(targetAddressOf(flags.target ?? readCopyFile(path).header.url));
-  try {
-    const { isComplete, lines } = await finishRestore(path, data, flags.force === true);
-    for (const line of lines) print(line);
-    if (!isComplete) process.exitCode = EXIT_FAILED;
-  } finally {
-    data.close();
-  }
+  using data = new ServerData(targetAddressOf(flags.target ?? readCopyFile(path).header.url));
+  const { isComplete, lines } = await finishRestore(path, data, flags.force === true);
+  for (const line of lines) print(line);
+  if (!isComplete) process.exitCode = EXIT_FAILED;
 };

@@ -26,8 +26,7 @@ export function overlapsIn(calls: readonly ProgramCall[]): readonly Overlap[] {
     const actor = actorOf(call.event);
     for (const key of call.keys.map(each => `${call.event.database}:${each}`)) {
       if (found.has(key)) continue;
-      const open = readers.get(key) ?? new Map<string, { read: ProgramCall; other?: ProgramCall }>();
-      readers.set(key, open);
+      const open = readers.getOrInsert(key, new Map());
       const { read, other } = open.get(actor) ?? {};
       open.delete(actor);
       if (!call.isWrite) open.set(actor, { read: call });

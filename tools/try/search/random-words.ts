@@ -38,7 +38,7 @@ export class FirstKeys<Owner> {
   add(place: string, key: string, owner: Owner): void {
     const parts = partsOf(key);
     for (const part of parts) this.#words.add(part);
-    this.#keys.set(place, (this.#keys.get(place) ?? new Map()).set(parts.join(''), { parts, owner }));
+    this.#keys.getOrInsert(place, new Map()).set(parts.join(''), { parts, owner });
   }
 
   /** Returns the key with an id for each random word, and the owners of the first keys that differ from it only there. */

@@ -165,8 +165,7 @@ export class Sites {
     const label = call.transaction === null ? command : `MULTI ${command} …`;
     const source = call.event.source ?? null;
     const id = lineId ?? label;
-    const site = this.#sites.get(id) ?? { id, label, key, source };
-    this.#sites.set(id, site);
+    const site = this.#sites.getOrInsertComputed(id, () => ({ id, label, key, source }));
     return site;
   }
 }

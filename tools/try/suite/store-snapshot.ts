@@ -25,13 +25,9 @@ async function connected<Result>(
   login: StoreLogin,
   work: (store: ClientConnection) => Promise<Result>,
 ): Promise<Result> {
-  const store = await connect({ ...login, timeoutMs: TIMEOUT_MS, encoding: 'latin1' });
-  try {
-    await store.command(['CLIENT', 'SETNAME', OPERATOR_NAME]);
-    return await work(store);
-  } finally {
-    store.close();
-  }
+  using store = await connect({ ...login, timeoutMs: TIMEOUT_MS, encoding: 'latin1' });
+  await store.command(['CLIENT', 'SETNAME', OPERATOR_NAME]);
+  return await work(store);
 }
 
 async function read(store: ClientConnection): Promise<StoreSnapshot> {

@@ -59,8 +59,7 @@ export class CallRecorder {
   /** @param run number of the node's run, unique in this process */
   receive(run: number, reports: readonly CallReport[]): void {
     if (!this.isOn) return;
-    const known = this.#runs.get(run) ?? { connections: new Map(), open: new Map() };
-    this.#runs.set(run, known);
+    const known = this.#runs.getOrInsertComputed(run, () => ({ connections: new Map(), open: new Map() }));
     for (const report of reports) this.#take(known, report);
   }
 

@@ -75,8 +75,7 @@ export class RecentCalls {
 
   /** @param generation number of the node's run, unique in this process */
   receive(generation: number, reports: readonly CallReport[]): void {
-    const open = this.#open.get(generation) ?? new Map<number, number>();
-    this.#open.set(generation, open);
+    const open = this.#open.getOrInsert(generation, new Map());
     for (const report of reports) {
       if (report.kind === 'asked') {
         if (isAside(report.event)) continue;

@@ -54,8 +54,7 @@ export class LogTimes {
 
   add(node: number, raft: RaftStatus | null, atMs: number): void {
     if (raft === null) return;
-    const growths = this.#nodes.get(node) ?? [];
-    this.#nodes.set(node, growths);
+    const growths = this.#nodes.getOrInsert(node, []);
     const { lastIndex: last, lastTerm, commit, role } = raft;
     const before = growths.at(-1);
     if (before?.last === last && before.lastTerm === lastTerm && before.commit === commit) return;

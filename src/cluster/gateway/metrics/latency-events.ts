@@ -25,8 +25,7 @@ export class LatencyEvents {
   add(name: string, elapsedMs: number): void {
     const ms = Math.round(elapsedMs);
     const atSeconds = Math.floor(Date.now() / 1000);
-    const event = this.#events.get(name) ?? { samples: [], longestMs: 0 };
-    this.#events.set(name, event);
+    const event = this.#events.getOrInsertComputed(name, () => ({ samples: [], longestMs: 0 }));
     const { samples } = event;
     const last = samples.at(-1);
     if (last?.atSeconds === atSeconds) samples.pop();

@@ -10,10 +10,9 @@ export class Prefixes<Client> {
   readonly #byLength = new Map<number, Map<string, Set<Client>>>();
 
   add(prefix: string, client: Client): void {
-    const prefixes = this.#byLength.get(prefix.length) ?? new Map<string, Set<Client>>();
-    this.#byLength.set(prefix.length, prefixes);
+    const prefixes = this.#byLength.getOrInsert(prefix.length, new Map());
     if (!prefixes.has(prefix)) this.size++;
-    prefixes.set(prefix, (prefixes.get(prefix) ?? new Set<Client>()).add(client));
+    prefixes.getOrInsert(prefix, new Set()).add(client);
   }
 
   remove(prefix: string, client: Client): void {

@@ -134,7 +134,7 @@ export class Tracking implements ChangeObserver {
       this.#add(tracking, keys);
       if (scriptArgs === null) continue;
       const call = callOf(keys, scriptArgs);
-      this.#callers.set(call, (this.#callers.get(call) ?? new Set()).add(tracking));
+      this.#callers.getOrInsert(call, new Set()).add(tracking);
       tracking.scriptCalls.push(call);
     }
   }

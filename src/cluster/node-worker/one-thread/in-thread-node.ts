@@ -38,8 +38,10 @@ export class InThreadNode implements RunningNode {
   readonly mailbox: Mailbox;
   readonly rpc: DirectCalls<NodeApi>;
   readonly sleeper: Sleeper;
-  readonly ready: Promise<void>;
-  readonly ended: Promise<NodeExit>;
+  readonly #ready = Promise.withResolvers<void>();
+  readonly ready = this.#ready.promise;
+  readonly #ended = Promise.withResolvers<NodeExit>();
+  readonly ended = this.#ended.promise;
   readonly #name: string;
   readonly #identity: NodeIdentity;
   readonly #flags: NodeFlags;
@@ -49,8 +51,6 @@ export class InThreadNode implements RunningNode {
   #begun: Promise<void> = Promise.resolve();
   #isPaused = false;
   #isOver = false;
-  #settleReady = { resolve: (): void => {}, reject: (_error: Error): void => {} };
-  #settleEnded: (exit: NodeExit) => void = () => {};
 
   constructor(
     launch: NodeLaunch,
@@ -74,14 +74,8 @@ export class InThreadNode implements RunningNode {
     });
     this.rpc = new DirectCalls(launch.name, launch.callTimeoutMs, time.later);
     this.sleeper = { flags: this.#flags, wake: () => this.#host?.wake() };
-    this.ready = new Promise((resolve, reject) => {
-      this.#settleReady = { resolve, reject };
-    });
     // The caller that starts the node awaits this promise. If the node ends earlier, that must not become an unhandled rejection.
     this.ready.catch(() => {});
-    this.ended = new Promise(resolve => {
-      this.#settleEnded = resolve;
-    });
     // Start later, so that the caller has this object before the node sends its first signal.
     time.soon(() => {
       this.#begun = this.#begin(this.#placeOf(launch, time, progress, ground), openNodeGateway);
@@ -174,7 +168,7 @@ export class InThreadNode implements RunningNode {
       case 'ready':
         try {
           this.#hooks.onReady?.();
-          this.#settleReady.resolve();
+          this.#ready.resolve();
         } catch (error) {
           this.#fail(error);
         }
@@ -217,12 +211,12 @@ export class InThreadNode implements RunningNode {
     this.#isOver = true;
     this.#links.close();
     const gone = new NodeGone(this.#name, exit.exitCode, exit.error ?? undefined);
-    this.#settleReady.reject(exit.error ?? gone);
+    this.#ready.reject(exit.error ?? gone);
     this.rpc.end(gone);
     await closed?.catch(() => {});
     // If the node was just opening its port, wait until that port is closed too.
     await this.#begun;
-    this.#settleEnded(exit);
+    this.#ended.resolve(exit);
     this.#hooks.onExit(exit);
   }
 }

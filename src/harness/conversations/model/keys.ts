@@ -6,7 +6,7 @@
 import { CALL_SCRIPT, KEY_NAMES, SHORT_TTL_MS } from '../conversation.ts';
 import type { Command } from '../turns.ts';
 import { READS, WRITES } from './commands.ts';
-import { CommandError, Database, type Entry, textOf } from './database.ts';
+import { CommandError, Database, textOf } from './database.ts';
 import { type Expected, isError, Unsure } from './replies.ts';
 import { type Client, countEvidence, type Step, slotOf, type World } from './world.ts';
 
@@ -15,8 +15,7 @@ export const keysIn = (command: Command): readonly string[] => [
 ];
 
 export function databaseOf(world: World, name: string): Database {
-  const entries = world.databases.get(name) ?? new Map<string, Entry>();
-  world.databases.set(name, entries);
+  const entries = world.databases.getOrInsert(name, new Map());
   return new Database(entries);
 }
 

@@ -1,6 +1,6 @@
 /** Tests how a process determines its available memory: that of the machine, or what containers and services allow. */
 import * as assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -81,31 +81,24 @@ plan('a process that would be killed before it holds any data does not start', (
 });
 
 plan('data that no longer fit are told before they are read', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-size-'));
-  try {
-    for (const node of [0, 1, 2]) {
-      mkdirSync(join(folder, `node-${node}`));
-      for (const [name, mebibytes] of [
-        ['snapshot-0000000000000500.snap', 10],
-        ['snapshot-0000000000001500.snap', 60],
-        ['wal-000000000001.log', 16],
-      ] as const) {
-        writeFileSync(join(folder, `node-${node}`, name), '');
-        truncateSync(join(folder, `node-${node}`, name), mebibytes * MIB);
-      }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-size-'));
+  for (const node of [0, 1, 2]) {
+    mkdirSync(join(folder.path, `node-${node}`));
+    for (const [name, mebibytes] of [
+      ['snapshot-0000000000000500.snap', 10],
+      ['snapshot-0000000000001500.snap', 60],
+      ['wal-000000000001.log', 16],
+    ] as const) {
+      writeFileSync(join(folder.path, `node-${node}`, name), '');
+      truncateSync(join(folder.path, `node-${node}`, name), mebibytes * MIB);
     }
-    const bytes = storedBytes(folder);
-    assert.equal(bytes, 180 * MIB);
-    const small = { bytes: 300 * MIB, isLimited: true };
-    assert.throws(
-      () => demandRoom(3, bytes, small),
-      /may use 300 MiB .* need 316 MiB for the data they have/,
-    );
-    demandRoom(3, bytes, { ...small, isLimited: false });
-    demandRoom(3, bytes, { ...small, bytes: 320 * MIB });
-  } finally {
-    rmSync(folder, { recursive: true });
   }
+  const bytes = storedBytes(folder.path);
+  assert.equal(bytes, 180 * MIB);
+  const small = { bytes: 300 * MIB, isLimited: true };
+  assert.throws(() => demandRoom(3, bytes, small), /may use 300 MiB .* need 316 MiB for the data they have/);
+  demandRoom(3, bytes, { ...small, isLimited: false });
+  demandRoom(3, bytes, { ...small, bytes: 320 * MIB });
 });
 
 plan.run();

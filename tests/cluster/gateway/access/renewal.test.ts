@@ -143,7 +143,7 @@ check(
     const renewed = leafOf(root);
     const said: string[] = [];
     const config = { ...install(root, leafOf(root)), servers: [HOST] };
-    const cluster = await startCluster({ nodes: 2, config, onNotice: text => said.push(text) });
+    await using cluster = await startCluster({ nodes: 2, config, onNotice: text => said.push(text) });
     const allServeRenewal = () =>
       eventually('the renewal at each node', async () => {
         const served = await Promise.all(
@@ -151,20 +151,16 @@ check(
         );
         return served.every(cert => cert === renewed.cert) || undefined;
       });
-    try {
-      assert.equal(said.filter(text => text.includes('live.pem expires on')).length, 1);
-      install(root, renewed);
-      await allServeRenewal();
-      install(root, { cert: 'half', key: '' });
-      await cluster.kill(0);
-      await cluster.revive(0);
-      await allServeRenewal();
-      const seconds = Date.parse(new X509Certificate(renewed.cert).validTo) / 1000;
-      const metrics = await clusterMetrics(await cluster.status(), HOST);
-      assert.ok(metrics.includes(`\nraftkv_tls_certificate_expiry_timestamp_seconds ${seconds}\n`));
-    } finally {
-      await cluster.stop();
-    }
+    assert.equal(said.filter(text => text.includes('live.pem expires on')).length, 1);
+    install(root, renewed);
+    await allServeRenewal();
+    install(root, { cert: 'half', key: '' });
+    await cluster.kill(0);
+    await cluster.revive(0);
+    await allServeRenewal();
+    const seconds = Date.parse(new X509Certificate(renewed.cert).validTo) / 1000;
+    const metrics = await clusterMetrics(await cluster.status(), HOST);
+    assert.ok(metrics.includes(`\nraftkv_tls_certificate_expiry_timestamp_seconds ${seconds}\n`));
   },
 );
 

@@ -5,7 +5,7 @@
  */
 
 import { execFile } from 'node:child_process';
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
@@ -223,35 +223,31 @@ check('files that do not fit keep the gateway from starting', async () => {
 check(
   'a file without what it is for is named with what was found: OpenSSL would serve without any certificate',
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raftkv-pem-'));
-    const empty = join(folder, 'empty.pem');
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-pem-'));
+    const empty = join(folder.path, 'empty.pem');
     writeFileSync(empty, '');
     const refusal = async (tls: object): Promise<string> => {
       const error = await hold(tls).catch((cause: unknown) => cause);
       return error instanceof Error ? error.message : 'started';
     };
-    try {
-      assert.match(
-        await refusal({ certFile: empty }),
-        /empty\.pem: expected a certificate as PEM text, found nothing$/,
-      );
-      assert.match(
-        await refusal({ certFile: good.keyFile }),
-        /expected a certificate as PEM text, found a private key$/,
-      );
-      assert.match(
-        await refusal({ keyFile: good.certFile }),
-        /expected a private key as PEM text, found a certificate$/,
-      );
-      assert.match(
-        await refusal({ clientCaFile: empty }),
-        /expected a certificate as PEM text, found nothing$/,
-      );
-      const { keyFile } = authority.issue('unfit', HOSTS);
-      assert.match(await refusal({ keyFile }), /the key does not belong to the certificate$/);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    assert.match(
+      await refusal({ certFile: empty }),
+      /empty\.pem: expected a certificate as PEM text, found nothing$/,
+    );
+    assert.match(
+      await refusal({ certFile: good.keyFile }),
+      /expected a certificate as PEM text, found a private key$/,
+    );
+    assert.match(
+      await refusal({ keyFile: good.certFile }),
+      /expected a private key as PEM text, found a certificate$/,
+    );
+    assert.match(
+      await refusal({ clientCaFile: empty }),
+      /expected a certificate as PEM text, found nothing$/,
+    );
+    const { keyFile } = authority.issue('unfit', HOSTS);
+    assert.match(await refusal({ keyFile }), /the key does not belong to the certificate$/);
   },
 );
 

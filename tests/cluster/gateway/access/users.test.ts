@@ -83,15 +83,11 @@ test('a writer lists only its own connections, and turns on key events', async (
   reader.command('CLIENT', 'LIST');
   await reader.expect(refusal('reader', 'client|list'));
   const login = { username: 'writer', password: 'writer-secret' };
-  const writer = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS, ...login });
-  try {
-    const users = String(plain(await writer.command(['CLIENT', 'LIST']))).match(/user=\w+/g) ?? [];
-    assert.ok(users.length >= 2);
-    assert.equal([...new Set(users)], ['user=writer']);
-    assert.is(plain(await writer.command(['CONFIG', 'SET', 'notify-keyspace-events', ''])), 'OK');
-  } finally {
-    writer.close();
-  }
+  using writer = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS, ...login });
+  const users = String(plain(await writer.command(['CLIENT', 'LIST']))).match(/user=\w+/g) ?? [];
+  assert.ok(users.length >= 2);
+  assert.equal([...new Set(users)], ['user=writer']);
+  assert.is(plain(await writer.command(['CONFIG', 'SET', 'notify-keyspace-events', ''])), 'OK');
 });
 
 test('a user logs in with each of two passwords, and not with that of another user', () => {

@@ -43,13 +43,9 @@ async function withStores<T>(
   ports: readonly number[],
   use: (stores: TwoStores) => Promise<T>,
 ): Promise<T> {
-  const redis = await RedisProcess.start(PORT, version);
-  try {
-    const stores = await TwoStores.open(version, PORT, ports);
-    return await use(stores).finally(() => stores.close());
-  } finally {
-    await redis.stop();
-  }
+  await using _redis = await RedisProcess.start(PORT, version);
+  const stores = await TwoStores.open(version, PORT, ports);
+  return await use(stores).finally(() => stores.close());
 }
 
 test('the conversations draw every command on data', () => {

@@ -260,26 +260,22 @@ const VALUES: readonly { readonly make: readonly Words[]; readonly read: Words }
 
 if (isRedisInstalled()) {
   test('what a Redis dumps is restored here, and what is dumped here is restored by a Redis', async () => {
-    const redis = await RedisProcess.start(PORT);
-    try {
-      for (const { make, read } of VALUES) {
-        // At this level XINFO gives the same reply as Redis 7.0.
-        const replica = new Replica(undefined, 2);
-        await redis.call(['FLUSHALL']);
-        for (const words of make) {
-          replica.run(...words);
-          await redis.call(words);
-        }
-        const expected = comparable(read, await redis.call(read));
-        const theirs = String(await redis.call(['dump', 'k']));
-        const ours = String(replica.run('dump', 'k'));
-        replica.run('restore', 'k', '0', theirs, 'replace');
-        await redis.call(['restore', 'k', '0', ours, 'replace']);
-        assert.equal(comparable(read, replica.run(...read)), expected, `here: ${make[0]?.slice(0, 4)}`);
-        assert.equal(comparable(read, await redis.call(read)), expected, `there: ${make[0]?.slice(0, 4)}`);
+    await using redis = await RedisProcess.start(PORT);
+    for (const { make, read } of VALUES) {
+      // At this level XINFO gives the same reply as Redis 7.0.
+      const replica = new Replica(undefined, 2);
+      await redis.call(['FLUSHALL']);
+      for (const words of make) {
+        replica.run(...words);
+        await redis.call(words);
       }
-    } finally {
-      await redis.stop();
+      const expected = comparable(read, await redis.call(read));
+      const theirs = String(await redis.call(['dump', 'k']));
+      const ours = String(replica.run('dump', 'k'));
+      replica.run('restore', 'k', '0', theirs, 'replace');
+      await redis.call(['restore', 'k', '0', ours, 'replace']);
+      assert.equal(comparable(read, replica.run(...read)), expected, `here: ${make[0]?.slice(0, 4)}`);
+      assert.equal(comparable(read, await redis.call(read)), expected, `there: ${make[0]?.slice(0, 4)}`);
     }
   });
 } else {

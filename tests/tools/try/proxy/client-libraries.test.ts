@@ -35,38 +35,34 @@ const CLIENTS = [
 
 async function compare(version: number, run: (port: number) => Promise<string>): Promise<string> {
   const port = await freePort();
-  const redis = await RedisProcess.start(port, version);
+  await using redis = await RedisProcess.start(port, version);
+  const expected = await run(port);
+  await redis.call(['FLUSHALL']);
+  const proxy = await openProxy(port);
   try {
-    const expected = await run(port);
-    await redis.call(['FLUSHALL']);
-    const proxy = await openProxy(port);
-    try {
-      assert.fixture(await run(proxy.port), expected);
-    } finally {
-      await proxy.close();
-    }
-    await redis.call(['FLUSHALL']);
-    // As in `raftkv try`: the gateway reads and records every call, and copies keys before they change.
-    await redis.call(['SELECT', '3']);
-    await redis.call(['SET', 'kept', '1']);
-    const { cluster, reset } = await startTarget({ target: { host: '127.0.0.1', port }, takesBack: true });
-    try {
-      await cluster.clients.record();
-      const { nodes } = await cluster.status();
-      assert.fixture(await run(nodes[0]?.port ?? 0), expected);
-      assert.ok((await cluster.clients.calls()).length > 1000);
-      await reset(false);
-      assert.match(
-        await redis.callRaw(['EVAL', "return redis.call('INFO', 'keyspace')", '0']),
-        /Keyspace\s+db3:keys=1,\S+\s*$/,
-      );
-    } finally {
-      await cluster.stop();
-    }
-    return expected;
+    assert.fixture(await run(proxy.port), expected);
   } finally {
-    await redis.stop();
+    await proxy.close();
   }
+  await redis.call(['FLUSHALL']);
+  // As in `raftkv try`: the gateway reads and records every call, and copies keys before they change.
+  await redis.call(['SELECT', '3']);
+  await redis.call(['SET', 'kept', '1']);
+  const { cluster, reset } = await startTarget({ target: { host: '127.0.0.1', port }, takesBack: true });
+  try {
+    await cluster.clients.record();
+    const { nodes } = await cluster.status();
+    assert.fixture(await run(nodes[0]?.port ?? 0), expected);
+    assert.ok((await cluster.clients.calls()).length > 1000);
+    await reset(false);
+    assert.match(
+      await redis.callRaw(['EVAL', "return redis.call('INFO', 'keyspace')", '0']),
+      /Keyspace\s+db3:keys=1,\S+\s*$/,
+    );
+  } finally {
+    await cluster.stop();
+  }
+  return expected;
 }
 
 for (const [name, protocol, version, file, interpreter] of casesOf(CLIENTS, 1)) {

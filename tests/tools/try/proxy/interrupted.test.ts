@@ -58,44 +58,40 @@ withRedis(
   'after kill -9, restore-keys and the next start restore what nobody has changed since',
   async () => {
     const port = await freePort();
-    const redis = await RedisProcess.start(port);
+    await using redis = await RedisProcess.start(port);
     const target = ['--target', `redis://127.0.0.1:${port}`];
     const restoreKeys = (...words: readonly string[]) =>
       spawnSync(process.execPath, [RAFTKV, 'restore-keys', ...words], { encoding: 'utf8' });
     const values = (): Promise<unknown> => redis.call(['mget', 'a', 'b', 'new']);
-    try {
-      await redis.call(['mset', 'a', 'old', 'b', 'old']);
-      await killTry(target, 'redis-cli mset a test b test new test', hasFingerprints(3));
-      await redis.call(['set', 'b', 'later']);
-      const [file = ''] = copyFiles();
-      const careful = restoreKeys(file);
-      assert.match(careful.stdout, /restored 2 keys.*\n.*another client also wrote there: "b"\n.*--force/);
-      assert.is(careful.status, 1);
-      assert.equal(await values(), ['old', 'later', null]);
-      assert.is(restoreKeys('--force', file).status, 0);
-      assert.equal(await values(), ['old', 'old', null]);
+    await redis.call(['mset', 'a', 'old', 'b', 'old']);
+    await killTry(target, 'redis-cli mset a test b test new test', hasFingerprints(3));
+    await redis.call(['set', 'b', 'later']);
+    const [file = ''] = copyFiles();
+    const careful = restoreKeys(file);
+    assert.match(careful.stdout, /restored 2 keys.*\n.*another client also wrote there: "b"\n.*--force/);
+    assert.is(careful.status, 1);
+    assert.equal(await values(), ['old', 'later', null]);
+    assert.is(restoreKeys('--force', file).status, 0);
+    assert.equal(await values(), ['old', 'old', null]);
 
-      await killTry(target, 'redis-cli del a', hasFingerprints(1));
-      const { stderr } = tryOut(
-        ...target,
-        '--runs',
-        '1',
-        '--faults',
-        'delay',
-        '--',
-        'sh',
-        '-c',
-        'redis-cli -p $REDIS_PORT get a',
-      );
-      assert.match(
-        stderr,
-        /restored 1 key .*database 0 has 2 keys; keys that the program writes are copied and restored/s,
-      );
-      assert.equal(await values(), ['old', 'old', null]);
-      assert.equal(copyFiles(), []);
-    } finally {
-      await redis.stop();
-    }
+    await killTry(target, 'redis-cli del a', hasFingerprints(1));
+    const { stderr } = tryOut(
+      ...target,
+      '--runs',
+      '1',
+      '--faults',
+      'delay',
+      '--',
+      'sh',
+      '-c',
+      'redis-cli -p $REDIS_PORT get a',
+    );
+    assert.match(
+      stderr,
+      /restored 1 key .*database 0 has 2 keys; keys that the program writes are copied and restored/s,
+    );
+    assert.equal(await values(), ['old', 'old', null]);
+    assert.equal(copyFiles(), []);
   },
 );
 
@@ -116,20 +112,13 @@ withRedis('after kill -9, the private server and its folder go away', async () =
 
 withRedis('startRedis says what the server has, and restores it without a call of stop', async () => {
   const port = await freePort();
-  const redis = await RedisProcess.start(port);
-  try {
-    await redis.call(['mset', 'a', 'old', 'b', 'old']);
-    const program = `require('raftkv-tui/test').startRedis({ target: 'redis://127.0.0.1:${port}' }).then(server => server.execute('put a new'))`;
-    const cwd = new URL('../../../../', import.meta.url);
-    const { stderr } = spawnSync(process.execPath, ['-e', program], { cwd, encoding: 'utf8' });
-    assert.is(
-      stderr,
-      'raftkv: database 0 has 2 keys; keys that the program writes are copied and restored\n',
-    );
-    assert.is(await redis.call(['get', 'a']), 'old');
-  } finally {
-    await redis.stop();
-  }
+  await using redis = await RedisProcess.start(port);
+  await redis.call(['mset', 'a', 'old', 'b', 'old']);
+  const program = `require('raftkv-tui/test').startRedis({ target: 'redis://127.0.0.1:${port}' }).then(server => server.execute('put a new'))`;
+  const cwd = new URL('../../../../', import.meta.url);
+  const { stderr } = spawnSync(process.execPath, ['-e', program], { cwd, encoding: 'utf8' });
+  assert.is(stderr, 'raftkv: database 0 has 2 keys; keys that the program writes are copied and restored\n');
+  assert.is(await redis.call(['get', 'a']), 'old');
 });
 
 test.run();

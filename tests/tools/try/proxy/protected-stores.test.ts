@@ -70,13 +70,9 @@ for (const options of [{ target: URL }, { from: URL }, { from: URL, spawn: 'redi
   });
 
   withRedis(`startRedis with ${name}`, async () => {
-    const server = await startRedis(options);
-    try {
-      await server.reset();
-      assert.match(clientsAt(server.port, server.url), EXPECTED);
-    } finally {
-      await server.stop();
-    }
+    await using server = await startRedis(options);
+    await server.reset();
+    assert.match(clientsAt(server.port, server.url), EXPECTED);
   });
 }
 

@@ -93,17 +93,13 @@ for (const [way, wordsFor] of Object.entries(WAYS)) {
   async () => {
     const port = await freePorts(1);
     const socket = join(folder, 'redis.sock');
-    const redis = await RedisProcess.start(port, 7, ['--unixsocket', socket]);
-    try {
-      const failure = await run(await fenceOf(port), 'redis-cli', '-s', socket, 'SET', 'k', '1').then(
-        String,
-        String,
-      );
-      assert.match(failure, 'redis-cli tried to connect');
-      assert.is(await ask(port, 'DBSIZE'), 0);
-    } finally {
-      await redis.stop();
-    }
+    await using _redis = await RedisProcess.start(port, 7, ['--unixsocket', socket]);
+    const failure = await run(await fenceOf(port), 'redis-cli', '-s', socket, 'SET', 'k', '1').then(
+      String,
+      String,
+    );
+    assert.match(failure, 'redis-cli tried to connect');
+    assert.is(await ask(port, 'DBSIZE'), 0);
   },
 );
 
@@ -154,16 +150,12 @@ test('addresses have one form', () => {
 
 (isRedisInstalled(7) ? test : test.skip)('the watch reports a write, and no read (needs Redis)', async () => {
   const port = await freePorts(1);
-  const redis = await RedisProcess.start(port, 7);
-  try {
-    await ask(port, 'SET', 'k', '1');
-    const watch = await createWatch(at(port));
-    await run(watch, 'true');
-    await run(watch, ...sends('GET k', port));
-    assert.match(await run(watch, ...sends('SET k 2', port)).then(String, String), 'got 1 connection');
-  } finally {
-    await redis.stop();
-  }
+  await using _redis = await RedisProcess.start(port, 7);
+  await ask(port, 'SET', 'k', '1');
+  const watch = await createWatch(at(port));
+  await run(watch, 'true');
+  await run(watch, ...sends('GET k', port));
+  assert.match(await run(watch, ...sends('SET k 2', port)).then(String, String), 'got 1 connection');
 });
 
 /** Returns what `try` prints if it fails. */

@@ -41,16 +41,12 @@ for (const version of [7, 8]) {
     async () => {
       const counted = ['counter-twice.mjs', 'break before reply of 3rd incr'] as const;
       const port = await freePort();
-      const redis = await RedisProcess.start(port, version);
-      try {
-        await redis.call(['set', 'kept', '1']);
-        const found = findingsOf(...counted, '--target', `redis://127.0.0.1:${port}`);
-        assert.match(found.join(), /^INCR sold was executed .*: sold is 4 instead of 3$/);
-        assert.equal(found, findingsOf(...counted));
-        assert.equal(await redis.call(['keys', '*']), ['kept']);
-      } finally {
-        await redis.stop();
-      }
+      await using redis = await RedisProcess.start(port, version);
+      await redis.call(['set', 'kept', '1']);
+      const found = findingsOf(...counted, '--target', `redis://127.0.0.1:${port}`);
+      assert.match(found.join(), /^INCR sold was executed .*: sold is 4 instead of 3$/);
+      assert.equal(found, findingsOf(...counted));
+      assert.equal(await redis.call(['keys', '*']), ['kept']);
     },
   );
 }
@@ -64,12 +60,8 @@ const MISTAKES = [
 for (const [program, fault, expected] of MISTAKES) {
   inLongForm(isRedisInstalled(7) ? test : test.skip)(`two clients, or a new id: ${program}`, async () => {
     const port = await freePort();
-    const redis = await RedisProcess.start(port, 7);
-    try {
-      assert.match(findingsOf(program, fault, '--target', `redis://127.0.0.1:${port}`).join(), expected);
-    } finally {
-      await redis.stop();
-    }
+    await using _redis = await RedisProcess.start(port, 7);
+    assert.match(findingsOf(program, fault, '--target', `redis://127.0.0.1:${port}`).join(), expected);
   });
 }
 
@@ -77,25 +69,18 @@ for (const [program, fault, expected] of MISTAKES) {
   'a server without a free connection for the program is named as the reason',
   async () => {
     const port = await freePort();
-    const redis = await RedisProcess.start(port, 7);
-    try {
-      // One connection belongs to this test, and one to the proxy.
-      await redis.call(['config', 'set', 'maxclients', '2']);
-      // The refusal of Redis can arrive after the first command or before it.
-      const late = `const s = require('net').connect(process.env.REDIS_PORT, '127.0.0.1').on('error', () => {}); s.once('data', () => s.write('GET a\\r\\n'))`;
-      const programs = [
-        ['sh', '-c', 'redis-cli -p $REDIS_PORT get a'],
-        [process.execPath, '-e', late],
-      ];
-      for (const program of programs) {
-        const { stderr } = tryOut('--target', `redis://127.0.0.1:${port}`, '--', ...program);
-        assert.match(
-          stderr,
-          /refused every command of .*: ERR max number of clients reached; the proxy needs/,
-        );
-      }
-    } finally {
-      await redis.stop();
+    await using redis = await RedisProcess.start(port, 7);
+    // One connection belongs to this test, and one to the proxy.
+    await redis.call(['config', 'set', 'maxclients', '2']);
+    // The refusal of Redis can arrive after the first command or before it.
+    const late = `const s = require('net').connect(process.env.REDIS_PORT, '127.0.0.1').on('error', () => {}); s.once('data', () => s.write('GET a\\r\\n'))`;
+    const programs = [
+      ['sh', '-c', 'redis-cli -p $REDIS_PORT get a'],
+      [process.execPath, '-e', late],
+    ];
+    for (const program of programs) {
+      const { stderr } = tryOut('--target', `redis://127.0.0.1:${port}`, '--', ...program);
+      assert.match(stderr, /refused every command of .*: ERR max number of clients reached; the proxy needs/);
     }
   },
 );

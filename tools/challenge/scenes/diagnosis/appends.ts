@@ -66,8 +66,10 @@ export function readAppends(
   const known = new Map<string, Entry>();
   const entryOf = (item: Json): Entry => {
     const text = JSON.stringify(item);
-    const entry = known.get(text) ?? { term: termOfEntry(item, termField), values: valuesOfItem(item) };
-    known.set(text, entry);
+    const entry = known.getOrInsertComputed(text, () => ({
+      term: termOfEntry(item, termField),
+      values: valuesOfItem(item),
+    }));
     return entry;
   };
   // A leader may send the same long message thousands of times.

@@ -47,7 +47,7 @@ function pairsById(requests: readonly Delivery[], replies: readonly PeerMessage[
   const byId = new Map<number | null, Delivery[]>();
   for (const delivery of requests) {
     const id = idOf(delivery.message, 'msg_id');
-    byId.set(id, [...(byId.get(id) ?? []), delivery]);
+    byId.getOrInsert(id, []).push(delivery);
   }
   if (byId.has(null) || (byId.size === 1 && requests.length > 2)) return null;
   return replies.flatMap(reply => {

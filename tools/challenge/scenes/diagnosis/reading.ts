@@ -251,8 +251,7 @@ export class Reading {
         if (!this.#firstAppends.has(value)) this.#firstAppends.set(value, message);
     for (const delivery of this.deliveries)
       for (const key of this.isRefused(delivery) ? [] : this.#carriedBy(delivery.message)) {
-        const carriers = this.#carriers.get(key) ?? [];
-        this.#carriers.set(key, carriers);
+        const carriers = this.#carriers.getOrInsert(key, []);
         carriers.push(delivery);
       }
   }

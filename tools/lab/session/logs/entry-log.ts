@@ -72,8 +72,7 @@ export class EntryLog {
     if (log === undefined || index < log.firstIndex || !log.matches(index, term)) return;
     const [entry] = log.entries(index, index + 1, Number.POSITIVE_INFINITY);
     if (entry === undefined) return;
-    const entries = this.#logs.get(node) ?? new Map<number, Entry>();
-    this.#logs.set(node, entries);
+    const entries = this.#logs.getOrInsert(node, new Map());
     keep(entries, index, entry);
     if (entry.type !== 'normal' || entry.data.length < BATCH_HEADER_BYTES) return;
     const { origin, epoch, sequence } = readHeader(entry.data);

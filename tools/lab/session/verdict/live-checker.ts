@@ -72,8 +72,7 @@ export class LiveChecker {
     const { key, ok } = operation;
     if (!this.#isJudged(key)) return;
     this.#operations += 1;
-    const history = this.#byKey.get(key) ?? [];
-    this.#byKey.set(key, history);
+    const history = this.#byKey.getOrInsert(key, []);
     // A rejected call certainly had no effect.
     if (ok !== false) history.push(operation);
     if (ok === true && this.#violation === null) this.#check(operation, history);

@@ -28,7 +28,7 @@ export class BlockedMoves {
     if (!BLOCKS.test(name)) return;
     const id = `${database}:${source}`;
     if (this.#destinations.size >= MAX_SOURCES) this.#unknownIn = null;
-    else this.#destinations.set(id, (this.#destinations.get(id) ?? new Set<string>()).add(destination));
+    else this.#destinations.getOrInsert(id, new Set()).add(destination);
   }
 
   /** Returns the lists into which a waiting move may pass on what the command writes to `key`. Null: any list of the database. */

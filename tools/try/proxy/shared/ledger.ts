@@ -57,8 +57,7 @@ export class Ledger {
   /** Returns the entry of the key. A new one has no copy. */
   entry(place: Place): LedgerEntry {
     const { database, key } = place;
-    const entries = this.#databases.get(database) ?? new Map<string, LedgerEntry>();
-    this.#databases.set(database, entries);
+    const entries = this.#databases.getOrInsert(database, new Map());
     const entry = entries.get(key) ?? {
       database,
       key,

@@ -259,7 +259,6 @@ const butArguments = (expressions: readonly Expression[]): readonly Expression[]
   expressions.filter(expression => !isGlobal(expression, /^ARGV$/));
 
 function append<Item>(lists: Map<Variable, Item[]>, variable: Variable, item: Item): void {
-  const list = lists.get(variable) ?? [];
-  lists.set(variable, list);
+  const list = lists.getOrInsert(variable, []);
   list.push(item);
 }

@@ -63,6 +63,10 @@ export class ServerData {
     this.#connection?.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Calls in a row form a pipeline. */
   execute(...words: readonly ClientArgument[]): Promise<CommandOutcome> {
     if (this.#connection === null) throw new ControlError('refused', 'the proxy is not connected');

@@ -36,35 +36,31 @@ export class PrivateCopy {
 
   /** Replaces all data of the store, which must be a private one. @throws ControlError `refused` if the store rejects a key of a type that Redis itself has */
   async writeTo(store: TargetServer): Promise<void> {
-    const data = new ServerData(store);
-    try {
-      await data.open();
-      await Promise.all([
-        data.call('FLUSHALL'),
-        data.call('SCRIPT', 'FLUSH'),
-        data.optional('FUNCTION', 'FLUSH'),
-      ]);
-      const results: (SourceKey | null)[] = [];
-      for (const step of stepsOf(this.#keys)) {
-        const database = step[0]?.database ?? 0;
-        if (!(await data.has(database))) {
-          throw new ControlError(
-            'refused',
-            `the source has keys in database ${database}, which the private store lacks; copy another one with --database, or use --spawn 'redis-server --databases ${database + 1}'`,
-          );
-        }
-        const written = step.map(async key => {
-          const error = await write(data, key);
-          return error === null ? key : writeOtherwise(data, key, error);
-        });
-        results.push(...(await Promise.all(written)));
+    using data = new ServerData(store);
+    await data.open();
+    await Promise.all([
+      data.call('FLUSHALL'),
+      data.call('SCRIPT', 'FLUSH'),
+      data.optional('FUNCTION', 'FLUSH'),
+    ]);
+    const results: (SourceKey | null)[] = [];
+    for (const step of stepsOf(this.#keys)) {
+      const database = step[0]?.database ?? 0;
+      if (!(await data.has(database))) {
+        throw new ControlError(
+          'refused',
+          `the source has keys in database ${database}, which the private store lacks; copy another one with --database, or use --spawn 'redis-server --databases ${database + 1}'`,
+        );
       }
-      this.#reportLacking(this.#keys.filter((_, at) => results[at] === null));
-      this.#keys = results.filter(key => key !== null);
-      for (const code of this.#libraries) await data.call('FUNCTION', 'LOAD', 'REPLACE', code);
-    } finally {
-      data.close();
+      const written = step.map(async key => {
+        const error = await write(data, key);
+        return error === null ? key : writeOtherwise(data, key, error);
+      });
+      results.push(...(await Promise.all(written)));
     }
+    this.#reportLacking(this.#keys.filter((_, at) => results[at] === null));
+    this.#keys = results.filter(key => key !== null);
+    for (const code of this.#libraries) await data.call('FUNCTION', 'LOAD', 'REPLACE', code);
   }
 
   #reportLacking(keys: readonly SourceKey[]): void {

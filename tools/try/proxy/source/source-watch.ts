@@ -21,14 +21,12 @@ interface Counters {
 
 /** Returns an empty text if the server is away or refuses INFO. The call itself adds one connection. */
 async function infoOf(server: TargetServer): Promise<string> {
-  const data = new ServerData(server);
+  using data = new ServerData(server);
   try {
     await data.open();
     return await readInfo(data);
   } catch {
     return '';
-  } finally {
-    data.close();
   }
 }
 

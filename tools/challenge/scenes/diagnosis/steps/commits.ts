@@ -37,8 +37,7 @@ function commitsIn(reading: Reading): readonly Commit[] {
   let highest = 0;
   for (const [message, { entries, prevIndex, commit }] of reading.appends) {
     if (prevIndex === null || commit === null) continue;
-    const log = logs.get(`${message.from} ${message.term}`) ?? new Map<number, ReadonlySet<number>>();
-    logs.set(`${message.from} ${message.term}`, log);
+    const log = logs.getOrInsert(`${message.from} ${message.term}`, new Map());
     for (const [at, { values }] of entries.entries()) log.set(prevIndex + 1 + at, values);
     // Programs differ by one in whether they count entries or index them, so the newest entry does not count.
     for (const [index, values] of commit - 1 > highest ? log : []) {

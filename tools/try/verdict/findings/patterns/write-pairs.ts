@@ -170,8 +170,7 @@ export function renewalsIn(events: readonly RecordedEvent[]): readonly SeparateW
     if (second.call.isFixture === true) return [];
     const isOwn = (other: ProgramOperation): boolean =>
       shareKey(other, second) && belongTogether(other.call, second.call);
-    const history = histories.get(second.keys[0] ?? '') ?? [];
-    histories.set(second.keys[0] ?? '', history);
+    const history = histories.getOrInsert(second.keys[0] ?? '', []);
     const firstAt = isSingle(second, 'sets-expiry') ? history.findLastIndex(isOwn) : -1;
     history.push(second);
     const first = history[firstAt];
