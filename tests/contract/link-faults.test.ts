@@ -24,6 +24,7 @@ const FAULTY: LinkFaults = {
   jitterMs: 5,
   duplicate: 0.1,
   reorder: 0.2,
+  bytesPerSecond: 1_000,
   clogged: true,
   filtered: ['Heartbeat'],
 };
@@ -49,6 +50,7 @@ test('the commands that set and remove all faults are those of the language', ()
     'delay 0 1 0ms 0ms',
     'duplicate 0 1 0',
     'reorder 0 1 0',
+    'bandwidth 0 1 off',
     'clog 0 1 off',
     'filter 0 1 Heartbeat off',
   ]);
@@ -102,6 +104,20 @@ test('each field changes what a link delivers, and no message stays held when th
     if (field === 'reorder') harness.advance(REORDER_LAG_MS);
     assert.is(harness.router.held.sentBy(0).length, 0, `messages stay held: "holdsMs" must count ${field}`);
   }
+});
+
+test('the lower bandwidth is the stronger one', () => {
+  const [slow, fast] = [
+    { ...PERFECT_LINK, bytesPerSecond: 10 },
+    { ...PERFECT_LINK, bytesPerSecond: 20 },
+  ];
+  assert.equal([strongerOf(fast, slow), sharedByBoth(slow, fast)], [slow, fast]);
+});
+
+test('a link in the status of an older version has none of the newer faults', () => {
+  const { bytesPerSecond: _, ...older } = { ...PERFECT_LINK, drop: 0.5 };
+  assert.equal(linesOf(older as LinkFaults, PERFECT_LINK), ['edit 0 1 0.5']);
+  assert.ok(isPerfect({ ...older, drop: 0 } as LinkFaults));
 });
 
 test('a number outside its range is named with its limit', () => {

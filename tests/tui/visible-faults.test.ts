@@ -30,6 +30,7 @@ const PICTURES: Record<LinkFaultName, readonly Shown[]> &
   ],
   duplicate: [['duplicate 1 2 0.5', /duplicate \.5 1→2/]],
   reorder: [['reorder 1 2 0.5', /reorder \.5 1→2/]],
+  bandwidth: [['bandwidth 1 2 10kB/s', /bandwidth 10kB\/s 1→2/]],
   clog: [['clog 1 2', /clog 1→2/]],
   filter: [['filter 1 2 PreVote', /filter PreVote 1→2/]],
   partition: [['partition 0,1,2 | 3,4', /cut 0,1,2⇄3,4/]],

@@ -79,7 +79,7 @@ function symptomOf(step: ScriptStep): string {
 
 /** The other faults leave every node and every message in place. */
 const isOutage = ({ name, value }: ActiveFault): boolean =>
-  !['delay', 'duplicate', 'reorder', 'clock'].includes(name) && !value.startsWith('slow');
+  !['delay', 'duplicate', 'reorder', 'bandwidth', 'clock'].includes(name) && !value.startsWith('slow');
 
 /** Returns what must stay the same in a failed run. */
 function storyOf({ steps, outcome: { verdict, failure, status } }: ScriptRun): string {

@@ -47,12 +47,13 @@ export class HeldMessages {
     if (!link.holdsAll) this.#wakeAt(link.queue.nextDueMs);
   }
 
-  /** When a clog or a delay ends, the link releases the messages that the other fault does not hold. */
+  /** When a clog, a delay or a bandwidth ends, the link releases the messages that the other faults do not hold. */
   faultsChanged(link: RouterLink, before: LinkFaults): void {
     const { clock } = this.#parts;
+    const isWider = link.speedUp(before, clock.nowMs());
     const isFaster = longestDelayMs(link.faults) < longestDelayMs(before);
     if (isFaster) link.shortenWaits(clock.nowMs());
-    if (link.holdsAll || !(holdsAll(before) || isFaster)) return;
+    if (link.holdsAll || !(holdsAll(before) || isFaster || isWider)) return;
     this.#release(link, link.queue.takeDue(clock.nowMs()));
     this.watch(link);
   }

@@ -10,11 +10,12 @@ import type { MessageKind } from '../../store/node/wire/frame.ts';
 import type { ClusterAction, NodeSelector } from '../common/actions/action.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
 import { type Matrix, validateMatrix } from './matrix.ts';
+import { namesMeantBy } from './message-language.ts';
 import type { Router } from './router.ts';
 
 /** Owner of the links: a router, or the network of a simulation. */
 export interface Links extends Pick<Router, 'size' | 'faults' | 'setFaults' | 'layers' | 'held'> {
-  readonly language: Pick<Router['language'], 'numberOf'>;
+  readonly language: Pick<Router['language'], 'numberOf' | 'synonyms'>;
 }
 
 export class LinkControl {
@@ -61,7 +62,7 @@ export class LinkControl {
     }
     for (const [sender, receiver] of this.#links(from, to)) {
       const { filtered } = this.#router.faults(sender, receiver);
-      const others = filtered.filter(one => one !== kind);
+      const others = filtered.filter(one => !namesMeantBy(kind, this.#router.language).includes(one));
       const added = on ? [kind as MessageKind] : [];
       this.#router.setFaults(sender, receiver, { filtered: [...others, ...added] });
     }

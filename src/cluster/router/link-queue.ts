@@ -57,9 +57,12 @@ export class LinkQueue {
     return true;
   }
 
-  /** Makes all messages due at `dueMs` or earlier. They keep their order. */
-  bringForward(dueMs: number): void {
-    this.#held = this.#held.map(message => (message.dueMs > dueMs ? { ...message, dueMs } : message));
+  /** Makes each message due at its new time, if that is earlier. The new times must keep the order of the messages. */
+  bringForward(newDueMs: (dueMs: number) => number): void {
+    this.#held = this.#held.map(message => {
+      const dueMs = newDueMs(message.dueMs);
+      return dueMs < message.dueMs ? { ...message, dueMs } : message;
+    });
   }
 
   /** Removes and returns all messages that are due at `nowMs`, in order. */

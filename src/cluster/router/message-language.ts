@@ -23,7 +23,17 @@ export interface MessageLanguage {
    * Absent if there are none.
    */
   readonly isAside?: (kind: number) => boolean;
+  /** Names that `filter` and `step` take for one type. */
+  readonly synonyms?: readonly string[];
 }
+
+/** The types that `filter` and `step` accept. No node sends `Removed`. */
+export const MESSAGE_TYPES = MESSAGE_KINDS.filter(kind => kind !== 'Removed');
+
+export const namesMeantBy = (
+  name: string,
+  { synonyms }: Pick<MessageLanguage, 'synonyms'>,
+): readonly string[] => (synonyms?.includes(name) === true ? synonyms : [name]);
 
 /**
  * Messages of this project's own nodes. The fields contain only the number of entries, and only the index and term of a
@@ -32,6 +42,8 @@ export interface MessageLanguage {
 export const RAFT_LANGUAGE: MessageLanguage = {
   nameOf: kind => MESSAGE_KINDS[kind] ?? null,
   isAside: kind => MESSAGE_KINDS[kind]?.startsWith('Clock') === true,
+  // The paper and etcd use the first name. This store sends a snapshot in messages of the second.
+  synonyms: ['InstallSnapshot', 'SnapshotChunk'],
   numberOf(name) {
     const names: readonly string[] = MESSAGE_KINDS;
     const number = names.indexOf(name);

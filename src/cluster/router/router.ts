@@ -2,7 +2,7 @@
  * The router applies the connection matrix to the messages between nodes.
  *
  * `matrix[from][to]` is the link in one direction. Its loss rate, `faults.drop`, is the number in the file `matrix`. A link can also filter,
- * delay, duplicate and reorder messages. Nodes send *frames* of one or more messages, and the router drops, holds or delivers each message.
+ * delay, duplicate and reorder messages, and have a bandwidth. Nodes send *frames* of one or more messages, and the router drops, holds or delivers each message.
  * The router never tells the sender, and never retries: Raft must cope.
  *
  * One seeded generator makes all random decisions, so the same seed and the same frames give the same run.
@@ -69,11 +69,17 @@ export class Router {
       const message = messageAt(frame, position);
       if (link.filters(message.kind)) {
         this.#drop(link, message, 'filter');
+        continue;
+      }
+      // A message that the link loses has used the bandwidth too.
+      const sentMs = link.transmit(message, nowMs, this.#matrix[link.from] ?? []);
+      if (sentMs === null) {
+        this.#drop(link, message, 'overflow');
       } else if (this.#random.chance(link.faults.drop)) {
         this.#drop(link, message, 'drop');
       } else {
         // Without a delay, a message is due now. A duplicated message has two due times.
-        for (const dueMs of link.dueTimes(message, nowMs, this.#random, this.slowMotion.travelMs)) {
+        for (const dueMs of link.dueTimes(message, sentMs, this.#random, this.slowMotion.travelMs)) {
           if (dueMs > nowMs || link.holdsAll) this.#hold(link, message, dueMs);
           else passing.push(message);
         }
@@ -152,7 +158,7 @@ export class Router {
     });
     this.tap = new MessageTap(options.now, options.schedule, this.language, () => this.#direct.updateAll());
     this.stepping = new Stepping(options.pace, this.language);
-    this.slowMotion = new SlowMotion(options, this.language, this.#random, () => {
+    this.slowMotion = new SlowMotion(options, this.stepping, this.#random, () => {
       this.#direct.updateAll();
       this.held.reschedule();
     });
@@ -227,10 +233,13 @@ export class Router {
     this.#direct.admit(node, generation);
   }
 
-  /** Disconnects a node. From then on, all messages to it are lost. */
+  /** Disconnects a node. From then on, all messages to it are lost, and so are those that wait for its bandwidth. */
   detach(node: number): void {
     this.#mailboxes.delete(node);
     this.#direct.remove(node);
+    for (const link of this.#matrix[node] ?? [])
+      for (const message of link.abandonUnsent(this.slowMotion.nowMs()))
+        this.held.drop({ from: node, to: link.to, message });
   }
 
   counters(from: number, to: number): LinkCounters {

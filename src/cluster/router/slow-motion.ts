@@ -4,22 +4,22 @@
  * @module
  */
 import type { Random } from '../../base/random.ts';
-import type { MessageLanguage } from './message-language.ts';
 import type { TravelMs } from './router-link.ts';
 import type { RouterOptions } from './router-options.ts';
+import type { Stepping } from './stepping.ts';
 
 type ClockOptions = Pick<RouterOptions, 'now' | 'pace' | 'travelMs'>;
 
 export class SlowMotion {
   readonly #options: ClockOptions;
-  readonly #language: MessageLanguage;
+  readonly #stepping: Stepping;
   readonly #random: Random;
   readonly #onChange: () => void;
   #isOn = false;
 
-  constructor(options: ClockOptions, language: MessageLanguage, random: Random, onChange: () => void) {
+  constructor(options: ClockOptions, stepping: Stepping, random: Random, onChange: () => void) {
     this.#options = options;
-    this.#language = language;
+    this.#stepping = stepping;
     this.#random = random;
     this.#onChange = onChange;
   }
@@ -43,7 +43,7 @@ export class SlowMotion {
   readonly travelMs: TravelMs = kind => {
     if (!this.#isOn) return 0;
     const { travelMs: [min, max] = [0, 0] } = this.#options;
-    return this.#language.isAside?.(kind) ? null : min + this.#random.unit() * (max - min);
+    return this.#stepping.skips(kind) ? null : min + this.#random.unit() * (max - min);
   };
 
   /** Call this after the pace has changed. */

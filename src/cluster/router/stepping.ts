@@ -6,7 +6,7 @@
 import type { DeliveredMessage } from '../common/actions/action.ts';
 import type { Pace } from '../common/time/pace.ts';
 import type { PackedMessage } from './frame-pack.ts';
-import type { MessageLanguage } from './message-language.ts';
+import { type MessageLanguage, namesMeantBy } from './message-language.ts';
 import type { RouterLink } from './router-link.ts';
 
 export class Stepping {
@@ -31,10 +31,18 @@ export class Stepping {
     return this.#stoppedBy;
   }
 
+  /** Whether a type of message passes at once in slow motion, so that no step stops at it. A step can still ask for it by name. */
+  skips(kind: number): boolean {
+    return (
+      this.#language.isAside?.(kind) === true &&
+      !(this.isOn && this.soughtKind === this.#language.nameOf(kind))
+    );
+  }
+
   /** Stops time if the step has waited for this delivered message. @returns whether time has stopped */
   stopAt({ from, to }: RouterLink, message: PackedMessage): boolean {
     const kind = this.#language.nameOf(message.kind) ?? 'unknown';
-    const isSought = this.soughtKind === null || this.soughtKind === kind;
+    const isSought = this.soughtKind === null || namesMeantBy(this.soughtKind, this.#language).includes(kind);
     if (!isSought || !this.#pace?.stopNow('message')) return false;
     this.#stoppedBy = { from, to, kind, fields: this.#language.fieldsOf(message) };
     return true;

@@ -5,6 +5,7 @@
  */
 import { probability } from '../../base/display/format.ts';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.ts';
+import { bandwidthText } from '../../contract/bandwidth.ts';
 import { hasFault, type LinkFaultName, type LinkFaults } from '../../contract/link-faults.ts';
 
 /** One entry of the list of active faults. It covers all links that have the fault. */
@@ -68,6 +69,14 @@ const TEXTS: Readonly<Record<LinkFaultName, LinkFaultTexts>> = {
     phrase: ({ delayMs, jitterMs }) => `${delayMs}${jitterMs > 0 ? `–${delayMs + jitterMs}` : ''} ms late`,
     keywords: ({ delayMs }) => `delay ${delayMs}`,
     sentence: ({ delayMs, jitterMs }) => `Each is delayed by ${delayMs} ms, plus up to ${jitterMs} ms.`,
+  },
+  bandwidth: {
+    summaries: () => [amount('bytesPerSecond', 'bandwidth', bandwidthText)],
+    short: ({ bytesPerSecond }) => bandwidthText(bytesPerSecond),
+    phrase: ({ bytesPerSecond }) => `at most ${bandwidthText(bytesPerSecond)}`,
+    keywords: ({ bytesPerSecond }) => `bandwidth ${bandwidthText(bytesPerSecond)}`,
+    sentence: ({ bytesPerSecond }) =>
+      `Messages queue for ${bandwidthText(bytesPerSecond)}, which the sender's links with this bandwidth share.`,
   },
   duplicate: {
     summaries: () => [amount('duplicate', 'duplicate', probability)],

@@ -194,7 +194,8 @@ export class Machine {
   #wire(node: number): void {
     const { router } = this.runtime;
     router.attach(node, frame => {
-      const isDelayed = router.faults(frame.from, frame.to).delayMs > 0;
+      const { delayMs, bytesPerSecond } = router.faults(frame.from, frame.to);
+      const isDelayed = delayMs > 0 || bytesPerSecond > 0;
       this.network.send(frame, isDelayed ? this.plan.network.routerMs : 0);
       return true;
     });

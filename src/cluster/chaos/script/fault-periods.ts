@@ -109,6 +109,8 @@ function effectOf({
       return action.on ? start('links', 'drop') : end('links');
     case 'clog':
       return action.on ? start('links', 'delay') : end('links');
+    case 'bandwidth':
+      return action.bytesPerSecond > 0 ? start('links', 'delay') : end('links');
     case 'delay':
     case 'duplicate':
     case 'reorder':

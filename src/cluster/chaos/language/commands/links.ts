@@ -4,8 +4,9 @@
  * @module
  */
 
+import { bandwidthOf, bandwidthText, EXPECTED_BANDWIDTH } from '../../../../contract/bandwidth.ts';
 import type { LinkFaultName, MessageName } from '../../../../contract/link-faults.ts';
-import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.ts';
+import { MESSAGE_TYPES } from '../../../router/message-language.ts';
 import { type ArgumentReader, printDuration } from '../argument-reader.ts';
 import { quoteBytes, words } from '../quote.ts';
 import { command } from './command-row.ts';
@@ -19,6 +20,11 @@ const readSwitch = (reader: ArgumentReader): boolean => {
 
 const readMs = (reader: ArgumentReader): number =>
   reader.durationMs({ bareUnitMs: 1, what: 'a time in milliseconds' });
+
+function readBandwidth(reader: ArgumentReader): number {
+  const { text, start } = reader.next(EXPECTED_BANDWIDTH);
+  return bandwidthOf(text) ?? reader.fail(start, EXPECTED_BANDWIDTH, text || '""');
+}
 
 export const LINK_COMMANDS = {
   delay: command<OnLink<'delay', { readonly delayMs: number; readonly jitterMs: number }>>({
@@ -75,6 +81,22 @@ export const LINK_COMMANDS = {
     },
     logs: { reorder: 'fault' },
   }),
+  bandwidth: command<OnLink<'bandwidth', { readonly bytesPerSecond: number }>>({
+    group: 'links',
+    forms: {
+      'FROM TO BANDWIDTH': 'Limits what a node sends over these links together. `off` ends the limit.',
+    },
+    examples: ['bandwidth 0 * 10kB/s', 'bandwidth * * 100Mbit/s', 'bandwidth 0 * off'],
+    change: 'links',
+    parse: reader => ({ kind: 'bandwidth', ...readEnds(reader), bytesPerSecond: readBandwidth(reader) }),
+    print: ({ from, to, bytesPerSecond }) =>
+      words('bandwidth', printEnds(from, to), bandwidthText(bytesPerSecond)),
+    run: (action, context) => {
+      const { bytesPerSecond } = action;
+      return onLink(action, { bytesPerSecond }, `bandwidth ${bandwidthText(bytesPerSecond)}`, context);
+    },
+    logs: { bandwidth: 'fault' },
+  }),
   clog: command<OnLink<'clog', { readonly on: boolean }>>({
     group: 'links',
     forms: { 'FROM TO [on|off]': 'Holds back all messages. `off` delivers them.' },
@@ -99,7 +121,7 @@ export const LINK_COMMANDS = {
       message:
         reader.context.anyMessage === true
           ? reader.text('a message type')
-          : reader.choice(MESSAGE_KINDS, `a message type: ${MESSAGE_KINDS.join(', ')}`),
+          : reader.choice(MESSAGE_TYPES, `a message type: ${MESSAGE_TYPES.join(', ')}`),
       on: readSwitch(reader),
     }),
     print: ({ from, to, message, on }) =>

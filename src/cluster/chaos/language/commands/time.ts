@@ -4,8 +4,8 @@
  * @module
  */
 
-import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.ts';
 import type { ClusterAction, FollowEnd } from '../../../common/actions/action.ts';
+import { MESSAGE_TYPES } from '../../../router/message-language.ts';
 import type { ArgumentReader } from '../argument-reader.ts';
 import type { ExecutionContext } from '../execution/execution-context.ts';
 import { words } from '../quote.ts';
@@ -23,7 +23,7 @@ export interface Speed {
 /** Maximum duration of a step in a cluster whose time is almost stopped. */
 const LONGEST_STEP_MS = 100_000;
 
-const STEP_EXPECTATION = `event, drop, term, or a message type: ${MESSAGE_KINDS.join(', ')}`;
+const STEP_EXPECTATION = `event, drop, term, or a message type: ${MESSAGE_TYPES.join(', ')}`;
 
 export const readSpeed = (reader: ArgumentReader): number =>
   reader.number('a speed from 0 to 1', speed => speed >= 0 && speed <= 1);
@@ -76,7 +76,7 @@ export const TIME_COMMANDS = {
       if (reader.keyword('term')) return { kind: 'step', until: { kind: 'term' } };
       return {
         kind: 'step',
-        until: { kind: 'message', message: reader.choice(MESSAGE_KINDS, STEP_EXPECTATION) },
+        until: { kind: 'message', message: reader.choice(MESSAGE_TYPES, STEP_EXPECTATION) },
       };
     },
     print: action => {
