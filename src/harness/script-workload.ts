@@ -21,6 +21,7 @@ import {
   lostWritesFinding,
   unreadFinding,
 } from './load/history-verdict.ts';
+import type { Percentile } from './load/latency-counts.ts';
 import { Load } from './load/load.ts';
 import { SIMULATED_CLIENT_RATE } from './load/load-client.ts';
 import type { LoadCounts } from './load/load-counters.ts';
@@ -218,6 +219,13 @@ export class ScriptWorkload {
     });
   }
 
+  async latency(percent: number, window: (() => Promise<void>) | null): Promise<Percentile> {
+    const { latencies } = this.#load;
+    const since = window === null ? null : latencies.snapshot();
+    await window?.();
+    return this.#paused(async () => latencies.percentile(percent, since));
+  }
+
   async close(): Promise<void> {
     if (this.#watchTimer !== null) clearInterval(this.#watchTimer);
     this.#isClosed = true;
@@ -228,7 +236,7 @@ export class ScriptWorkload {
   }
 
   /** Runs `work` while no call is in progress. Clients that were running are restarted afterwards. */
-  #paused(work: (checker: HistoryChecker) => Promise<HistoryVerdict>): Promise<HistoryVerdict> {
+  #paused<Result>(work: (checker: HistoryChecker) => Promise<Result>): Promise<Result> {
     const result = this.#checks.then(async () => {
       const settings = this.#settings;
       await this.#settle();

@@ -199,6 +199,7 @@ class LineInterpreter implements Interpreter {
     const known = this.#scripts.get(clients);
     if (known !== undefined) return known;
     const context = this.#context.child();
+    context.electionsBefore = context.control.status().elections ?? 0;
     this.#scripts.set(clients, context);
     clients.end.tasks.add(() => context.closeWorkload());
     return context;

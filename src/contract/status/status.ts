@@ -247,6 +247,8 @@ export interface ClusterStatus {
   /** Latency of writes at the gateways over the last second. 0 if there were no writes. */
   readonly latencyMsP50: number;
   readonly latencyMsP99: number;
+  /** Number of terms in which this host has seen a leader since its start. Absent until a node has reported its Raft state. */
+  readonly elections?: number;
   /** The newest failovers, oldest first. Absent if no leader has crashed. */
   readonly failovers?: readonly Failover[];
   /** The newest key commands of scripts and of the terminal UI, at most 20, oldest first. Absent if there are none. */

@@ -14,6 +14,7 @@ import { type KeyDistribution, KeySpace } from '../workloads/key-space.ts';
 import type { Draw, Workload, WorkloadCall } from '../workloads/workload.ts';
 import type { WorkloadName } from '../workloads/workload-names.ts';
 import { WORKLOADS } from '../workloads/workloads.ts';
+import { LatencyCounts } from './latency-counts.ts';
 import { type LoadClient, outcomeOf } from './load-client.ts';
 import { LoadCounters } from './load-counters.ts';
 import { type Backlog, runOpenLoop } from './open-loop.ts';
@@ -43,6 +44,8 @@ export interface LoadTask {
   readonly ratePerClient: number | null;
   readonly isOpenLoop: boolean;
   readonly allMove: boolean;
+  /** Number of the client that stays at the first of `clientNodes`. Null: the clients move. */
+  readonly firstPlaced: number | null;
   readonly durationMs: number;
   readonly timeoutMs: number;
   readonly access: Access;
@@ -51,6 +54,7 @@ export interface LoadTask {
   /** Value of `process.hrtime` at the start of the run. */
   readonly zeroNs: bigint;
   readonly counters: SharedArrayBuffer;
+  readonly latencies: SharedArrayBuffer;
 }
 
 /** Outside an open loop, a client that falls behind its rate catches up by at most this much. */
@@ -97,6 +101,7 @@ function openClient(
   { connect, signal }: Pick<SocketClientOptions, 'connect' | 'signal'>,
 ): TaskClient {
   const { zeroNs, clients, nodes, timeoutMs, phase, access, stale } = task;
+  const latencies = new LatencyCounts(task.latencies);
   let hasFailed = false;
   let lateMs = 0;
   const client = socketClient({
@@ -105,6 +110,7 @@ function openClient(
     nodes,
     clientNodes: task.clientNodes,
     alwaysMoves: task.allMove,
+    place: task.firstPlaced === null ? undefined : number - task.firstPlaced,
     connect,
     signal,
     timeoutMs,
@@ -117,6 +123,9 @@ function openClient(
       writer.write(recorded);
       counters.count(outcomeOf(operation));
       if (!READS.has(operation.op)) counters.countWrite(operation.ok === true);
+      const { ok, error, callNs, returnNs } = operation;
+      // A transaction that lost a race has its answer.
+      latencies.count(returnNs !== null && (ok === true || error === 'conflict') ? returnNs - callNs : null);
       hasFailed = operation.ok !== true;
     },
   });

@@ -27,6 +27,8 @@ export interface SocketClientOptions {
   readonly clientNodes?: readonly number[] | undefined;
   /** Set if the client leaves its node after a failure, whatever its number. */
   readonly alwaysMoves?: boolean;
+  /** Position in `clientNodes` at which the client always stays. Default: its number decides. */
+  readonly place?: number | undefined;
   /** Default: the client opens sockets. */
   readonly connect?: ConnectInThread | undefined;
   readonly timeoutMs: number;
@@ -51,8 +53,9 @@ export function socketClient(options: SocketClientOptions): LoadClient {
     number: client,
     nextNumber: current => current + clients,
     nodes: allowed.length,
-    node: client % allowed.length,
-    stays: options.alwaysMoves !== true && staysWithNode(client, allowed.length),
+    node: (options.place ?? client) % allowed.length,
+    stays:
+      options.place !== undefined || (options.alwaysMoves !== true && staysWithNode(client, allowed.length)),
     connect: place => connectTo(nodes[nodeAt(place)], options),
     sleep: pause,
     nowNs,

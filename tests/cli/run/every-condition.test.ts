@@ -87,6 +87,47 @@ const ROWS: Readonly<Record<Condition['kind'], readonly [Row, ...Row[]]>> = {
       falseAfter: CHANGED,
       withoutAnswer: ['PASS', 'FAIL'],
     },
+    {
+      condition: 'commit of 1 = commit of 2',
+      opposite: 'commit of 1 != commit of 2',
+      trueAfter: HEALTHY,
+      falseAfter: ['isolate 2', 'put a 2', 'wait until applied of 1 = applied of 0'],
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+    {
+      condition: 'elections = 0',
+      opposite: '0 < elections',
+      trueAfter: HEALTHY,
+      falseAfter: NODE_1_LEADS,
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+  ],
+  log: [
+    {
+      condition: 'log of 1 is 1 1',
+      opposite: 'log of 1 is not 1 1',
+      trueAfter: HEALTHY,
+      falseAfter: CHANGED,
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+  ],
+  vote: [
+    {
+      condition: 'vote of 0 is 0',
+      opposite: 'vote of 0 is not 0',
+      trueAfter: HEALTHY,
+      falseAfter: NODE_1_LEADS,
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+  ],
+  latency: [
+    {
+      condition: 'latency p90 < 20ms',
+      opposite: 'latency p90 >= 20ms',
+      trueAfter: LOAD,
+      falseAfter: ['delay * * 20ms', ...LOAD],
+      withoutAnswer: ['UNDECIDED', 'UNDECIDED'],
+    },
   ],
   converged: [
     {

@@ -8,7 +8,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Action } from '../../../src/cluster/chaos/language/command-table.ts';
 import { COMMAND_NAMES, usageOf } from '../../../src/cluster/chaos/language/command-table.ts';
-import { MEASURES, ROLE_WORDS, STATE_WORDS } from '../../../src/cluster/chaos/language/condition.ts';
+import { ROLE_WORDS, STATE_WORDS } from '../../../src/cluster/chaos/language/condition.ts';
+import { NODE_MEASURES } from '../../../src/cluster/chaos/language/measure.ts';
 import { OPERATORS } from '../../../src/cluster/chaos/language/operator.ts';
 import { parse } from '../../../src/cluster/chaos/language/parse.ts';
 import { print } from '../../../src/cluster/chaos/language/print.ts';
@@ -17,9 +18,9 @@ import type { NodePick } from '../../../src/cluster/chaos/language/selector.ts';
 import { CommandSyntaxError } from '../../../src/cluster/chaos/language/syntax-error.ts';
 import { tokenize } from '../../../src/cluster/chaos/language/tokenizer.ts';
 import { WORKLOAD_WORDS } from '../../../src/cluster/chaos/language/workload.ts';
+import { MESSAGE_TYPES } from '../../../src/cluster/router/message-language.ts';
 import { ERROR_CODES } from '../../../src/contract/calls/client-fault.ts';
 import { FAULT_KINDS } from '../../../src/contract/faults/fault-kinds.ts';
-import { MESSAGE_KINDS } from '../../../src/store/node/wire/frame.ts';
 import { fc } from '../../helpers/properties.ts';
 
 const test = suite('command grammar, properties');
@@ -49,6 +50,10 @@ const nodeSet = fc.oneof(
   fc.integer({ min: 1, max: NODES }).map(count => ({ kind: 'random-count' as const, count })),
 );
 const operand = fc.oneof(fc.nat(), fc.constant({ name: 'a' }));
+const measured = fc.oneof(
+  fc.record({ measure: fc.constantFrom(...NODE_MEASURES), node: end }),
+  fc.record({ measure: fc.constantFrom('up', 'elections'), node: fc.constant(null) }),
+);
 
 const condition = fc.oneof(
   fc.constantFrom('leader-exists', 'no-leader', 'converged', 'hashes-equal').map(kind => ({ kind })),
@@ -59,12 +64,16 @@ const condition = fc.oneof(
     word: fc.constantFrom(...ROLE_WORDS, ...STATE_WORDS),
     negated: fc.boolean(),
   }),
+  fc
+    .tuple(measured, fc.constantFrom(...OPERATORS), fc.oneof(operand, measured))
+    .map(([own, operator, other]) => ({ kind: 'compare', ...own, operator, operand: other })),
+  fc.record({ kind: fc.constant('log'), node: pick, terms: fc.array(operand), negated: fc.boolean() }),
+  fc.record({ kind: fc.constant('vote'), node: pick, votedFor: end, negated: fc.boolean() }),
   fc.record({
-    kind: fc.constant('compare'),
-    measure: fc.constantFrom(...MEASURES.filter(measure => measure !== 'up')),
-    node: end,
-    operator: fc.constantFrom(...OPERATORS),
-    operand,
+    kind: fc.constant('latency'),
+    percent: fc.constantFrom(50, 99.9, 100),
+    operator: fc.constantFrom('<', '>='),
+    ms,
   }),
   fc.record({ kind: fc.constantFrom('available', 'unavailable'), via: end }),
   fc.record({
@@ -164,9 +173,10 @@ const simple: fc.Arbitrary<unknown> = fc.oneof(
   fc
     .tuple(fc.constantFrom('duplicate', 'reorder'), ends, probability)
     .map(([kind, link, p]) => ({ kind, ...link, probability: p })),
+  fc.tuple(ends, fc.nat()).map(([link, bytesPerSecond]) => ({ kind: 'bandwidth', ...link, bytesPerSecond })),
   fc.tuple(ends, fc.boolean()).map(([link, on]) => ({ kind: 'clog', ...link, on })),
   fc
-    .tuple(ends, fc.constantFrom(...MESSAGE_KINDS), fc.boolean())
+    .tuple(ends, fc.constantFrom(...MESSAGE_TYPES), fc.boolean())
     .map(([link, message, on]) => ({ kind: 'filter', ...link, message, on })),
   fc
     .oneof(
@@ -230,7 +240,8 @@ const simple: fc.Arbitrary<unknown> = fc.oneof(
     name: fc.constantFrom('a', 'b', 'c1'),
     value: fc.oneof(
       pick,
-      fc.constantFrom('term', 'commit').map(measure => ({ kind: 'measure', measure })),
+      fc.record({ kind: fc.constantFrom('follower', 'random'), except: picks }),
+      measured.map(each => ({ kind: 'measure', ...each })),
     ),
   }),
   fc.constantFrom('linearizable', 'not-linearizable', 'nothing-lost').map(kind => ({

@@ -4,26 +4,37 @@
  * @module
  */
 
-import type { ArgumentReader } from './argument-reader.ts';
-import { OPERATORS, type Operator } from './operator.ts';
-import { printReplyCondition, type ReplyCondition, readReplyCondition } from './reply-condition.ts';
+import { type ArgumentReader, printDuration } from './argument-reader.ts';
+import { MEASURES, type Measured, printMeasured, readMeasured } from './measure.ts';
+import { MIRRORED, OPERATORS, type Operator } from './operator.ts';
+import {
+  isAtLimit,
+  printReplyCondition,
+  type ReplyCondition,
+  readReplyCondition,
+} from './reply-condition.ts';
 import { type NodePick, printPick, readPick, variableIn } from './selector.ts';
 import { printWord, readNameOrText, type Word } from './word.ts';
 
 export const ROLE_WORDS = ['leader', 'follower', 'candidate', 'pre-candidate', 'voter', 'learner'] as const;
 export const STATE_WORDS = ['up', 'down', 'paused', 'faulty', 'starting', 'removed'] as const;
-export const MEASURES = ['term', 'commit', 'applied', 'last', 'snapshot', 'keys', 'up'] as const;
 
 export type RoleWord = (typeof ROLE_WORDS)[number];
 export type StateWord = (typeof STATE_WORDS)[number];
-/** `last` is the index of the last log entry. `up` is the number of nodes that are up; it exists for the whole cluster only. */
-export type Measure = (typeof MEASURES)[number];
 
 /** A number, or the name of a number stored with `let`. */
 export type Operand = number | { readonly name: string };
 
+export interface LatencyCondition {
+  readonly kind: 'latency';
+  readonly percent: number;
+  readonly operator: Operator;
+  readonly ms: number;
+}
+
 export type Condition =
   | ReplyCondition
+  | LatencyCondition
   | { readonly kind: 'leader-exists' | 'no-leader' | 'converged' | 'hashes-equal' }
   | { readonly kind: 'leader-is'; readonly node: NodePick; readonly negated: boolean }
   | {
@@ -32,13 +43,24 @@ export type Condition =
       readonly word: RoleWord | StateWord;
       readonly negated: boolean;
     }
-  | {
+  | (Measured & {
       readonly kind: 'compare';
-      readonly measure: Measure;
-      /** The node to measure. Null: the whole cluster. */
-      readonly node: NodePick | null;
       readonly operator: Operator;
-      readonly operand: Operand;
+      readonly operand: Operand | Measured;
+    })
+  /** `terms` has the term of each entry that the log still has. */
+  | {
+      readonly kind: 'log';
+      readonly node: NodePick;
+      readonly terms: readonly Operand[];
+      readonly negated: boolean;
+    }
+  /** `votedFor` is null if the node has not voted in its current term. */
+  | {
+      readonly kind: 'vote';
+      readonly node: NodePick;
+      readonly votedFor: NodePick | null;
+      readonly negated: boolean;
     }
   /** Verdicts over all calls of the workload and of the script. */
   | { readonly kind: 'linearizable' | 'not-linearizable' | 'nothing-lost' }
@@ -56,7 +78,7 @@ export type Condition =
 
 const EXPECTED_CONDITION =
   'a condition: leader, no leader, leader is, node, value of, reply, messages of, $NAME, converged, state hashes equal, ' +
-  'available, unavailable, term, commit, applied, last, snapshot, keys or up';
+  'available, unavailable, log of, vote of, latency, elections, term, commit, applied, last, snapshot, keys or up';
 
 /** Returns whether the condition judges the whole history. Such a condition is checked once instead of polled. */
 export const isOfHistory = ({ kind }: Condition): boolean =>
@@ -110,11 +132,15 @@ export const readCondition = (reader: ArgumentReader): Condition => {
   if (reader.keyword('unavailable')) return { kind: 'unavailable', via: readVia(reader) };
   if (reader.keyword('node')) return readNodeIs(reader);
   if (reader.keyword('value')) return readValue(reader);
-  const ofClient = readReplyCondition(reader);
-  if (ofClient !== null) return ofClient;
-  const measure = MEASURES.find(word => reader.peekIs(word));
-  if (measure === undefined) reader.failHere(EXPECTED_CONDITION);
-  return readComparison(reader, measure);
+  if (reader.keyword('log')) return { kind: 'log', ...readOfNodeIs(reader), terms: readTerms(reader) };
+  if (reader.keyword('vote'))
+    return {
+      kind: 'vote',
+      ...readOfNodeIs(reader),
+      votedFor: reader.keyword('none') ? null : readPick(reader),
+    };
+  if (reader.keyword('latency')) return readLatency(reader);
+  return readComparison(reader) ?? readReplyCondition(reader) ?? reader.failHere(EXPECTED_CONDITION);
 };
 
 const readVia = (reader: ArgumentReader): NodePick | null =>
@@ -137,18 +163,56 @@ const readValue = (reader: ArgumentReader): Condition => {
   return { kind: 'value', key, ...at, value, negated };
 };
 
-const readComparison = (reader: ArgumentReader, measure: Measure): Condition => {
-  reader.expectKeyword(measure);
-  const node = measure !== 'up' && reader.keyword('of') ? readPick(reader) : null;
-  const operator = reader.choice(OPERATORS, 'one of >= <= = != > <');
-  return { kind: 'compare', measure, node, operator, operand: readOperand(reader) };
-};
+/** Reads `of NODE is [not]`. */
+function readOfNodeIs(reader: ArgumentReader): { readonly node: NodePick; readonly negated: boolean } {
+  reader.expectKeyword('of');
+  const node = readPick(reader);
+  reader.expectKeyword('is');
+  return { node, negated: reader.keyword('not') };
+}
 
-const readOperand = (reader: ArgumentReader): Operand => {
-  const token = reader.next('a number');
+function readTerms(reader: ArgumentReader): readonly Operand[] {
+  if (reader.keyword('empty')) return [];
+  const terms = [readOperand(reader, 'the terms of the entries, such as 1 1 2, or empty')];
+  while (!isAtLimit(reader)) terms.push(readOperand(reader, 'a term'));
+  return terms;
+}
+
+function readLatency(reader: ArgumentReader): Condition {
+  const expected = 'a percentile from p1 to p100, such as p50 or p99.9';
+  const { text, start } = reader.next(expected);
+  const percent = Number(/^p(\d+(?:\.\d+)?)$/i.exec(text)?.[1]);
+  if (!(percent >= 1 && percent <= 100)) reader.fail(start, expected, text || '""');
+  const operator = reader.choice(['<', '<=', '>', '>='], 'one of < <= > >=');
+  return { kind: 'latency', percent, operator, ms: reader.durationMs({ positive: true }) };
+}
+
+const readOperator = (reader: ArgumentReader): Operator => reader.choice(OPERATORS, 'one of >= <= = != > <');
+
+/** Returns null if neither side is a measure. `$before < term` becomes `term > $before`. */
+function readComparison(reader: ArgumentReader): Condition | null {
+  const [first, second, third] = [0, 1, 2].map(ahead => reader.peekText(ahead)?.toLowerCase() ?? '');
+  const isMirrored =
+    /^[$\d]/.test(first ?? '') &&
+    OPERATORS.some(word => word === second) &&
+    MEASURES.some(word => word === third);
+  const mirrored = isMirrored
+    ? { operand: readOperand(reader), operator: MIRRORED[readOperator(reader)] }
+    : null;
+  const measured = readMeasured(reader);
+  if (measured === null) return null;
+  const rest = mirrored ?? {
+    operator: readOperator(reader),
+    operand: readMeasured(reader) ?? readOperand(reader),
+  };
+  return { kind: 'compare', ...measured, ...rest };
+}
+
+const readOperand = (reader: ArgumentReader, expected = 'a number'): Operand => {
+  const token = reader.next(expected);
   const name = variableIn(token.text);
   if (name !== null) return { name: reader.knownName(name, token.start) };
-  if (!/^\d{1,15}$/.test(token.text)) reader.fail(token.start, 'a number', token.text || '""');
+  if (!/^\d{1,15}$/.test(token.text)) reader.fail(token.start, expected, token.text || '""');
   return Number(token.text);
 };
 
@@ -184,13 +248,25 @@ export const printCondition = (condition: Condition): string => {
       const at = condition.at === undefined ? '' : ` at ${printPick(condition.at)}`;
       return `value of ${printWord(condition.key)}${at} is ${value}`;
     }
-    case 'compare': {
-      const of = condition.node === null ? '' : ` of ${printPick(condition.node)}`;
-      const { measure, operator, operand } = condition;
-      return `${measure}${of} ${operator} ${typeof operand === 'number' ? operand : `$${operand.name}`}`;
+    case 'compare':
+      return `${printMeasured(condition)} ${condition.operator} ${printOperand(condition.operand)}`;
+    case 'log': {
+      const terms = condition.terms.map(printOperand).join(' ') || 'empty';
+      return `log of ${printPick(condition.node)} is ${not(condition.negated)}${terms}`;
     }
+    case 'vote': {
+      const vote = condition.votedFor === null ? 'none' : printPick(condition.votedFor);
+      return `vote of ${printPick(condition.node)} is ${not(condition.negated)}${vote}`;
+    }
+    case 'latency':
+      return `latency p${condition.percent} ${condition.operator} ${printDuration(condition.ms)}`;
   }
 };
+
+function printOperand(operand: Operand | Measured): string {
+  if (typeof operand === 'number') return String(operand);
+  return 'name' in operand ? `$${operand.name}` : printMeasured(operand);
+}
 
 const not = (negated: boolean): string => (negated ? 'not ' : '');
 

@@ -6,10 +6,11 @@
 
 import { CALL_EVENTS, ERROR_CODES } from '../../../contract/calls/client-fault.ts';
 import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.ts';
-import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
 import { REDIS_COMMANDS } from '../../control/clients/redis-commands.ts';
+import { MESSAGE_TYPES } from '../../router/message-language.ts';
 import { COMMAND_NAMES } from './command-table.ts';
-import { MEASURES, ROLE_WORDS, STATE_WORDS } from './condition.ts';
+import { ROLE_WORDS, STATE_WORDS } from './condition.ts';
+import { MEASURES, NODE_MEASURES } from './measure.ts';
 import { OPERATORS } from './operator.ts';
 import { quoteBytes } from './quote.ts';
 import { WORKLOAD_WORDS } from './workload.ts';
@@ -40,6 +41,10 @@ export const CONDITION_FORMS: readonly string[] = [
   'value of KEY is missing',
   'value of KEY is not VALUE',
   'value of KEY at NODE is VALUE',
+  'log of NODE is [not] TERMS',
+  'vote of NODE is [not] NODE',
+  'vote of NODE is [not] none',
+  'latency PERCENTILE OPERATOR DURATION',
   'reply [of CLIENT] is [not] WORDS',
   'reply [of CLIENT] is [not] error [ERROR]',
   'reply [of CLIENT] contains WORDS',
@@ -49,7 +54,7 @@ export const CONDITION_FORMS: readonly string[] = [
   'messages of CLIENT contain WORDS',
   'messages of CLIENT lack VALUE',
   ...MEASURES.map(measure => `${measure} OPERATOR N`),
-  ...MEASURES.filter(measure => measure !== 'up').map(measure => `${measure} of NODE OPERATOR N`),
+  ...NODE_MEASURES.map(measure => `${measure} of NODE OPERATOR N`),
 ];
 
 const KV_FORMS: readonly string[] = [
@@ -90,13 +95,13 @@ export const expandForm = (form: string): readonly (readonly string[])[] => {
 
 const isParameter = (word: string): boolean => /^[A-Z]/.test(word);
 
-/** Returns how many words of the form are typed, or null if the typed words do not match it. `GROUPS`, `ROWS` and `WORDS` take several words. */
+/** Returns how many words of the form are typed, or null if the typed words do not match it. `GROUPS`, `ROWS`, `TERMS` and `WORDS` take several words. */
 const matched = (form: readonly string[], typed: readonly string[]): number | null => {
   const last = form.length - 1;
   for (const [index, word] of typed.entries()) {
     const due = form[Math.min(index, last)];
     if (due === undefined) return null;
-    if (due === 'GROUPS' || due === 'ROWS' || due === 'WORDS') return index;
+    if (['GROUPS', 'ROWS', 'TERMS', 'WORDS'].includes(due)) return index;
     if (index > last) return null;
     if (isParameter(due) ? !mayBe(due, word) : due !== word) return null;
   }
@@ -172,7 +177,7 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
     case 'KEY':
       return (context.keys ?? []).map(quoteBytes);
     case 'TYPE':
-      return context.messages ?? MESSAGE_KINDS;
+      return context.messages ?? MESSAGE_TYPES;
     case 'STATE':
       return [...ROLE_WORDS, ...STATE_WORDS];
     case 'FAULTS':
@@ -181,8 +186,12 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
       return [...(context.workloads ?? []), ...WORKLOAD_WORDS, 'all'];
     case 'OPERATOR':
       return OPERATORS;
+    case 'PERCENTILE':
+      return ['p50', 'p99'];
     case 'SPEED':
       return ['1', '0.1', '0.01', '0'];
+    case 'BANDWIDTH':
+      return ['10kB/s', '1MB/s', 'off'];
     case 'P':
       return ['0', '0.5', '1'];
     case 'COMMAND':

@@ -66,7 +66,7 @@ export function readOwner(reader: ArgumentReader): string | null {
   return reader.clientName();
 }
 
-const isAtLimit = (reader: ArgumentReader): boolean =>
+export const isAtLimit = (reader: ArgumentReader): boolean =>
   reader.atEnd || reader.peekIs('within') || reader.peekIs('for');
 
 function readStateTest(reader: ArgumentReader): StateTest | null {

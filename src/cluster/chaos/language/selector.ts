@@ -8,7 +8,7 @@ import type { ArgumentReader } from './argument-reader.ts';
 /** One node. `follower` and `random` choose a random node among those that are up. */
 export type NodePick =
   | { readonly kind: 'node'; readonly node: number }
-  | { readonly kind: 'leader' | 'follower' | 'random' }
+  | { readonly kind: 'leader' | 'follower' | 'random'; readonly except?: readonly NodePick[] }
   | { readonly kind: 'name'; readonly name: string };
 
 /** Several nodes. `all` selects every node to which the command can apply. */
@@ -85,7 +85,9 @@ export const printPick = (pick: NodePick): string => {
     case 'leader':
     case 'follower':
     case 'random':
-      return pick.kind;
+      return pick.except === undefined
+        ? pick.kind
+        : `${pick.kind} except ${pick.except.map(printPick).join(',')}`;
   }
 };
 

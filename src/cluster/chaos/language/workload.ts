@@ -69,6 +69,15 @@ export interface WorkloadRunner {
   checkLinearizable(nowMs?: number): Promise<HistoryFinding>;
   /** Like `checkLinearizable`, but first reads every key that was written. */
   checkNothingLost(): Promise<HistoryFinding>;
+  /**
+   * Returns a percentile of the latencies, after the open calls have ended. A failed call takes infinitely long.
+   *
+   * @param window only the calls from now until its end count; null: all calls so far
+   */
+  latency?(
+    percent: number,
+    window: (() => Promise<void>) | null,
+  ): Promise<{ readonly ms: number; readonly calls: number; readonly failed: number }>;
   /** Checks the key commands of the session itself. */
   checkCalls?(calls: ScriptCalls, question: HistoryQuestion): Promise<HistoryFinding>;
   /** Stops the clients and deletes the history. */

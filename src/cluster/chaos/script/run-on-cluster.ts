@@ -11,6 +11,7 @@ import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { ClientsStatus } from '../../control/clients/client-api.ts';
 import type { ClusterHandle, CommandResult, OwnedSource } from '../../control/handle.ts';
 import { isOfHistory } from '../language/condition.ts';
+import { textsIn } from '../language/word.ts';
 import type { WorkloadCounts } from '../language/workload.ts';
 import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.ts';
 import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.ts';
@@ -137,6 +138,9 @@ async function runWithClients(
   const ofSteps = new StepNotes(script);
   const faults: LoggedFault[] = [];
   let currentLine = 0;
+  // The cluster counts elections from the first line that reaches it, and `wait` does not reach it.
+  if (commandsIn(script.statements).some(({ action }) => textsIn(action).includes('elections')))
+    await direct('');
   const report = await runScript(script, {
     execute: command => around(currentLine, () => execute(withSeed(command))),
     sleep: options.sleep ?? sleep,

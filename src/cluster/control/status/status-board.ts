@@ -21,6 +21,7 @@ import type {
 } from '../../../contract/status/status.ts';
 import { FIRST_LEVEL } from '../../../store/kv/level.ts';
 import { eventOf, noticeOf } from '../../common/events/event-text.ts';
+import { ElectionCount } from './election-count.ts';
 import { FailoverLog } from './failover-log.ts';
 import { figuresOf, type NodeReport } from './node-report.ts';
 import { RateWindow } from './rate-window.ts';
@@ -78,6 +79,7 @@ export class StatusBoard {
   readonly #rates = new RateWindow();
   readonly #events: EventLog;
   readonly #failovers = new FailoverLog();
+  readonly #elections = new ElectionCount();
   readonly #bugs = new BugWatch();
   /** Message totals per host. The totals of this process are stored under the empty name. */
   readonly #routed = new Map<string, { readonly messages: number; readonly dropped: number }>();
@@ -136,6 +138,7 @@ export class StatusBoard {
     this.#reports.set(node, report);
     this.#outdated.delete(node);
     if (report.raft !== null) this.#failovers.reported(node, report.raft, this.#now());
+    if (report.raft !== null) this.#elections.reported(report.raft);
     this.#rates.add(this.#now(), {
       writes: report.writes - (before?.writes ?? 0),
       reads: report.reads - (before?.reads ?? 0),
@@ -238,6 +241,7 @@ export class StatusBoard {
       events: this.#events.newest(),
       ...this.#facts,
       ...this.#rates.rates(this.#now()),
+      ...(this.#elections.count === null ? {} : { elections: this.#elections.count }),
       ...(this.#failovers.newest.length === 0 ? {} : { failovers: this.#failovers.newest }),
       ...(this.transcript.calls.length === 0 ? {} : { calls: this.transcript.calls }),
       ...(this.bugs === null ? {} : { bugs: [this.bugs] }),

@@ -139,7 +139,7 @@ const ACTIONS: readonly (readonly [line: string, action: unknown])[] = [
     { kind: 'random', faults: ['kill', 'drop'], everyMs: 2000, forMs: 60_000 },
   ],
   ['let old = leader', { kind: 'let', name: 'old', value: { kind: 'leader' } }],
-  ['let t = term', { kind: 'let', name: 't', value: { kind: 'measure', measure: 'term' } }],
+  ['let t = term', { kind: 'let', name: 't', value: { kind: 'measure', measure: 'term', node: null } }],
   ['record stop', { kind: 'record-stop' }],
   ['record "stop"', { kind: 'record', path: 'stop' }],
   ['', null],

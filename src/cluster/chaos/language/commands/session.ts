@@ -27,11 +27,13 @@ import { lacksOnlyAsItem, valueOfCall } from '../execution/check-reply.ts';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
 import { awaitFreshStatus } from '../execution/fresh-status.ts';
 import { type PollResult, pollFor } from '../execution/poll.ts';
+import { readMeasure } from '../execution/read-measure.ts';
 import { resolvePick, withRoles } from '../execution/resolve-nodes.ts';
 import type { Caller } from '../execution/session-clients.ts';
+import { type Measured, printMeasured, readMeasured } from '../measure.ts';
 import { quoteBytes, quoteText, words } from '../quote.ts';
 import { printReplyOf, readOwner } from '../reply-condition.ts';
-import { type NodePick, printPick, readPick, variableIn } from '../selector.ts';
+import { type NodePick, printPick, readPick, readPickList, variableIn } from '../selector.ts';
 import { type CommandSpec, command, OTHER } from './command-row.ts';
 import { type RandomFaults, runRandomFaults, stopRandomFaults } from './run-random-faults.ts';
 
@@ -50,7 +52,7 @@ export interface Expectation {
 
 type LetValue =
   | NodePick
-  | { readonly kind: 'measure'; readonly measure: 'term' | 'commit' }
+  | (Measured & { readonly kind: 'measure' })
   | { readonly kind: 'reply'; readonly client: string | null; readonly item: number | null };
 
 type RecordAction = { readonly kind: 'record'; readonly path: string } | { readonly kind: 'record-stop' };
@@ -92,7 +94,7 @@ const withStoppedTime = (seen: string, { control }: ExecutionContext): string =>
 
 /** The other conditions concern only the calls and the variables of the session. */
 const readsStatus = (condition: Condition): boolean =>
-  !isOfHistory(condition) && !['reply', 'messages', 'variable'].includes(condition.kind);
+  !isOfHistory(condition) && !['reply', 'messages', 'variable', 'latency'].includes(condition.kind);
 
 /** Default timeout of `wait until`. */
 const DEFAULT_WITHIN_MS = 30_000;
@@ -124,9 +126,13 @@ const readLimit = (reader: ArgumentReader) => {
 };
 
 const readLetValue = (reader: ArgumentReader): LetValue => {
-  if (reader.keyword('term')) return { kind: 'measure', measure: 'term' };
-  if (reader.keyword('commit')) return { kind: 'measure', measure: 'commit' };
-  if (!reader.keyword('reply')) return readPick(reader);
+  const measured = readMeasured(reader);
+  if (measured !== null) return { kind: 'measure', ...measured };
+  if (!reader.keyword('reply')) {
+    const pick = readPick(reader);
+    const isDrawn = pick.kind === 'follower' || pick.kind === 'random';
+    return isDrawn && reader.keyword('except') ? { ...pick, except: readPickList(reader) } : pick;
+  }
   const client = readOwner(reader);
   return {
     kind: 'reply',
@@ -138,7 +144,14 @@ const readLetValue = (reader: ArgumentReader): LetValue => {
 function printLetValue(value: LetValue): string {
   if (value.kind === 'reply')
     return words(printReplyOf(value.client), value.item === null ? '' : `item ${value.item}`);
-  return value.kind === 'measure' ? value.measure : printPick(value);
+  return value.kind === 'measure' ? printMeasured(value) : printPick(value);
+}
+
+/** `term` and `commit` of the whole cluster are 0 until a node reports. */
+function numberOf(measured: Measured, context: ExecutionContext): number {
+  const { value, isKnown, seen } = readMeasure(measured, context);
+  if (isKnown || ['term', 'commit'].includes(printMeasured(measured))) return value;
+  throw new ExpectationFailure(seen, true);
 }
 
 async function store(
@@ -160,8 +173,7 @@ async function store(
   }
   if (value.kind !== 'node') await awaitFreshStatus(context);
   if (value.kind === 'measure' && value.measure === 'term') withRoles(context.control.status());
-  const number =
-    value.kind === 'measure' ? context.control.status()[value.measure] : resolvePick(value, context);
+  const number = value.kind === 'measure' ? numberOf(value, context) : resolvePick(value, context);
   context.setName(name, String(number));
   return { text: `$${name} is ${number}`, data: number };
 }
@@ -337,8 +349,10 @@ export const SESSION_COMMANDS = {
     group: 'session',
     forms: {
       'NAME = NODE': 'Stores a node’s number as $NAME.',
-      'NAME = term': 'Stores the current term.',
-      'NAME = commit': 'Stores the commit index.',
+      'NAME = follower except NODES':
+        'Stores a follower that is none of these nodes. `random` takes `except` too.',
+      'NAME = term [of NODE]': 'Stores the current term.',
+      'NAME = commit [of NODE]': 'Stores the commit index. Any other number of a condition works likewise.',
       'NAME = reply [of CLIENT] [item N]': 'Stores the last reply, or one of its items.',
     },
     examples: ['let old = leader', 'let before = term'],

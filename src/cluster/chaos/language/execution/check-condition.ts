@@ -5,17 +5,19 @@
  */
 
 import type { ClusterStatus, NodeStatus } from '../../../../contract/status/status.ts';
-import { ControlError } from '../../../common/rpc/control-error.ts';
 import { lastInheritedIndex } from '../../../control/status/conditions.ts';
 import { isLearner, isVoter } from '../../../control/status/votes.ts';
-import type { Condition, Measure } from '../condition.ts';
+import type { Condition } from '../condition.ts';
 import { compare } from '../operator.ts';
 import { quoteBytes } from '../quote.ts';
 import { checkHistory } from './check-history.ts';
+import { checkLatency } from './check-latency.ts';
+import { checkLog, checkVote } from './check-raft-state.ts';
 import { checkReply, MAX_SHOWN_BYTES } from './check-reply.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { type Observation, undecided } from './observation.ts';
 import { probeCluster, probeNode } from './probe.ts';
+import { readMeasure, statusOf } from './read-measure.ts';
 import { NotLogged, resolvePick, withRoles } from './resolve-nodes.ts';
 import type { Caller } from './session-clients.ts';
 
@@ -48,6 +50,12 @@ export const checkCondition = async (
       return nodeIs(condition, context);
     case 'compare':
       return comparison(condition, context);
+    case 'log':
+      return checkLog(condition, context);
+    case 'vote':
+      return checkVote(condition, context);
+    case 'latency':
+      return checkLatency(condition, context);
     case 'converged':
       if (status.leaderSource !== undefined) throw new NotLogged('the applied entries');
       return converged(status);
@@ -118,61 +126,17 @@ const nodeIs = (condition: Of<'node-is'>, context: ExecutionContext): Observatio
   return { holds: is !== condition.negated, seen };
 };
 
-const statusOf = (node: number, status: ClusterStatus): NodeStatus => {
-  const found = status.nodes.find(candidate => candidate.node === node);
-  if (found === undefined) throw new ControlError('bad-node', `there is no node ${node}`);
-  return found;
-};
-
 const comparison = (condition: Of<'compare'>, context: ExecutionContext): Observation => {
-  const { measure, node: pick, operator, operand } = condition;
-  const status = context.control.status();
-  const node = pick === null ? null : resolvePick(pick, context);
-  const actual =
-    node === null ? clusterMeasure(measure, status) : nodeMeasure(measure, statusOf(node, status));
-  const wanted = typeof operand === 'number' ? operand : context.valueOf(operand.name);
-  const of = node === null ? '' : ` of ${node}`;
-  const asked = node === null ? status.nodes : [statusOf(node, status)];
-  const isKnown = ({ raft, inferred }: NodeStatus): boolean =>
-    raft !== null || (measure === 'term' && inferred !== undefined);
-  if (measure !== 'up' && !asked.some(isKnown)) return undecided(`${measure}${of} was never reported`);
-  return { holds: compare(actual, operator, wanted), seen: `${measure}${of} is ${actual}` };
-};
-
-const nodeMeasure = (measure: Measure, node: NodeStatus): number => {
-  switch (measure) {
-    case 'term':
-      return (node.raft ?? node.inferred)?.term ?? 0;
-    case 'commit':
-      return node.raft?.commit ?? 0;
-    case 'applied':
-      return node.raft?.applied ?? 0;
-    case 'last':
-      return node.raft?.lastIndex ?? 0;
-    case 'snapshot':
-      return node.raft?.snapshotIndex ?? 0;
-    case 'keys':
-      return node.keys;
-    case 'up':
-      return node.state === 'up' ? 1 : 0;
+  const { operator, operand } = condition;
+  const own = readMeasure(condition, context);
+  if (!own.isKnown) return undecided(own.seen);
+  if (typeof operand === 'number' || 'name' in operand) {
+    const wanted = typeof operand === 'number' ? operand : context.valueOf(operand.name);
+    return { holds: compare(own.value, operator, wanted), seen: own.seen };
   }
-};
-
-/** Returns the highest value of all nodes. Exception: `up` is the number of nodes that are up. */
-const clusterMeasure = (measure: Measure, status: ClusterStatus): number => {
-  switch (measure) {
-    case 'term':
-      return status.term;
-    case 'commit':
-      return status.commit;
-    case 'up':
-      return status.nodes.filter(node => node.state === 'up').length;
-    case 'applied':
-    case 'last':
-    case 'snapshot':
-    case 'keys':
-      return Math.max(0, ...status.nodes.map(node => nodeMeasure(measure, node)));
-  }
+  const other = readMeasure(operand, context);
+  if (!other.isKnown) return undecided(other.seen);
+  return { holds: compare(own.value, operator, other.value), seen: `${own.seen}, ${other.seen}` };
 };
 
 /** Holds if all nodes that are up follow the same leader and have applied every committed entry, with equal state hashes. */

@@ -86,6 +86,8 @@ export class ExecutionContext {
   readonly chosen: WeakMap<object, NodePick | NodeSet>;
   /** Whether a `workload` command has started clients. */
   hasWorkload = false;
+  /** Number of elections that the cluster had had when the script began. */
+  electionsBefore = 0;
   /** The values are bytes. */
   readonly #names = new Map<string, string>();
   readonly anyMessage: boolean;

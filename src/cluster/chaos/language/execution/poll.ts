@@ -11,6 +11,7 @@ import { CaughtUp } from '../../../control/status/caught-up.ts';
 import { reportsReach } from '../../../control/status/conditions.ts';
 import type { Condition } from '../condition.ts';
 import { checkCondition } from './check-condition.ts';
+import { awaitLatency, checkLatency } from './check-latency.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { willCatchUp } from './lagging-replicas.ts';
 import { type Observation, undecided } from './observation.ts';
@@ -115,6 +116,11 @@ export async function pollFor(
   context: ExecutionContext,
   caller: Caller,
 ): Promise<PollResult> {
+  if (condition.kind === 'latency') {
+    const startedAt = context.now();
+    const observation = await (until === 'holds' ? awaitLatency : checkLatency)(condition, context, ms);
+    return { ...observation, elapsedMs: context.now() - startedAt };
+  }
   // `within` promises a reply in time. Only a write that fails may need its whole timeout.
   const takesLateAnswers = until === 'fails' || condition.kind === 'unavailable';
   const poll = new Poll(checkOf(condition, until, context, caller), until, context);

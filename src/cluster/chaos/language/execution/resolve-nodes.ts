@@ -83,11 +83,14 @@ export function resolvePick(
   if (pick.kind === 'name') return existing(context.valueOf(pick.name), nodes);
   if (pick.kind === 'leader') return leaderOf(context);
   const leading = pick.kind === 'follower' ? leadingNode(context) : null;
-  const free = candidatesOf(among, context).filter(({ node }) => !taken.includes(node) && node !== leading);
+  const excluded = [...taken, ...resolvePicks(pick.except ?? [], context)];
+  const free = candidatesOf(among, context).filter(
+    ({ node }) => !excluded.includes(node) && node !== leading,
+  );
   const preferred = free.filter(prefers);
   const [drawn] = preferred.length > 0 ? context.draw(preferred, 1) : drawRunningFirst(free, 1, context);
   if (drawn === undefined) {
-    const wanted = `${taken.length > 0 ? 'further ' : ''}${pick.kind === 'random' ? 'node' : 'follower'}`;
+    const wanted = `${excluded.length > 0 ? 'further ' : ''}${pick.kind === 'random' ? 'node' : 'follower'}`;
     const states = CANDIDATES[among].join(' or ');
     throw new VacantRole('bad-node', `there is no node this applies to: no ${wanted} is ${states}`);
   }
