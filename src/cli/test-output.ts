@@ -12,6 +12,7 @@ import { shortestFirst } from '../harness/guarantees/findings.ts';
 import { namedProofs } from '../harness/guarantees/verdict-text.ts';
 import { reportPage } from '../harness/report/page.ts';
 import { resultScreen } from '../harness/screen/result-screen.ts';
+import { testStepPlots } from '../harness/series/step-plot.ts';
 import { summaryJson, summaryText, type TestDescription, verdictLine } from '../harness/summary.ts';
 import type { TestResult } from '../harness/test-run.ts';
 import { type TestFlags, wantsScreen } from './test-flags.ts';
@@ -34,7 +35,8 @@ export function showResult(
     const { config, connect, port, target, data } = flags;
     const readers = (config ?? connect ?? port ?? target ?? data) === undefined ? 'umask' : 'owner';
     writeJsonFile(join(flags.report, 'summary.json'), summaryJson(description, result), readers);
-    writeOutputFile(join(flags.report, 'report.html'), reportPage(description, result), readers);
+    const page = reportPage(description, result, result.table === null ? [] : testStepPlots(result.table));
+    writeOutputFile(join(flags.report, 'report.html'), page, readers);
   }
   if (flags.json) printJson(summaryJson(description, result));
   else {

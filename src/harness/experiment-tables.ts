@@ -84,13 +84,16 @@ export const valueSizeTable = (steps: readonly Step[], { calls }: Measured): Exp
   ]),
 });
 
+/** The first column of the table of `kill-nodes`. */
+export const DEAD_COLUMN = 'dead';
+
 export const killNodesTable = (
   steps: readonly Step[],
   nodes: number,
   { calls }: Measured,
 ): ExperimentTable => ({
   title: `Nodes killed, of ${nodes}`,
-  columns: ['dead', 'acknowledged/s', 'p50 ms', 'p99 ms', 'refused', 'unknown'],
+  columns: [DEAD_COLUMN, 'acknowledged/s', 'p50 ms', 'p99 ms', 'refused', 'unknown'],
   rows: steps.map(step => {
     const figures = figuresOfStep(step, calls);
     return [step.value, ...speedCells(figures), figures.failed, figures.unknown];

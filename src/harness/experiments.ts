@@ -6,6 +6,7 @@
 
 import { LoadRandom } from '../base/load-random.ts';
 import { InvalidValue } from '../base/text/invalid-value.ts';
+import { isPerfect } from '../contract/link-faults.ts';
 import type { ClusterStatus } from '../contract/status/status.ts';
 import {
   killLeaderTable,
@@ -16,6 +17,7 @@ import {
 } from './experiment-tables.ts';
 import type { PhaseOptions } from './load/load.ts';
 import type { TestResult, TestRun } from './test-run.ts';
+import { placesWithout, victimsAmong } from './victims.ts';
 import type { AnyWorkloadName } from './workloads/workload-names.ts';
 
 export interface ExperimentOptions {
@@ -31,7 +33,7 @@ export interface ExperimentOptions {
   readonly rate?: number;
   /** Whether every client leaves its node after a failure. */
   readonly allMove?: boolean;
-  /** For `kill-nodes`: number of nodes to kill, one after the other. Default: the largest minority. */
+  /** For `kill-nodes`: number of followers to kill, one after the other. Default: the largest minority. */
   readonly kill?: number;
 }
 
@@ -129,6 +131,9 @@ const LEADER_WITHIN_MS = 15_000;
 /** With a long election timeout, a cluster gets this many of them instead. */
 const LEADER_WITHIN_TIMEOUTS = 10;
 
+const leaderWithinMs = (status: ClusterStatus | null): number =>
+  Math.max(LEADER_WITHIN_MS, LEADER_WITHIN_TIMEOUTS * (status?.electionTimeoutMs ?? 0));
+
 /** Polls until a status satisfies `ready`. Returns the status and the elapsed time, or null after a timeout. */
 async function waitForStatus(
   run: TestRun,
@@ -152,8 +157,9 @@ async function runKillLeader(run: TestRun, options: ExperimentOptions): Promise<
   const kills: LeaderKill[] = [];
   const killing = async (): Promise<void> => {
     const endsAt = run.nowMs() + options.durationMs;
-    const { electionTimeoutMs = 0, heartbeatMs = 0 } = (await statusOf(run)) ?? {};
-    const withinMs = Math.max(LEADER_WITHIN_MS, LEADER_WITHIN_TIMEOUTS * electionTimeoutMs);
+    const status = await statusOf(run);
+    const heartbeatMs = status?.heartbeatMs ?? 0;
+    const withinMs = leaderWithinMs(status);
     const random = new LoadRandom(run.options.seed, KILL_STREAM);
     await run.pause(500);
     while (run.nowMs() < endsAt - 1_000 && !run.options.signal.aborted) {
@@ -204,28 +210,49 @@ async function runValueSizes(run: TestRun, options: ExperimentOptions): Promise<
   return run.finish(measured => valueSizeTable(steps, measured));
 }
 
-/** Kills nodes one after the other under load. Operations must continue as long as a majority is up. */
+/** Waits until a node leads, and returns the status then. Returns null if no node does in time. */
+async function withLeader(run: TestRun): Promise<ClusterStatus | null> {
+  const withinMs = leaderWithinMs(await statusOf(run));
+  return (await waitForStatus(run, ({ leader }) => leader !== null, withinMs))?.status ?? null;
+}
+
+/** Kills followers one after the other under load. Operations must continue as long as a majority is up. */
 async function runKillNodes(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
+  const first = await withLeader(run);
+  if (first?.leader == null) {
+    run.doubt('the cluster had no leader before the first kill');
+    return run.finish();
+  }
+  const { leader } = first;
   const size = run.cluster.nodes.length;
+  const members = first.nodes.filter(({ state }) => state !== 'removed');
+  const up = members.filter(({ state }) => state === 'up').map(({ node }) => node);
+  const deadBefore = members.length - up.length;
   const minority = Math.floor((size - 1) / 2);
-  const max = Math.min(options.kill ?? minority, size - 1);
-  const stepMs = options.durationMs / (max + 1);
+  const victims = victimsAmong(up, leader, options.kill ?? Math.max(0, minority - deadBefore));
+  const indexesOf = (nodes: readonly number[]) =>
+    nodes.map(node => members.findIndex(each => each.node === node));
+  const clientNodes = placesWithout(options.clientNodes ?? indexesOf(up), indexesOf(victims));
+  const phase = { ...phaseOf('mixed', options.durationMs / (victims.length + 1), options), clientNodes };
+  // With damaged links or an overload, a correct cluster may answer no call in time.
+  const mustServe = run.options.mayOverload !== true && first.links.every(({ faults }) => isPerfect(faults));
   const steps: Step[] = [];
-  const killedAtMs: number[] = [];
-  for (let dead = 0; dead <= max && !run.options.signal.aborted; dead++) {
-    if (dead > 0) {
-      killedAtMs.push(run.nowMs());
-      await run.cluster.controls?.execute('kill random');
+  const kills: { readonly line: string; readonly fromMs: number }[] = [];
+  for (const [killed, victim] of [null, ...victims].entries()) {
+    if (run.options.signal.aborted) break;
+    const dead = deadBefore + killed;
+    if (victim !== null) {
+      // Packet loss may have moved the leadership, even to the victim.
+      if ((await statusOf(run))?.leader !== leader) await run.cluster.controls?.execute(`transfer ${leader}`);
+      kills.push({ line: `kill ${victim}`, fromMs: run.nowMs() });
+      await run.cluster.controls?.execute(`kill ${victim}`);
+      if (dead <= minority) await withLeader(run);
     }
-    const name = `${dead} of ${size} dead`;
     const before = run.load.counts().ok;
-    steps.push(await runStep(run, dead, { ...phaseOf('mixed', stepMs, options), name }));
-    const serves = dead <= minority;
-    if (serves && run.load.counts().ok === before && !run.options.signal.aborted)
-      run.fail(`no call was acknowledged with ${dead} of ${size} nodes down`);
+    steps.push(await runStep(run, dead, { ...phase, name: `${dead} of ${size} dead`, keepsPlaces: true }));
+    if (dead > minority || run.load.counts().ok > before || run.options.signal.aborted) continue;
+    run[mustServe ? 'fail' : 'doubt'](`no call was acknowledged with ${dead} of ${size} nodes down`);
   }
-  for (const fromMs of killedAtMs) {
-    run.nemesis?.record({ kind: 'kill', line: 'kill random', fromMs, toMs: run.nowMs() });
-  }
+  for (const kill of kills) run.nemesis?.record({ kind: 'kill', ...kill, toMs: run.nowMs() });
   return run.finish(measured => killNodesTable(steps, size, measured));
 }

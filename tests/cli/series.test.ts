@@ -77,7 +77,7 @@ test('a longer election timeout makes the failover longer when the leader is kil
   const line = `test kill-leader --simulated --seed 1 --repeat 1 --nodes 3 --seconds 3 --vary delay=5 --vary election_timeout_start=0.1,1 --report ${report}`;
   const { code, stdout, stderr } = raftkv(...line.split(' '));
   assert.is(code, 0, stdout + stderr);
-  assert.match(stdout, /Not\smodelled\sare\sprocessor\stime/);
+  assert.match(stdout, /Not\smodelled\sis\sprocessor\stime/);
   assert.match(stdout, /^election_timeout_start=100ms probably has the shortest failover/m);
   assert.equal(readdirSync(report).sort(), [
     '.raftkv-written',

@@ -86,7 +86,9 @@ function checkSimulated(
       '--simulated uses no real disk: leave out --data, and set the time of a write with --vary disk_write=5ms',
     );
   if (experiment === 'value-size')
-    throw new RefusedOption('--simulated does not model bandwidth, so it cannot run value-size');
+    throw new RefusedOption(
+      '--simulated cannot run value-size: use static with --vary value_size=… and --vary bandwidth=…',
+    );
   for (const { name, values } of configKeysIn(parameters)) {
     const [field = ''] = values.flatMap(({ change }) => Object.keys(change.keys ?? {}));
     if (!SIMULATED_FIELDS.has(field))
@@ -102,6 +104,21 @@ function checkReal({ cells }: SeriesPlan): void {
     if (!settings.concedes) throw new RefusedOption('concede=no needs --simulated');
     if (settings.diskWriteMs > 0)
       throw new RefusedOption('disk_write needs --simulated. For a real disk, pass --data');
+  }
+}
+
+/** Only `static` and a script can measure a cluster without a majority. The other experiments wait for a leader. */
+function checkMajority({ cells, load: { experiment } }: SeriesPlan): void {
+  if (experiment === 'static' || experiment === 'script') return;
+  for (const {
+    values,
+    settings: { nodes, down },
+  } of cells) {
+    const dead = experiment === 'kill-leader' ? down + 1 : down;
+    if (down > 0 && 2 * dead >= nodes)
+      throw new RefusedOption(
+        `${cellName(values)}: ${experiment} needs a majority, but ${dead} of ${nodes} nodes would be dead`,
+      );
   }
 }
 
@@ -191,6 +208,7 @@ export function seriesPlanOf(
     repeats: flags.repeat ?? SERIES.repeats,
     seed,
   };
+  checkMajority(plan);
   if (flags.simulated === true) checkSimulated(experiment, flags, plan);
   else checkReal(plan);
   return plan;

@@ -81,7 +81,12 @@ function picture(operations: Violation['operations']): string {
 
 const MAX_LOST = 100;
 
-export function reportPage(description: TestDescription, result: TestResult): string {
+/** @param plots the steps of the experiment, as SVG */
+export function reportPage(
+  description: TestDescription,
+  result: TestResult,
+  plots: readonly string[] = [],
+): string {
   const { measurements, timeline, faults, ok, reasons, check } = result;
   const conversations = result.conversations?.phase ?? null;
   const scale = timeScale(
@@ -103,12 +108,20 @@ export function reportPage(description: TestDescription, result: TestResult): st
     sections: [
       ...verdictSection(result),
       { id: 'guarantees', title: 'Guarantees', body: guaranteesHtml(result) },
+      ...plotSection(plots),
       ...timelineSections(over),
       { id: 'counters', title: 'Counters', body: countersHtml(result) },
       { id: 'repeat', title: 'How to repeat', body: repeatHtml(description) },
     ],
     data: timelineData(over),
   });
+}
+
+function plotSection(plots: readonly string[]): readonly Section[] {
+  const figures = plots.map(svg => `<figure>${svg}</figure>`).join('');
+  return figures === ''
+    ? []
+    : [{ id: 'steps', title: 'Steps', body: `<div class="figures">${figures}</div>` }];
 }
 
 const VERDICTS = { linearizable: 'yes', 'not-linearizable': 'no', undecided: 'undecided' } as const;

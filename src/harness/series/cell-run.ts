@@ -17,10 +17,11 @@ import { unsentCalls } from '../load/open-loop.ts';
 import type { FaultMix } from '../nemesis.ts';
 import { medianOf, type Sample, sortedByTime } from '../samples.ts';
 import { type ExperimentTable, type TestResult, TestRun } from '../test-run.ts';
+import { placesWithout, victimsAmong } from '../victims.ts';
 import type { KeyDistribution } from '../workloads/key-space.ts';
 import type { AnyWorkloadName } from '../workloads/workload-names.ts';
 import { callFiguresOf } from './call-figures.ts';
-import { setFaults } from './cell-faults.ts';
+import { setFault, setFaults } from './cell-faults.ts';
 import type { CellSettings } from './cells.ts';
 import { FIGURES_BY_LENGTH, type Figure } from './figures.ts';
 import { MeasuredTime } from './measured-time.ts';
@@ -173,14 +174,17 @@ async function runMeasured(
   const { settings, load } = task;
   const { experiment, durationMs } = load;
   const rate = rateOf(task);
+  const leader = await awaitLeader(controls);
+  const all = Array.from({ length: settings.nodes }, (_, node) => node);
+  const victims = victimsAmong(all, leader, settings.withoutClients);
+  if (settings.down > 0) await setFault(controls, `kill ${victims.slice(0, settings.down).join(',')}`);
   const callsAt = (leader: number) => ({
     readShare: settings.readShare,
     workloads: workloadsOf(task),
-    clientNodes: clientNodesOf(settings, leader),
+    clientNodes: placesWithout(clientNodesOf(all, settings, leader), victims),
     // A client that stayed with a dead node would delay each call that it is given.
     ...(rate === null ? {} : { rate, allMove: true }),
   });
-  const leader = await awaitLeader(controls);
   if (experiment === 'script') {
     if (settings.script === null) throw new Error('the cell has no script');
     const phaseOf = async () => ({
@@ -216,8 +220,11 @@ async function awaitLeader(controls: ClusterControls): Promise<number> {
   return status.leader;
 }
 
-function clientNodesOf({ nodes, clientsAt }: CellSettings, leader: number): readonly number[] {
-  const all = Array.from({ length: nodes }, (_, node) => node);
+function clientNodesOf(
+  all: readonly number[],
+  { clientsAt }: CellSettings,
+  leader: number,
+): readonly number[] {
   switch (clientsAt) {
     case 'all':
       return all;

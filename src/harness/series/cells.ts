@@ -14,6 +14,7 @@ import { ConfigError } from '../../base/config/config-error.ts';
 import { sizeProblem } from '../../base/config/matrix-file.ts';
 import { checkConfig } from '../../base/config/parse-config.ts';
 import { RefusedOption } from '../../base/console/cli-error.ts';
+import { plainCount } from '../../base/text/count.ts';
 import type { CellScript } from './cell-script.ts';
 import { shownValueOf } from './labels.ts';
 import type { Change, ClientPlace, Engine, Parameter, ParameterValue } from './parameters.ts';
@@ -28,6 +29,12 @@ export interface CellSettings {
   readonly loss: number;
   readonly delayMs: number;
   readonly jitterMs: number;
+  /** What each node can send. 0: no limit. */
+  readonly bytesPerSecond: number;
+  /** Number of followers that are dead from the start. */
+  readonly down: number;
+  /** Number of followers without clients: the highest `down` of the series, so that all cells have their clients at the same nodes. */
+  readonly withoutClients: number;
   /** Time of each sync. Only a simulated cluster obeys these four settings. */
   readonly diskWriteMs: number;
   readonly preVote: boolean;
@@ -91,6 +98,7 @@ export function cellsOf(
   if (count > MAX_CELLS)
     throw new RefusedOption(`--vary: expected at most ${MAX_CELLS} cells, found ${count}`);
   const hasEtcd = parameters.some(({ values }) => values.some(({ change }) => change.engine === 'etcd'));
+  const downs = parameters.flatMap(({ values }) => values.map(({ change }) => change.down ?? 0));
   let combinations: readonly (readonly ParameterValue[])[] = [[]];
   for (const { values } of parameters)
     combinations = values.flatMap(value => combinations.map(earlier => [...earlier, value]));
@@ -99,7 +107,7 @@ export function cellsOf(
   const cells = combinations.map((combination): Cell => {
     const values = byName(combination.map(({ text }) => text));
     const change = combination.reduce((merged, value) => mergeChanges(merged, value.change), fixed);
-    const asked = settingsOf(withScript(change), defaults, hasEtcd);
+    const asked = settingsOf(withScript(change), defaults, hasEtcd, Math.max(0, ...downs));
     const problem = problemOf(asked);
     if (problem !== null)
       throw new RefusedOption(parameters.length === 0 ? problem : `${cellName(values)}: ${problem}`);
@@ -137,7 +145,12 @@ const mergeChanges = (earlier: Change, later: Change): Change => ({
   variables: { ...earlier.variables, ...later.variables },
 });
 
-function settingsOf(change: Change, defaults: CellDefaults, hasEtcd: boolean): CellSettings {
+function settingsOf(
+  change: Change,
+  defaults: CellDefaults,
+  hasEtcd: boolean,
+  withoutClients: number,
+): CellSettings {
   const nodesOfConfig = change.config === undefined ? undefined : nodeCountOf(change.config);
   const nodes = change.nodes ?? change.matrix?.rows.length ?? nodesOfConfig ?? defaults.nodes;
   const base = change.config ?? defaults.config;
@@ -154,6 +167,9 @@ function settingsOf(change: Change, defaults: CellDefaults, hasEtcd: boolean): C
     loss: change.loss ?? 0,
     delayMs: change.delayMs ?? 0,
     jitterMs: change.jitterMs ?? 0,
+    bytesPerSecond: change.bytesPerSecond ?? 0,
+    down: change.down ?? 0,
+    withoutClients,
     diskWriteMs: change.diskWriteMs ?? 0,
     preVote: change.preVote ?? base.switches?.preVote ?? true,
     checkQuorum: change.checkQuorum ?? base.switches?.checkQuorum ?? true,
@@ -216,12 +232,15 @@ const onThisMachine = (config: ClusterConfig, nodes: number): ClusterConfig => (
   linkPort: 0,
 });
 
-function problemOf({ nodes, matrix, clientsAt, checkQuorum, config }: CellSettings): string | null {
+function problemOf({ nodes, down, matrix, clientsAt, checkQuorum, config }: CellSettings): string | null {
   if (nodes > MAX_LOCAL_NODES)
     return `expected at most ${MAX_LOCAL_NODES} nodes on one machine, found ${nodes}`;
   if (matrix !== null && matrix.rows.length !== nodes)
     return `${matrix.file}: ${sizeProblem(matrix.rows.length, nodes)}`;
   if (clientsAt === 'followers' && nodes === 1) return 'a cluster of one node has no followers';
+  if (down >= nodes)
+    return `a cluster of ${plainCount(nodes, 'node')} has only ${plainCount(nodes - 1, 'follower')}`;
+  if (clientsAt === 'followers' && down === nodes - 1) return 'no follower is left for the clients';
   if (config.reads === 'lease' && !checkQuorum)
     return 'reads=lease is unsafe with check_quorum=no: the followers could elect another leader while the old one still answers reads';
   try {

@@ -10,7 +10,7 @@ import { lengthWarnings, type PlotLayout } from './presentation.ts';
 import { type CellResult, isPartial } from './series.ts';
 
 /** Distance of the first and last number from the ends of the horizontal axis. */
-const INSET = 28;
+export const INSET = 28;
 /** The points of several lines stand side by side within this share of a name's slot, so that equal ones stay visible. */
 const SLOT_SHARE = 0.6;
 
@@ -55,12 +55,14 @@ function draw(plot: Plot, line: number, points: readonly Point[], figure: Figure
   }
 }
 
+function axisTitle({ name, values: [first] }: PlotLayout['axis']): string {
+  if (first?.change.down !== undefined) return 'down (dead followers)';
+  return name === 'loss' ? 'loss (share of messages)' : name;
+}
+
 /** Values that are no numbers are not joined by a line. @param remark follows the title, such as `simulated` */
-export function linePlot(
-  { axis: { name }, lines }: PlotLayout,
-  figure: Figure,
-  remark: string | null,
-): string {
+export function linePlot({ axis, lines }: PlotLayout, figure: Figure, remark: string | null): string {
+  const { name } = axis;
   const cells = lines.flatMap(line => line.cells);
   const positions = new Map(cells.map(cell => [cell.labels[name] ?? '', cell.positions[name] ?? null]));
   const labels = [...positions.keys()];
@@ -72,7 +74,7 @@ export function linePlot(
       ? parameterAxis(labels.map(text => ({ text, value: positions.get(text) ?? 0 })))
       : nameAxis(labels),
     y: figureAxis(cells, figure),
-    xTitle: name === 'loss' ? 'loss (share of messages)' : name,
+    xTitle: axisTitle(axis),
     notes: notesOn(cells, figure),
     isStaggered: isNumeric,
     inset: isNumeric ? INSET : 0,

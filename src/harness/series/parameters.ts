@@ -14,6 +14,7 @@ import { switchValue } from '../../base/config/with-settings.ts';
 import { RefusedOption } from '../../base/console/cli-error.ts';
 import { closest } from '../../base/text/closest.ts';
 import { found } from '../../base/text/found.ts';
+import { bandwidthOf, EXPECTED_BANDWIDTH } from '../../contract/bandwidth.ts';
 import { MAX_CLIENTS, MAX_RATE, MAX_VALUE_BYTES } from '../test-kinds.ts';
 import type { CellScript } from './cell-script.ts';
 
@@ -30,6 +31,8 @@ export interface Change {
   readonly loss?: number;
   readonly delayMs?: number;
   readonly jitterMs?: number;
+  readonly bytesPerSecond?: number;
+  readonly down?: number;
   readonly diskWriteMs?: number;
   readonly preVote?: boolean;
   readonly checkQuorum?: boolean;
@@ -129,7 +132,9 @@ const READERS: ReadonlyMap<string, Reader<Change>> = new Map([
   ['loss', field('loss', share)],
   ['delay', field('delayMs', delay)],
   ['jitter', field('jitterMs', delay)],
+  ['bandwidth', field('bytesPerSecond', text => bandwidthOf(text) ?? new Expected(EXPECTED_BANDWIDTH))],
   ['nodes', nodes],
+  ['down', field('down', integer(0, MAX_LOCAL_NODES - 1, 'a number of dead followers'))],
   ['clients', field('clients', integer(1, MAX_CLIENTS, 'a number of clients'))],
   ['clients_at', field('clientsAt', choice('all', 'leader', 'followers'))],
   ['rate', field('rate', integer(1, MAX_RATE, 'a number of calls per second'))],
@@ -175,6 +180,8 @@ function readerOf(name: string, variables: readonly string[]): Reader<Change> {
 
 /** Returns the number that a change sets, or null if it sets something else. */
 function positionOf(change: Change): number | null {
+  // No limit lies beyond every bandwidth.
+  if (change.bytesPerSecond === 0) return null;
   const [value, ...others] = Object.values(change.keys ?? change);
   return typeof value === 'number' && others.length === 0 ? value : null;
 }

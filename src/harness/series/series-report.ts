@@ -10,6 +10,7 @@ import { escapeHtml, type Section, table } from '../report/html.ts';
 import { failoverPlot } from './failover-plot.ts';
 import { FIGURE_ROWS, FIGURES, type Figure } from './figures.ts';
 import { latencyPlot, linePlot } from './line-plot.ts';
+import { modelRemarks } from './model-remarks.ts';
 import { plotLayout, problemLines, remarksOn, verdictSentence } from './presentation.ts';
 import { bestValueText, isRateVaried, mainFigure } from './ranking.ts';
 import {
@@ -24,6 +25,7 @@ import {
   seriesVerdict,
   withAllRuns,
 } from './series.ts';
+import { STEP_FIGURES, seriesStepPlots, stepFileOf } from './step-plot.ts';
 import { type StepRows, stepRows } from './step-rows.ts';
 import { seriesTables } from './tables.ts';
 
@@ -43,6 +45,7 @@ export const SERIES_FILES: readonly string[] = [
   FAILOVERS_FILE,
   ...FIGURES.map(plotFileOf),
   ...LATENCIES.map(latencyFileOf),
+  ...STEP_FIGURES.map(stepFileOf),
   FAILOVER_PLOT_FILE,
 ];
 
@@ -160,7 +163,7 @@ export function seriesJson(description: SeriesDescription, result: SeriesResult)
 /** Returns the plots by file name, the most telling one first. A figure that no cell has gets no plot. */
 export function seriesPlots({ model }: SeriesDescription, result: SeriesResult): ReadonlyMap<string, string> {
   const remark = model === null ? null : 'simulated';
-  const plots = new Map<string, string>();
+  const plots = new Map(seriesStepPlots(result, remark));
   const byRate = isRateVaried(result) ? plotLayout(result, 'rate') : null;
   if (byRate !== null)
     for (const figure of LATENCIES) plots.set(latencyFileOf(figure), latencyPlot(byRate, figure, remark));
@@ -201,7 +204,7 @@ export function seriesPage(description: SeriesDescription, result: SeriesResult)
     seriesCsvFiles(result),
     ([name, csv]) => `<p>${saveLink(name, 'text/csv', csv, `Save ${name}`)}</p>`,
   );
-  const remarks = paragraphs([...notes, ...remarksOn(result)]);
+  const remarks = paragraphs([...notes, ...remarksOn(result), ...modelRemarks(description, result)]);
   const sections: Section[] = [];
   if (plots.size > 0) sections.push({ id: 'plots', title: 'Plots', body: plotsHtml(plots) });
   sections.push({ id: 'cells', title: 'Cells', body: [...tables, remarks, ...links].join('') });

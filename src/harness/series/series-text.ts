@@ -8,6 +8,7 @@ import { fit, wrap } from '../../base/display/text.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import { tableText } from '../summary.ts';
 import { FIGURE_ROWS, type Figure, figureText } from './figures.ts';
+import { modelRemarks } from './model-remarks.ts';
 import { scaleEndOf } from './plot-axes.ts';
 import { type PlotLayout, plotLayout, problemLines, remarksOn, variedParameters } from './presentation.ts';
 import { bestValueText, mainFigure, type RankedFigure } from './ranking.ts';
@@ -106,7 +107,9 @@ export function seriesText(description: SeriesDescription, result: SeriesResult,
   const layout = plotLayout(result);
   const figure = mainFigure(result);
   if (layout !== null) parts.push(plotText(layout, [figure, SECOND_FIGURE[figure]], columns));
-  parts.push(...remarksOn(result).map(printableLine).map(paragraph));
+  parts.push(
+    ...[...remarksOn(result), ...modelRemarks(description, result)].map(printableLine).map(paragraph),
+  );
   const best = bestValueText(result);
   if (best !== null) parts.push(paragraph(printableLine(best)));
   const problems = problemLines(result);

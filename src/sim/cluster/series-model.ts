@@ -35,8 +35,8 @@ export const IGNORED_KEYS = 'the keys for addresses, ports, passwords, TLS and i
 
 export const MODEL_SENTENCES: readonly string[] = [
   'Simulated: the real nodes, gateways and clients run in virtual time.',
-  `Modelled are loss, delay, faults, and timers to the millisecond; a message takes ${LINK_MS} ms, and a delay adds its own time and ${ROUTER_MS} ms for the router.`,
+  `Modelled are loss, delay, bandwidth, faults, and timers to the millisecond; a message takes ${LINK_MS} ms, and a delay or a bandwidth adds its own time and ${ROUTER_MS} ms for the router.`,
   `The config applies, except for ${IGNORED_KEYS}.`,
   'A disk write takes no time, unless disk_write sets it.',
-  'Not modelled are processor time and bandwidth: without a delay, a real cluster is slower, most of all with many nodes or clients.',
+  'Not modelled is processor time: without a delay or a bandwidth, a real cluster is slower, most of all with many nodes or clients.',
 ];

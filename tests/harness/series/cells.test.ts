@@ -140,12 +140,15 @@ test('a real cell shows the timers that its nodes use, and two values must not r
 });
 
 const REFUSED: readonly (readonly [readonly string[], RegExp])[] = [
-  [['los=0.1'], /did you mean loss\?.*Valid names: loss, delay, jitter, nodes.*election_timeout_start/s],
+  [
+    ['los=0.1'],
+    /did you mean loss\?.*Valid names: loss, delay, jitter, bandwidth, nodes.*election_timeout_start/s,
+  ],
   [['election_timeout=1'], /such as 150-300ms .* election_timeout_start or election_timeout_end/],
   [['election_timeout=150-300'], /a range with a unit/],
   [['election_timeout=300-150ms'], /election_timeout_start ≤ election_timeout_end/],
   [['election_timeout=1-2s', 'election_timeout_end=3'], /use either/],
-  [['bandwidth=1'], /unknown name «?"?bandwidth»?"?\n/],
+  [['temperature=1'], /unknown name «?"?temperature»?"?\n/],
   [['loss=0 0.2'], /with commas\. In PowerShell/],
   [['reads=lease', 'check_quorum=yes,no'], /check_quorum=no: reads=lease is unsafe/],
   [['constructor=1'], /unknown name/],
