@@ -15,6 +15,7 @@
  * @module
  */
 
+import type { ScriptJson, ScriptOptions } from './cli/run/script-json.ts';
 import { provideFinder } from './cluster/library/finder.ts';
 
 export type { Answer, ClientPort, MessageCounts } from '../tools/challenge/protocol/client-port.ts';
@@ -22,6 +23,7 @@ export type { Json, RpcBody } from '../tools/challenge/protocol/message.ts';
 export { type OwnNodes, type OwnNodesOptions, startOwnNodes } from '../tools/challenge/start-own-nodes.ts';
 export type { WorkloadOptions, WorkloadResult } from '../tools/challenge/workloads/run-workload.ts';
 export { type ClusterConfig, DEFAULT_CONFIG } from './base/config/cluster-config.ts';
+export type { ScriptJson, ScriptOptions } from './cli/run/script-json.ts';
 export type { DiskFault, KvResult, NodeSelector, StepEnd } from './cluster/common/actions/action.ts';
 export { ControlError, type ControlErrorCode } from './cluster/common/rpc/control-error.ts';
 export { NodeGone, RemoteError, RpcOverloaded, RpcTimeout } from './cluster/common/rpc/rpc.ts';
@@ -62,6 +64,19 @@ export type {
   RaftStatus,
 } from './contract/status/status.ts';
 export { MESSAGE_KINDS, type MessageKind } from './store/node/wire/frame.ts';
+
+/**
+ * Runs a chaos script on a new cluster, and returns what `raftkv run --json` prints. A failed expectation is a verdict, and no error.
+ *
+ * @example
+ * const { verdict } = await runScript('kill leader\nexpect leader within 5s', { simulated: true, seed: 7 });
+ *
+ * @throws an error with the line of each mistake in the script, or with the name of a wrong option
+ */
+export async function runScript(text: string, options: ScriptOptions = {}): Promise<ScriptJson> {
+  const { runText } = await import('./cli/run/run-text.ts');
+  return runText(text, options);
+}
 
 // Loaded only when needed, because it includes the nodes' code for executing commands.
 provideFinder(async () => (await import('../tools/try/verdict/findings/find.ts')).findingsIn);

@@ -52,6 +52,10 @@ test('the example with a program of somebody else judges it', () => {
   assert.is(runExample('own-nodes'), 'hello\nright\n');
 });
 
+test('the example with a script gets its verdicts, and ends by itself', () => {
+  assert.is(runExample('script'), '3 nodes: PASS\n5 nodes: PASS\n');
+});
+
 test('the example of findings names the job that exists twice', () => {
   assert.match(
     runExample('findings'),

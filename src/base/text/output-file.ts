@@ -35,7 +35,7 @@ const KINDS = {
   schedule: { name: 'a script of `raftkv try`', beginning: /^# raftkv try / },
   failure: { name: 'a script of --shrink', beginning: /^# raftkv run / },
   summary: { name: 'a summary', beginning: /^\{[\s\S]*"(ok|seed)":/ },
-  junit: { name: 'a JUnit file of `raftkv try`', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv try"/ },
+  junit: { name: 'a JUnit file of raftkv', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv (try|run)"/ },
   recording: { name: 'a recorded script', beginning: /^nodes \d+\s+seed \d+/ },
   ready: { name: 'a `ready` line', beginning: /^ready: / },
   screen: { name: 'a recorded screen', beginning: /^\{"version":\s*2,/ },

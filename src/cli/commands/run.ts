@@ -15,22 +15,22 @@ import { onInterrupt } from '../../base/system/interrupts.ts';
 import { plainCount } from '../../base/text/count.ts';
 import { outputFile, outputFileOf, reportFolder } from '../../base/text/output-file.ts';
 import { freeScriptPath, writeScriptFile } from '../../base/text/output-script.ts';
-import { shellCommand } from '../../base/text/shell.ts';
+import { languageSummary } from '../../cluster/chaos/language/summary.ts';
 import { indented, replyText, stepText } from '../../cluster/chaos/script/outcome-text.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { THREADS } from '../../cluster/common/threads/threads.ts';
 import { writePage } from '../../explain/write-page.ts';
 import { wholeNumber } from '../../flags/arguments.ts';
 import { traceFileOf } from '../../flags/trace-output.ts';
+import type { JunitCase } from '../../harness/report/junit.ts';
 import type { ScriptResult } from '../../harness/report/script-page.ts';
 import { type InputFlags, readInputs } from '../run/read-inputs.ts';
-import { type FinishedRun, reportOf, runJson, verdictText } from '../run/run-output.ts';
+import { commandOf, defaultSeedOf, LAST_SEED, REAL_OPTIONS } from '../run/repeat-run.ts';
+import { type FinishedRun, junitCaseOf, reportOf, runJson, verdictText } from '../run/run-output.ts';
 import { runOnNewCluster } from '../run/script-run.ts';
 import { searchSeeds, searchText } from '../run/seed-search.ts';
 import { type ShrunkScript, shrinkScript } from '../run/shrink-script.ts';
-import { writeReports } from '../run/write-reports.ts';
-
-const LAST_SEED = 4_294_967_295;
+import { writeJunit, writeReports } from '../run/write-reports.ts';
 
 interface RunFlags extends InputFlags {
   readonly seed?: number;
@@ -50,6 +50,7 @@ interface RunFlags extends InputFlags {
 interface Batch {
   /** Receives the data for the reports, if reports are written. */
   readonly results: ScriptResult[];
+  readonly cases: JunitCase[];
   readonly interrupt: AbortController;
 }
 
@@ -88,7 +89,7 @@ export const runCommand = (): Command =>
     )
     .option(
       '--report <directory>',
-      'write report.html and summary.json to this directory; with several scripts, one folder per script',
+      'write report.html, summary.json and junit.xml to this directory; with several scripts, one folder per script',
       reportFolder,
     )
     .option('--html <file>', 'write an HTML page that replays the run', outputFileOf('page'))
@@ -114,6 +115,7 @@ export const runCommand = (): Command =>
     )
     .option('--json', 'print JSON, one object per script')
     .option('--quiet', 'print only the verdicts')
+    .addHelpText('after', () => `\n${languageSummary()}`)
     .action(run);
 
 const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => {
@@ -125,11 +127,12 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   }
   checkSimulated(flags, files);
   const results: ScriptResult[] = [];
+  const cases: JunitCase[] = [];
   const interrupt = new AbortController();
   let passed = 0;
   for (const file of files) {
     await releaseVerdict();
-    if (await runWithPage(file, flags, { results, interrupt })) passed++;
+    if (await runWithPage(file, flags, { results, cases, interrupt })) passed++;
     if (interrupt.signal.aborted) break;
   }
   if (files.length > 1 && !flags.json) {
@@ -137,18 +140,12 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   }
   if (flags.report !== undefined) {
     const page = writeReports(flags.report, results);
+    writeJunit(flags.report, cases);
     if (!flags.json) print(`report: ${page}`);
   }
   if (interrupt.signal.aborted) process.exitCode = EXIT_INTERRUPTED;
   else if (passed < files.length) process.exitCode = EXIT_FAILED;
 };
-
-/** Options that need real threads or other programs. */
-const REAL_OPTIONS = [
-  ['node', '--node'],
-  ['startTimeout', '--start-timeout'],
-  ['threads', '--threads'],
-] as const;
 
 /** @throws InvalidOperation, or TextError for the file of `--shrink` */
 function checkSimulated(flags: RunFlags, files: readonly ScriptFile[]): void {
@@ -190,10 +187,10 @@ const runWithPage = async (file: ScriptFile, flags: RunFlags, batch: Batch): Pro
 const runFile = async (
   file: ScriptFile,
   flags: RunFlags,
-  { results, interrupt }: Batch,
+  { results, cases, interrupt }: Batch,
 ): Promise<boolean> => {
   const simulated = flags.simulated === true;
-  const firstSeed = flags.seed ?? file.script.seed ?? (simulated ? 1 : Math.floor(Math.random() * 2 ** 32));
+  const firstSeed = flags.seed ?? defaultSeedOf(file, simulated);
   const seeds = flags.seeds === undefined ? undefined : await searchSeeds(file, firstSeed, flags.seeds);
   const seed = seeds?.worst ?? firstSeed;
   const startedAt = new Date();
@@ -215,6 +212,7 @@ const runFile = async (
   const finished = { ...ran, file, seed, simulated, startedAt, command: commandOf(file.path, seed, flags) };
   const report = reportOf(finished);
   if (report !== null) results.push(report);
+  cases.push(junitCaseOf(finished));
   // Shrinking takes minutes, and follows only a FAIL.
   if (flags.shrink === undefined || finished.outcome.ok) holdVerdict();
   if (!flags.json) printResult(verdictText(finished));
@@ -223,23 +221,6 @@ const runFile = async (
   if (flags.json) printJson({ ...runJson(finished), seeds, shrunk });
   return finished.outcome.ok && (seeds === undefined || seeds.first + seeds.passed > seeds.last);
 };
-
-/** Returns the command that repeats a run. */
-function commandOf(path: string, seed: number, flags: RunFlags): string {
-  const options = (
-    [...REAL_OPTIONS, ['nodes', '--nodes'], ['config', '--config'], ['matrix', '--matrix']] as const
-  ).flatMap(([name, option]) => (flags[name] === undefined ? [] : [option, String(flags[name])]));
-  return shellCommand([
-    'raftkv',
-    'run',
-    path,
-    '--seed',
-    String(seed),
-    ...options,
-    ...(flags.set ?? []).flatMap(setting => ['--set', setting]),
-    ...(flags.simulated ? ['--simulated'] : []),
-  ]);
-}
 
 /** Writes the smallest script for a failure. Returns null if there is none. */
 async function shrink(

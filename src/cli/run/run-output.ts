@@ -15,7 +15,9 @@ import {
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
+import type { JunitCase } from '../../harness/report/junit.ts';
 import type { ReportedStep, ScriptResult } from '../../harness/report/script-page.ts';
+import type { ScriptJson } from './script-json.ts';
 import type { ScriptRun } from './script-run.ts';
 
 export interface FinishedRun extends ScriptRun {
@@ -44,6 +46,22 @@ export function verdictText({ outcome, file, seed, notes, command }: FinishedRun
   return [...indented(before), `${verdict} ${file.path}: ${counts}`, ...indented(after)].join('\n');
 }
 
+/** UNDECIDED counts as a failure, as in the exit status. */
+export function junitCaseOf(run: FinishedRun): JunitCase {
+  const {
+    file,
+    notes,
+    outcome: { ok, verdict, failure, elapsedMs },
+  } = run;
+  return {
+    name: file.path,
+    elapsedMs,
+    failure: ok ? null : `${verdict}: ${failure?.result.text ?? notes[0] ?? 'the script was interrupted'}`,
+    details: verdictText(run),
+    place: failure === null ? undefined : { file: file.path, line: failure.line },
+  };
+}
+
 const reportedStep = ({ line, command, atMs, elapsedMs, result }: ScriptStep): ReportedStep => ({
   line,
   command,
@@ -63,7 +81,7 @@ export function runJson({
   steps,
   lateReplies,
   command,
-}: FinishedRun): object {
+}: FinishedRun): ScriptJson {
   const { status, ...rest } = outcome;
   return {
     script: file.path,

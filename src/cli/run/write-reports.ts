@@ -1,11 +1,13 @@
 /**
  * Writes the reports of scripts. One script gets one page and a summary. Several scripts get a folder each, and a page with links.
+ * One JUnit file has all scripts.
  *
  * @module
  */
 
 import { join } from 'node:path';
 import { reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
+import { type JunitCase, junitXml } from '../../harness/report/junit.ts';
 import {
   type ScriptResult,
   scriptPage,
@@ -32,6 +34,9 @@ const folderNames = (results: readonly ScriptResult[]): readonly string[] => {
     return count === 1 ? name : `${name}-${count}`;
   });
 };
+
+export const writeJunit = (directory: string, cases: readonly JunitCase[]): void =>
+  writeOutputFile(join(directory, 'junit.xml'), junitXml('raftkv run', cases), 'umask');
 
 /** @returns the page to open first */
 export const writeReports = (directory: string, results: readonly ScriptResult[]): string => {

@@ -13,7 +13,7 @@ import {
 } from '../../../src/base/text/output-file.ts';
 import { jsonWithoutSecrets } from '../../../src/base/text/secrets.ts';
 import { runMetadataOf } from '../../../src/harness/report/collect-metadata.ts';
-import { escapeHtml } from '../../../src/harness/report/html.ts';
+import { junitXml } from '../../../src/harness/report/junit.ts';
 import { type CoverageGrid, tryPage } from '../../../src/harness/report/try-page.ts';
 import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
 import { type Coverage, coverageText, type StepResult } from '../search/coverage.ts';
@@ -71,31 +71,11 @@ function gridOf(coverage: Coverage): CoverageGrid {
   };
 }
 
-/**
- * Writes the result of `raftkv try` as a JUnit file, which CI servers show in their list of tests.
- *
- * Returns a file with one test, named after the program. Risks do not make this test fail; they are in its output.
- */
+/** Returns a file with one test, named after the program. Risks do not make this test fail; they are in its output. */
 function junitOf(result: TryResult): string {
-  const { command, elapsedMs } = result;
+  const { command: name, elapsedMs } = result;
   const failure = result.failure ?? result.doubt;
   const source = failure === null ? null : sourceOf(result);
-  const place =
-    source === null ? '' : ` file="${escapeHtml(placeIn(source).file)}" line="${placeIn(source).line}"`;
-  const time = (elapsedMs / 1000).toFixed(3);
-  const details = escapeHtml(wholeText(result));
-  const counts = `tests="1" failures="${failure === null ? 0 : 1}" time="${time}"`;
-  const outcome =
-    failure === null
-      ? `<system-out>${details}</system-out>`
-      : `<failure message="${escapeHtml(failure)}">${details}</failure>`;
-  return `<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="raftkv try" ${counts}>
-<testsuite name="raftkv try" ${counts}>
-<testcase classname="raftkv try" name="${escapeHtml(command)}" time="${time}"${place}>
-${outcome}
-</testcase>
-</testsuite>
-</testsuites>
-`;
+  const place = source === null ? undefined : placeIn(source);
+  return junitXml('raftkv try', [{ name, elapsedMs, failure, details: wholeText(result), place }]);
 }

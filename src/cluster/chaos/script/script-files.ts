@@ -12,7 +12,7 @@ import { OperationFailed, UnusableFile } from '../../../base/console/cli-error.t
 import { fromHome } from '../../../base/text/home-path.ts';
 import { isStandardInput, nameOfFile, readText } from '../../../base/text/read-text.ts';
 import { effectiveAction } from '../language/command-table.ts';
-import { commandsIn, type Statement } from './script.ts';
+import { commandsIn } from './script.ts';
 import { type ReadOptions, type ScriptFile, scriptOfText } from './script-of-text.ts';
 
 export type { NodeCount, ScriptFile } from './script-of-text.ts';
@@ -24,7 +24,7 @@ export function readScripts(paths: readonly string[], options: ReadOptions): rea
   for (const path of paths.map(scriptFileOf).flatMap(scriptsAt)) {
     try {
       const file = scriptOfText(path, readText(path), options, nameOfFile(path));
-      checkMatrices(file.script.statements, path, file.nodes);
+      checkMatrices(file);
       files.push(file);
     } catch (error) {
       if (!(error instanceof UnusableFile)) throw error;
@@ -46,8 +46,8 @@ const scriptsAt = (path: string): readonly string[] => {
 };
 
 /** Checks the matrices that the script uploads. Their paths are relative to the script. @throws ConfigError */
-const checkMatrices = (statements: readonly Statement[], path: string, nodes: number): void => {
-  const actions = commandsIn(statements).map(({ action }) => action);
+export const checkMatrices = ({ script, path, nodes }: ScriptFile): void => {
+  const actions = commandsIn(script.statements).map(({ action }) => action);
   // A script that changes the number of nodes may use matrices of different sizes.
   const isFixed = actions.every(action => effectiveAction(action).kind !== 'add');
   const files = new Set(actions.flatMap(action => (action.kind === 'upload' ? [action.path] : [])));
