@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { type EntryData, Parser } from 'tar';
 import yauzl from 'yauzl';
 import { messageOf } from '../../../src/base/text/errors.ts';
@@ -44,7 +44,8 @@ export const isArchive = (name: string): boolean =>
   /\.(?:zip|tar|t?gz|t?bz2?|t?xz|t?zst|7z|rar)$/i.test(name);
 
 /** The programs that decompress what Node.js cannot, by the first bytes of a file. */
-const DECOMPRESSORS = { BZh: 'bzip2', '\xfd7zXZ': 'xz', '\x28\xb5\x2f\xfd': 'zstd' } as const;
+const DECOMPRESSORS = { BZh: 'bzip2', '\xfd7zXZ': 'xz' } as const;
+const BUILT_IN = { '\x1f\x8b': createGunzip, '\x28\xb5\x2f\xfd': createZstdDecompress };
 const OTHER_FORMATS = { '7z\xbc\xaf': '7z', 'Rar!': 'rar' } as const;
 const IS_CUT = 'it is cut off, or no archive';
 const TAR_BLOCK = 512;
@@ -139,8 +140,9 @@ function tarOf(archive: string, start: string, decompressor: string | undefined)
     return child.stdout;
   }
   const file = createReadStream(archive);
-  if (!start.startsWith('\x1f\x8b')) return file;
-  const plain = createGunzip().once('close', () => file.destroy());
+  const decompress = Object.entries(BUILT_IN).find(([bytes]) => start.startsWith(bytes))?.[1];
+  if (decompress === undefined) return file;
+  const plain = decompress().once('close', () => file.destroy());
   return file.once('error', error => plain.destroy(error)).pipe(plain);
 }
 

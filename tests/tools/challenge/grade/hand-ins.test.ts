@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { candidatesIn } from '../../../../tools/challenge/grade/candidates.ts';
@@ -84,7 +84,9 @@ test('every entry is a hand-in or skipped, and no report overwrites the table or
 
 test('zip and tar are unpacked by their content, also with the slashes of Windows and inside each other', async () => {
   const files = [{ name: 'a\\node.py', text: 'x' }];
-  for (const bytes of [zipOf(files), tarOf(files), gzipSync(tarOf(files))])
+  const tar = tarOf(files);
+  const zstdFrames = [tar.subarray(0, 700), tar.subarray(700)].map(part => zstdCompressSync(part));
+  for (const bytes of [zipOf(files), tar, gzipSync(tar), zstdCompressSync(tar), Buffer.concat(zstdFrames)])
     assert.equal(await unpacked('ada.zip', bytes), ['a/node.py: x']);
   assert.equal(await unpacked('ada.tar', tarOf([{ name: 'in.zip', text: zipOf(files) }])), [
     'in.zip/a/node.py: x',
