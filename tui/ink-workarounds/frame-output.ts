@@ -9,8 +9,9 @@
  */
 import { clustersOf, isSimple } from '../../src/base/display/clusters.ts';
 
-/** `y2` is the first hidden row. No component clips columns. */
+/** `y2` is the first hidden row. */
 interface Clip {
+  readonly x1?: number | undefined;
   readonly y1?: number | undefined;
   readonly y2?: number | undefined;
 }
@@ -120,7 +121,9 @@ export class FrameOutput {
   }
 
   /** A clip also hides what the clips around it hide. */
-  clip({ y1 = 0, y2 = this.#pieces.length }: Clip): void {
+  clip({ x1, y1 = 0, y2 = this.#pieces.length }: Clip): void {
+    if (x1 !== undefined)
+      throw new TypeError('FrameOutput clips only rows, so no component may set overflowX');
     const outer = this.#clips.at(-1);
     this.#clips.push({ y1: Math.max(y1, outer?.y1 ?? y1), y2: Math.min(y2, outer?.y2 ?? y2) });
   }

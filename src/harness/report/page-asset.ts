@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { OperationFailed } from '../../base/console/cli-error.ts';
 
 const FOLDER = new URL('../../../dist/page/', import.meta.url);
 
@@ -17,4 +18,9 @@ type Asset =
   | 'figure.css'
   | 'terms.css';
 
-export const pageAsset = (name: Asset): string => readFileSync(new URL(name, FOLDER), 'utf8');
+/** @throws OperationFailed in a clone without a build */
+export function pageAsset(name: Asset): string {
+  if (!existsSync(FOLDER))
+    throw new OperationFailed('the scripts of the HTML pages are not built: run npm run build');
+  return readFileSync(new URL(name, FOLDER), 'utf8');
+}

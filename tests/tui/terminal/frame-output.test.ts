@@ -83,6 +83,10 @@ test('each frame of a series has the characters and styles of Ink’s frame', as
   );
 });
 
+test('a horizontal clip fails, instead of showing what Ink would hide', () => {
+  assert.throws(() => new FrameOutput({ width: 4, height: 1 }).clip({ x1: 0 }), /overflowX/);
+});
+
 test('a text is as wide as Ink measures it', async () => {
   await fc.assert(fc.property(line, text => stringWidth(text) === inkMeasure(text).width));
 });
