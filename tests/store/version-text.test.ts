@@ -34,14 +34,13 @@ test('the table of levels in the manual names the version that introduced the hi
   );
 });
 
-test('the changelog and the upgrade steps have a section for this minor version', () => {
+test('the changelog has a section for this minor version', () => {
   const version = `0.${minorOf(programVersion())}.0`;
   assert.match(readProjectText(new URL('../../CHANGELOG.md', import.meta.url)), `\n## ${version}`);
-  assert.match(readProjectText(new URL('../../docs/upgrades.md', import.meta.url)), `\n### To ${version}`);
 });
 
-test("CONTRIBUTING's recipes name no format level, because the next release would freeze it", () => {
-  const page = readProjectText(new URL('../../CONTRIBUTING.md', import.meta.url));
+test('the recipes for a format name no format level, because the next release would freeze it', () => {
+  const page = readProjectText(new URL('../../docs/releases.md', import.meta.url));
   assert.match(page, 'context.level >= YOUR_LEVEL');
   assert.not.match(page, /(context\.level >=|`level(\(\))?` (is|has reached)) \d/);
 });

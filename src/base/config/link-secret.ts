@@ -12,7 +12,7 @@ const LINK_SECRET_VARIABLE = 'RAFTKV_LINK_SECRET';
 
 const IS_COMMENT =
   'expected the link secret, found a comment; leave only the secret in this file. ' +
-  'If hosts of 0.14.0 run with this line, it is their secret: change it first with accept: (docs/upgrades.md)';
+  'If hosts of 0.14.0 run with this line, it is their secret: change it first with accept: (CHANGELOG.md)';
 
 const LIKE_COMMENT = 'this line looks like a comment, but it is the link secret';
 

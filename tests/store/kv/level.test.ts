@@ -58,7 +58,7 @@ test('the level of a command follows from its opcode', () => {
   for (const { name, opcode } of COMMANDS)
     assert.ok(
       levelOfOpcode(opcode) <= NEWEST_LEVEL,
-      `${name} needs the next format level: see CONTRIBUTING.md`,
+      `${name} needs the next format level: see docs/releases.md`,
     );
 });
 

@@ -16,6 +16,6 @@ export function checkLevel(level: number): void {
   assert.unreachable(
     `format level ${level} gives other results, so replicas of two versions would differ. The difference begins in these commands:\n` +
       `${firstDifference(sections, level, found, pinned)}\n` +
-      'Follow "Add to a format" in CONTRIBUTING.md. Run "npm run pins" only if you have opened this format level for the next release.',
+      'Follow "Add to a format" in docs/releases.md. Run "npm run pins" only if you have opened this format level for the next release.',
   );
 }
