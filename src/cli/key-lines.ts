@@ -4,13 +4,15 @@
  * @module
  */
 import type { DatabaseKey } from '../cluster/data/affected-keys.ts';
-import { wordOf } from '../cluster/data/stored-entry.ts';
+import { textOfArgument, wordOf } from '../cluster/data/stored-entry.ts';
 
 /** Maximum number of items in a list. */
 export const LISTED = 20;
 
 export const keyText = ({ database, key }: DatabaseKey): string =>
   `${database === 0 ? '' : `db ${database}  `}${wordOf(key)}`;
+
+export const keyJson = ({ database, key }: DatabaseKey) => ({ database, key: textOfArgument(key) });
 
 /** Returns the last line of a list of `total` items, if that list is cut. */
 export const restLines = (total: number): readonly string[] =>

@@ -12,7 +12,7 @@ import { markerIn } from '../ops/undo/marker.ts';
 import type { Conflicts, Listed, LoggedCommand, UndoPlan } from '../ops/undo/plan.ts';
 import type { ConflictRule } from '../ops/undo/restoration.ts';
 import type { UndoResult } from '../ops/undo/undo.ts';
-import { keyLines, keyText, restLines } from './key-lines.ts';
+import { keyJson, keyLines, keyText, restLines } from './key-lines.ts';
 
 const LATER_COMMANDS = 3;
 const COMMANDS_OF_A_TRANSACTION = 3;
@@ -123,8 +123,6 @@ export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRu
     ...(restored + deleted > 0 ? [`To undo this undo, use --match ${plan.marker}`] : []),
   ];
 }
-
-const keyJson = ({ database, key }: DatabaseKey) => ({ database, key: textOfArgument(key) });
 
 const commandJson = ({ commands, ...command }: LoggedCommand) => ({
   ...command,

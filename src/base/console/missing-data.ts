@@ -39,7 +39,7 @@ function textOf(missing: MissingData): string {
       const { target, databases } = missing;
       return (
         `has keys in the ${databases.length === 1 ? 'database' : 'databases'} ${databases.join(', ')}, which ${target} cannot hold. ` +
-        `To copy one database, add its number to the address of a source server, such as /0 or /${databases[0]}`
+        `To copy one database, add its number to the address of a source server, or of a Redis target for a file, such as /0 or /${databases[0]}`
       );
     }
     case 'hidden-databases':

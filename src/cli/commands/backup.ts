@@ -18,7 +18,7 @@ import { DirectoryLocked } from '../../cluster/data/directory-lock.ts';
 import { type LogPlace, type Moment, placeText } from '../../cluster/data/log-place.ts';
 import { isUndo } from '../../cluster/data/replay.ts';
 import { EntryCrashes } from '../../cluster/data/replayed-state.ts';
-import { entryLines, textOfArgument } from '../../cluster/data/stored-entry.ts';
+import { entryLines } from '../../cluster/data/stored-entry.ts';
 import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.ts';
 import type { ClusterStatus } from '../../contract/status/status.ts';
 import { addressOf, configOf } from '../../flags/arguments.ts';
@@ -26,7 +26,7 @@ import { isStandardOutput } from '../../ops/backup/backup-file.ts';
 import { exportData } from '../../ops/backup/export-data.ts';
 import { fetchBackup } from '../../ops/backup/fetch-backup.ts';
 import { readersText, type Saved } from '../../ops/backup/save-backup.ts';
-import { keyLines } from '../key-lines.ts';
+import { keyJson, keyLines } from '../key-lines.ts';
 import { pastMomentOf, placeOf } from '../log-flags.ts';
 import { type AccessFlags, accessOf, withAccessOptions } from '../remote/access-flags.ts';
 import { findServing } from '../remote/connection.ts';
@@ -211,7 +211,7 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
       wholeVoters,
       backup,
       skipped,
-      affectedKeys: affectedKeys.map(({ database, key }) => ({ database, key: textOfArgument(key) })),
+      affectedKeys: affectedKeys.map(keyJson),
       checkedIndex,
       differentNodes,
       rdbVersion: exported.rdbVersion,

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { PASSWORD_VARIABLE } from '../../base/config/users.ts';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
+import { EXIT_FAILED, InvalidOperation, OperationFailed } from '../../base/console/cli-error.ts';
 import { progressLine } from '../../base/console/progress-line.ts';
 import { credentialsFor } from '../../base/console/store-credentials.ts';
 import { print, printError, printJson } from '../../base/console/terminal.ts';
@@ -17,10 +17,11 @@ import { wholeNumber } from '../../flags/arguments.ts';
 import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.ts';
 import type { Compared } from '../../ops/migrate/comparison.ts';
 import { withFileEnd } from '../../ops/migrate/file-end.ts';
-import { migrateMatching } from '../../ops/migrate/matching-keys.ts';
+import { type MatchResult, migrateMatching } from '../../ops/migrate/matching-keys.ts';
 import { type MigrationResult, migrate } from '../../ops/migrate/migration.ts';
 import { openRedis, redisAddressOf, wantsWhenAsked } from '../../ops/migrate/redis-end.ts';
 import type { StoreEnd } from '../../ops/migrate/store-end.ts';
+import { keyJson, keyLines } from '../key-lines.ts';
 import {
   ETCD_PASSWORD_VARIABLE,
   type EtcdAccessFlags,
@@ -47,7 +48,7 @@ export const migrateCommand = (): Command =>
       .argument('<to>', 'empty store to write')
       .option(
         '--match <pattern>',
-        'copy only these keys, into a store that may be in use; existing keys are kept (repeatable)',
+        'copy only these keys, into a store that may be in use; existing keys are kept, and a different one gives exit status 1 (repeatable)',
         (pattern: string, earlier: readonly string[] = []) => [...earlier, pattern],
       )
       .option('--overwrite', 'accept a target with keys, and replace keys of the same name')
@@ -69,7 +70,7 @@ export const migrateCommand = (): Command =>
         '\n  redis://HOST:PORT[/DATABASE]              a cluster of this project, Redis or Valkey' +
         '\n  etcd://HOST:PORT,HOST:PORT[?prefix=TEXT]  etcd' +
         '\n  rediss://…, etcd://https://…              the same with TLS' +
-        '\nWithout /DATABASE, all databases of the source are copied.' +
+        '\nWithout /DATABASE, all databases of the source are copied. A file gives the database that the target names.' +
         '\n\nPasswords: RAFTKV_FROM_USER with RAFTKV_FROM_PASSWORD or RAFTKV_FROM_PASSWORD_FILE,' +
         '\nand the same variables with RAFTKV_TO_ for the other store.',
     )
@@ -87,7 +88,7 @@ const run = async (from: string, to: string, flags: MigrateFlags): Promise<void>
   ];
   const copyFrom = (source: StoreEnd): Promise<void> =>
     withStore(target.open(), store => copy(source, store, flags));
-  if (server === null) return withFileEnd(from, printError, copyFrom);
+  if (server === null) return withFileEnd(from, printError, copyFrom, target.database);
   await demandOwnPasswords([server, target]);
   // Within one server, all databases would include the target.
   await withStore(server.open(server.place === target.place ? 0 : undefined), copyFrom);
@@ -122,23 +123,28 @@ const copy = async (from: StoreEnd, to: StoreEnd, flags: MigrateFlags): Promise<
   const result = await copying.finally(() => progress.end());
   const seconds = (performance.now() - startedAt) / 1000;
   for (const warning of result.warnings) printError(`warning: ${warning}`);
+  const differing = 'differing' in result ? result.differing : null;
+  if (differing?.length && !flags.overwrite) process.exitCode = EXIT_FAILED;
   if (flags.json) {
     printJson({
       from: from.name,
       to: to.name,
       ...result,
+      ...(differing && { differing: differing.map(keyJson) }),
       byType: Object.fromEntries(result.byType),
       seconds,
     });
     return;
   }
-  const rest = 'kept' in result ? keptText(result.kept) : functionsText(result);
+  const rest = 'kept' in result ? keptText(result, options.overwrite) : functionsText(result);
   print(`${from.name} → ${to.name}: ${summary(result, seconds)}${rest}`);
 };
 
 interface NamedEnd {
   /** Address without database and prefix. */
   readonly place: string;
+  /** The database that the address names. */
+  readonly database?: number | undefined;
   /** @param database applies if the address names none */
   readonly open: (database?: number) => Promise<StoreEnd>;
   /** Returns the variable whose password this store would get although the password was not set for this store. Null if there is none. */
@@ -161,6 +167,7 @@ const storeAt = (text: string, store: 'FROM' | 'TO', flags: EtcdAccessFlags): Na
     const address = redisAddressOf(text, store);
     return {
       place: `${address.host}:${address.port}`,
+      database: address.database,
       open: database => openRedis(database === undefined ? address : { database, ...address }),
       borrows: async () => ((await wantsWhenAsked(address)) ? PASSWORD_VARIABLE : null),
     };
@@ -203,10 +210,19 @@ const functionsText = ({ libraries, librariesLeft }: MigrationResult): string =>
   return librariesLeft === null ? copied : `${copied}\nfunction libraries were not copied: ${librariesLeft}`;
 };
 
-const keptText = (kept: number): string =>
-  kept === 0
-    ? ''
-    : `\nkept ${plainCount(kept, 'key')} that the target already had; --overwrite replaces existing keys`;
+function keptText({ kept, differing }: MatchResult, overwrite: boolean): string {
+  const { length } = differing;
+  const head = overwrite
+    ? `replaced ${plainCount(length, 'key')} that had another value or deadline:`
+    : `the copy is incomplete: ${length} of them ${length === 1 ? 'differs' : 'differ'} from the source:`;
+  const lines = [
+    ...(kept === 0
+      ? []
+      : [`kept ${plainCount(kept, 'key')} that the target already had; --overwrite replaces existing keys`]),
+    ...(length === 0 ? [] : [head, ...keyLines(differing)]),
+  ];
+  return lines.map(line => `\n${line}`).join('');
+}
 
 const summary = (result: Compared & Partial<MigrationResult>, seconds: number): string => {
   const { keys, byType, resumedAfter = 0, databases = [], sha256 } = result;

@@ -7,6 +7,7 @@
 import { createHash } from 'node:crypto';
 import { OperationFailed } from '../../base/console/cli-error.ts';
 import { bytesOfText } from '../../base/stored-text.ts';
+import type { DatabaseKey } from '../../cluster/data/affected-keys.ts';
 import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.ts';
 import { globMatcher } from '../../store/kv/glob.ts';
 import { type Compared, commonRecord, differenceAt, EqualKeys } from './comparison.ts';
@@ -25,6 +26,8 @@ type MatchOptions = Pick<MigrationOptions, 'from' | 'to' | 'checkpoint' | 'progr
 export interface MatchResult extends Compared {
   /** Number of matching keys that the target has already had, and has kept. */
   readonly kept: number;
+  /** The keys that the target has had with another value or deadline. They are replaced with `overwrite`, and otherwise kept. */
+  readonly differing: readonly DatabaseKey[];
   /** The databases that have matching keys. */
   readonly databases: readonly number[];
 }
@@ -54,6 +57,7 @@ async function copyMatching(options: MatchOptions, patterns: readonly string[]):
   const equal = new EqualKeys();
   const total = countOf(source);
   let [done, kept] = [0, 0];
+  const differing: DatabaseKey[] = [];
   for (const [database, keys] of source) {
     await inDatabase([from, to], database, async () => {
       for await (const page of pagesOf(from, keys, 'source')) {
@@ -61,6 +65,7 @@ async function copyMatching(options: MatchOptions, patterns: readonly string[]):
         const copies = await copyPage(options, [...page.records.values()]);
         for (const record of copies.added) equal.add(database, record);
         kept += copies.kept;
+        for (const key of copies.differing) differing.push({ database, key });
         done += page.keys.length;
         progress.update(done / total, `copied ${done} of ${total} keys`);
       }
@@ -68,13 +73,17 @@ async function copyMatching(options: MatchOptions, patterns: readonly string[]):
   }
   const warnings = await mustBeComplete(options, source, null, isSelected);
   checkpoint.remove();
-  return { ...equal.result(warnings), kept, databases: [...source.keys()] };
+  return { ...equal.result(warnings), kept, differing, databases: [...source.keys()] };
 }
 
 async function copyPage(
   options: MatchOptions,
   records: readonly StoredRecord[],
-): Promise<{ readonly added: readonly StoredRecord[]; readonly kept: number }> {
+): Promise<{
+  readonly added: readonly StoredRecord[];
+  readonly kept: number;
+  readonly differing: readonly string[];
+}> {
   const { to, overwrite } = options;
   const existing = async (keys: readonly string[]): Promise<boolean[]> =>
     keys.length === 0
@@ -87,8 +96,12 @@ async function copyPage(
       to,
       [...temporary.values()].map(name => ['DEL', name]),
     );
-  const isTaken = overwrite ? [] : await existing([...temporary.keys()]);
-  const wanted = records.filter((_, at) => isTaken[at] !== true);
+  const isTaken = await existing([...temporary.keys()]);
+  const wanted = records.filter((_, at) => overwrite || isTaken[at] !== true);
+  const differing = await differingKeys(
+    options,
+    records.filter((_, at) => isTaken[at]),
+  );
   try {
     const staged = await stage(options, wanted, nameOf);
     const renames = staged.map(({ key }) => [overwrite ? 'RENAME' : 'RENAMENX', nameOf(key), key]);
@@ -96,7 +109,13 @@ async function copyPage(
     const isLeft = await existing(staged.map(({ key }) => nameOf(key)));
     const added = staged.filter((_, at) => isLeft[at] !== true);
     await removeTemporary();
-    return { added, kept: records.length - wanted.length + staged.length - added.length };
+    differing.push(
+      ...(await differingKeys(
+        options,
+        staged.filter((_, at) => isLeft[at]),
+      )),
+    );
+    return { added, kept: records.length - wanted.length + staged.length - added.length, differing };
   } catch (error) {
     // If the target is out of reach, the next run removes the temporary keys.
     await removeTemporary().catch((cause: unknown) => {
@@ -104,6 +123,18 @@ async function copyPage(
     });
     throw error;
   }
+}
+
+/** Returns the keys that the target has with another value or deadline. */
+async function differingKeys(stores: MatchOptions, records: readonly StoredRecord[]): Promise<string[]> {
+  const target = await readPage(
+    stores.to,
+    records.map(({ key }) => key),
+    'target',
+  );
+  return records
+    .filter(record => commonRecord(stores, record, target.records.get(record.key)) === 'differs')
+    .map(({ key }) => key);
 }
 
 /** Writes the records under their temporary names, and compares them with the source. Returns those that do not expire in a moment. */

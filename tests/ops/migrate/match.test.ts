@@ -61,6 +61,17 @@ test('an existing key is kept and counted, and is replaced only with overwrite',
   assert.equal(await values(), ['old', 'old', null, 'new', 1100, 4]);
 });
 
+test('the result names the existing keys that differ, whether it keeps or replaces them', async () => {
+  await to.write([['SET', 'user:2', 'old']]);
+  const differing = async (overwrite: boolean) => {
+    const checkpoint = new MigrationCheckpoint(join(folder, 'checkpoint.json'), 'from', 'to');
+    return (await migrateMatching({ from, to, checkpoint, progress: SILENT, overwrite }, ['user:*']))
+      .differing;
+  };
+  const named = [{ database: 0, key: 'user:1' }];
+  assert.equal([await differing(false), await differing(true), await differing(false)], [named, named, []]);
+});
+
 test('each pattern counts, in UTF-8, and no match is a failure', async () => {
   assert.is(await run(['zä*', 'order:?']), '2 copied, 0 kept');
   assert.match(await run(['users:*']), /^no key of from matches "users:\*"/);
