@@ -4,7 +4,7 @@
  * @module
  */
 
-import { bytes } from '../../base/display/format.ts';
+import { bytes, duration } from '../../base/display/format.ts';
 import { tableLines } from '../../base/display/table.ts';
 import { bugText } from '../../base/text/bug-text.ts';
 import { plainCount } from '../../base/text/count.ts';
@@ -135,6 +135,17 @@ function limitLines({ nodes, leader, hosts }: ClusterStatus): readonly string[] 
   return [`data limit ${limitText(limit)}${limit.isReached ? `, is reached: ${limitRemedy(limit)}` : ''}`];
 }
 
+/** The nodes of a host share its history. The node that has looked last knows the latest beginning. */
+function historyLines({ nodes, hosts, atMs }: ClusterStatus): readonly string[] {
+  const reaches = (hosts ?? [null]).flatMap(host => {
+    const own = nodes.filter(({ node }) => host?.nodes.includes(node) ?? true);
+    const starts = own.flatMap(({ historySinceMs }) => historySinceMs ?? []);
+    const where = host === null ? '' : ` on ${host.name}`;
+    return starts.length === 0 ? [] : [duration(atMs - Math.max(...starts)) + where];
+  });
+  return reaches.length === 0 ? [] : [`undo can go back ${reaches.join(', ')}`];
+}
+
 export const statusText = (status: ClusterStatus): string => {
   // The nodes of a host that has not started yet are no members, so they are not down either.
   const added = (status.hosts ?? []).flatMap(host =>
@@ -188,6 +199,7 @@ export const statusText = (status: ClusterStatus): string => {
     ...lines,
     ...majorityLines(status),
     ...limitLines(status),
+    ...historyLines(status),
     ...lostNames,
     ...standings,
     ...members.flatMap(pauseLines),

@@ -98,6 +98,6 @@ export class AffectedKeys {
   }
 
   #add(database: number, key: string): void {
-    if (this.#keys[database]?.has(key) === false) this.#keys[database].set(key, false);
+    this.#keys[database]?.getOrInsert(key, false);
   }
 }

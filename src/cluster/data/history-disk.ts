@@ -26,15 +26,26 @@ import {
   historyBytes,
   type NodeFile,
   type NodeFiles,
+  oldestBase,
   type SnapshotFile,
 } from './history-plan.ts';
 
-/** The history takes at most this share of the space that would be free without it. */
-const SHARE_OF_FREE_SPACE = 1 / 4;
+/** Besides its largest span, the history takes at most this share of the space that would be free without it. */
+const USUAL_SHARE = 1 / 4;
+/** The whole history and the next snapshots of the nodes take at most this share. */
+const LARGEST_SHARE = 7 / 8;
+
+/** The history of a host, as the last trim has left it. */
+export interface HistoryFigures {
+  readonly bytes: number;
+  /** Unix time to which the host can go back. */
+  readonly sinceMs?: number | undefined;
+}
 
 export class HistoryDisk extends RealDisk {
+  history: HistoryFigures = { bytes: 0 };
   readonly #limitBytes: number;
-  #hasGrown = false;
+  #hasChanged = false;
 
   /** @param limitBytes limit for the history of the whole host */
   constructor(directory: string, limitBytes: number) {
@@ -64,28 +75,50 @@ export class HistoryDisk extends RealDisk {
   override remove(name: string, isHistory = false): void {
     const isKept =
       isHistory && this.#limitBytes > 0 && this.#tryToKeep(() => super.rename(name, historyName(name)));
-    if (isKept) this.#hasGrown = true;
-    else super.remove(name);
+    if (!isKept) super.remove(name);
+    this.#hasChanged ||= isHistory;
   }
 
   /** The storage calls this after it has removed files. */
   override syncDirectory(): void {
-    if (this.#hasGrown) this.trimHistory();
+    if (this.#hasChanged) this.trimHistory();
     super.syncDirectory();
   }
 
   /** Deletes the history that is too old or too large. Call this regularly, because time passes and other programs fill the disk. */
   trimHistory(): void {
-    this.#hasGrown = false;
-    const folders = this.#folders().filter(({ names }) => names.length > 0);
-    if (!folders.some(({ names }) => names.some(isHistoryName))) return;
-    const nodes = folders.map(nodeFiles);
+    this.#hasChanged = false;
+    let nodes = this.#nodes();
+    if (this.#trim(nodes)) nodes = this.#nodes();
+    const base = oldestBase(nodes);
+    // A snapshot was written after its state, so this time is on the safe side.
+    const createdAtMs = base?.index === 0 ? orNull(() => statSync(base.path).birthtimeMs) : null;
+    this.history = {
+      bytes: historyBytes(nodes),
+      sinceMs: base && Math.ceil(createdAtMs || base.writtenAtMs),
+    };
+  }
+
+  #nodes(): readonly NodeFiles[] {
+    return this.#folders()
+      .filter(({ names }) => names.length > 0)
+      .map(nodeFiles);
+  }
+
+  /** Returns whether it has deleted files. */
+  #trim(nodes: readonly NodeFiles[]): boolean {
     const roomBytes = (freeBytesAt(this.directory) ?? Number.POSITIVE_INFINITY) + historyBytes(nodes);
-    const limitBytes = Math.min(this.#limitBytes, SHARE_OF_FREE_SPACE * roomBytes);
-    const expendable = new Set(expendableFiles(nodes, limitBytes, Date.now()));
+    const nextSnapshotBytes = nodes.reduce((sum, { snapshots }) => sum + (snapshots.at(-1)?.bytes ?? 0), 0);
+    const usualBytes = USUAL_SHARE * roomBytes;
+    const spareBytes = Math.max(usualBytes, LARGEST_SHARE * roomBytes - nextSnapshotBytes);
+    const [limitBytes = 0, maxBytes] = [usualBytes, spareBytes].map(bytes =>
+      Math.min(this.#limitBytes, bytes),
+    );
+    const expendable = new Set(expendableFiles(nodes, limitBytes, Date.now(), maxBytes));
     for (const { path } of expendable) this.#delete(path);
     for (const file of nodes.flatMap(({ snapshots }) => snapshots))
       if (file.receivedMark !== null && expendable.has(file)) this.#delete(file.receivedMark);
+    return expendable.size > 0;
   }
 
   /** Frees a file of this node in pieces. That would truncate a snapshot which another node still sends, so other files go at once. */
@@ -108,6 +141,7 @@ export class HistoryDisk extends RealDisk {
     } catch (error) {
       if (!(error instanceof DiskError && error.code === 'disk-full')) throw error;
       deleteHistory(this.#folders());
+      this.trimHistory();
       return action();
     }
   }

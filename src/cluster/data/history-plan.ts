@@ -1,7 +1,7 @@
 /**
  * Decides which files of a host's history are deleted.
  *
- * To go back to an entry, `backup` needs a snapshot before that entry and the log in between. So the history of a node consists of *spans*:
+ * To go back to an entry, a replay needs a snapshot before that entry and the log in between. So the history of a node consists of *spans*:
  * a snapshot, and the segments up to the next snapshot. Spans are deleted whole, oldest first.
  *
  * @module
@@ -50,11 +50,16 @@ const filesOf = ({ segments, snapshots }: NodeFiles): readonly NodeFile[] =>
 
 export const historyBytes = (nodes: readonly NodeFiles[]): number => bytesOf(nodes.flatMap(filesOf));
 
-/** Returns the files that must be deleted, so that the rest is recent and takes at most `limitBytes`. */
+/**
+ * Returns the files that must be deleted, so that the rest is recent and takes at most `limitBytes`.
+ *
+ * @param maxBytes one span may take the history up to this size. The span that ends with a FLUSHALL is the largest, and has the lost data
+ */
 export function expendableFiles(
   given: readonly NodeFiles[],
   limitBytes: number,
   nowMs: number,
+  maxBytes = limitBytes,
 ): readonly NodeFile[] {
   let nodes = given.map(node => thinned(node, SNAPSHOT_PERIOD_MS));
   const dropSpans = (isExpendable: (span: Span, node: number) => boolean): void => {
@@ -69,7 +74,7 @@ export function expendableFiles(
     dropSpans(({ from }, node) => node !== starts.indexOf(start) && (from ?? start) >= start);
   }
   if (isOver()) nodes = nodes.map(node => thinned(node, Number.POSITIVE_INFINITY));
-  while (isOver()) {
+  while (historyBytes(nodes) > Math.min(maxBytes, limitBytes + Math.max(0, ...nodes.flatMap(spanSizes)))) {
     const oldest = Math.min(...nodes.flatMap(node => firstSpan(node)?.next.index ?? []));
     if (oldest === Number.POSITIVE_INFINITY) nodes = [];
     dropSpans(({ next }) => next.index <= oldest);
@@ -90,6 +95,20 @@ function firstSpan({ segments, snapshots }: NodeFiles): Span | null {
     return { from, next, files: [...older, ...ended] };
   }
   return null;
+}
+
+function spanSizes(node: NodeFiles): readonly number[] {
+  const sizes: number[] = [];
+  withoutSpans(node, ({ files }) => sizes.push(bytesOf(files)) > 0);
+  return sizes;
+}
+
+/** Returns the snapshot, or else the first segment, from which the files lead to the present. Undefined if the host has no log yet. */
+export function oldestBase(nodes: readonly NodeFiles[]): NodeFile | undefined {
+  const starts = unbrokenStarts(nodes);
+  const start = Math.min(...starts);
+  const node = nodes[starts.indexOf(start)];
+  return start === 0 ? node?.segments[0] : node?.snapshots.find(({ index }) => index === start);
 }
 
 function withoutSpans(given: NodeFiles, isExpendable: (span: Span) => boolean): NodeFiles {

@@ -32,6 +32,7 @@ export const openGateway: OpenNodeGateway = async context => {
       users: spec.users,
       isDurable: spec.disk.kind === 'real',
       isThrowaway: spec.isThrowaway ?? false,
+      purgesLog: spec.disk.kind === 'real' && spec.config.historyMb === 0,
       firstDatabase: spec.firstDatabase ?? 0,
       ...(tls === null ? {} : { tls }),
       limits: {

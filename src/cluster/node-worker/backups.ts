@@ -180,7 +180,7 @@ export class Backups implements BackupSource {
   async #makeSnapshot(indexMin: number): Promise<void> {
     let reason = 'no snapshot could be made';
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const result = await this.#parts.control({ kind: 'snapshot' });
+      const result = await this.#parts.control({ kind: 'snapshot', keepsLog: true });
       if (result.ok && (this.#parts.storage.snapshot()?.index ?? 0) >= indexMin) return;
       if (!result.ok) reason = result.message;
     }

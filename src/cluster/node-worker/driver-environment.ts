@@ -67,10 +67,13 @@ export function driverEnvironment(resources: NodeResources, callbacks: Callbacks
 }
 
 /** Returns this node's share of the free disk space. The nodes of a host share its disk, and take their snapshots at about the same time. */
-function freeBytes({ place, addresses }: NodeResources): number {
+function freeBytes({ place, addresses, disk: { history } }: NodeResources): number {
   const { disk, node } = place.spec;
   if (disk.kind !== 'real' || place.computer === undefined) return Number.POSITIVE_INFINITY;
   const host = addresses.find(address => address.node === node)?.host;
   const neighbours = addresses.filter(address => address.host === host && address.node !== node);
-  return (place.computer.freeBytesAt(disk.directory) ?? Number.POSITIVE_INFINITY) / (1 + neighbours.length);
+  // The history gives way, so it must not make the node take more snapshots.
+  const bytes =
+    (place.computer.freeBytesAt(disk.directory) ?? Number.POSITIVE_INFINITY) + (history?.bytes ?? 0);
+  return bytes / (1 + neighbours.length);
 }

@@ -99,6 +99,7 @@ export function driverSettings(
     mixedConfigs: hasOtherHosts === true || config.servers.length > 1,
     // With redirection, cluster clients read from followers, so followers should learn about commits as early as possible.
     lazyCommitNotice: config.followerWrites !== 'redirect',
+    purgesLog: disk.kind === 'real' && config.historyMb === 0,
     ...timing,
     ...config.switches,
     limits: {

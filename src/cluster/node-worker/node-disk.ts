@@ -22,6 +22,7 @@ import { describePlace, StorageError } from '../../store/storage/storage-error.t
 import type { DiskFault } from '../common/actions/action.ts';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.ts';
 import type { NodeSpec } from '../control/node-protocol.ts';
+import type { HistoryFigures } from '../data/history-disk.ts';
 import { NodeActivity } from '../router/node-activity.ts';
 import { SyncTimes } from './sync-times.ts';
 import type { WatchedDisk } from './watched-disk.ts';
@@ -37,6 +38,8 @@ export interface NodeDisk {
   setFault(fault: DiskFault): void;
   /** Whether the node's files were deleted, moved, replaced or truncated. The disk then rejects writes like a full one, until the files are back. */
   readonly lacksFiles: boolean;
+  /** Null unless the disk is a real one. */
+  readonly history: HistoryFigures | null;
   /** Updates `lacksFiles`, and trims the history, if a check is due. */
   look(): void;
   /** Sets how real files are synced, starting with the next sync. */
@@ -71,6 +74,9 @@ export function openNodeDisk(
   return {
     get lacksFiles() {
       return lacksFiles;
+    },
+    get history() {
+      return isWatched(bare) ? bare.history : null;
     },
     look: () => {
       if (!isWatched(bare) || time.runningMs() - lookedAtMs < LOOK_INTERVAL_MS) return;

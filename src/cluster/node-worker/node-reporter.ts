@@ -169,6 +169,7 @@ export class NodeReporter {
     const room = ownLimit.room();
     const timerLagMs = timerLag.lagMs;
     const { snapshotError } = this.#driver;
+    const historySinceMs = this.#parts.disk.history?.sinceMs;
     const mark = this.#currentMark();
     this.#isQuiet = mark === this.#mark;
     this.#mark = mark;
@@ -201,6 +202,7 @@ export class NodeReporter {
       ...(raft.role === 'leader' && { heldBytes: heldBytesOf(ownLimit, this.#parts.machine) }),
       ...(room !== undefined && { room }),
       ...(timerLagMs !== undefined && { timerLagMs }),
+      ...(historySinceMs !== undefined && { historySinceMs }),
       ...(snapshotError !== null && { snapshotError }),
       ...(problem !== undefined && { trouble: problem }),
       ...(gateway !== null && this.#metricsFigures(gateway)),
@@ -234,6 +236,6 @@ export class NodeReporter {
     const limit = JSON.stringify(this.#parts.clusterLimit.status());
     // A resting terminal UI also wakes for a command that neither reads nor writes, such as PING.
     const lastCall = this.#flags.isWatched ? this.#parts.gateway()?.counters().lastCallAtMs : 0;
-    return `${this.#driver.progressMark} ${limit} ${writes} ${reads} ${lastCall} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
+    return `${this.#driver.progressMark} ${limit} ${writes} ${reads} ${lastCall} ${this.#clients} ${isStarved} ${this.#driver.snapshotError} ${this.#parts.disk.history?.sinceMs}`;
   }
 }

@@ -61,6 +61,8 @@ export interface NodeFigures {
   readonly timerLagMs?: number;
   /** Present while the node fails to make a snapshot, and so cannot shorten its log. */
   readonly snapshotError?: string;
+  /** Unix time in ms to which `raftkv undo` can go back on the node's host. Absent if the node has no files. */
+  readonly historySinceMs?: number;
   readonly mailboxDepth: number;
   readonly clients: number;
   readonly keys: number;

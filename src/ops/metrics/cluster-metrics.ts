@@ -105,6 +105,12 @@ const NODE_METRICS: readonly NodeMetric[] = [
     'Used share of the data limit; writes get -OOM from 1',
     ({ dataLimitShare }) => dataLimitShare ?? null,
   ),
+  gauge(
+    'history_seconds',
+    'Time that an undo can go back on the node’s host',
+    ({ historySinceMs }, { atMs }) =>
+      historySinceMs === undefined ? null : Math.max(0, atMs - historySinceMs) / 1000,
+  ),
   gauge('disk_sync_seconds_p50', 'Median time of a sync', ({ syncMsP50 }) => syncMsP50 / 1000),
   gauge(
     'disk_sync_seconds_p99',

@@ -37,6 +37,8 @@ export interface DriverOptions {
    * (`lazyCommitNotice` of the core). Default true.
    */
   readonly lazyCommitNotice?: boolean;
+  /** A requested snapshot removes the whole log before it, so that deleted values leave the disk. Default false. */
+  readonly purgesLog?: boolean;
   /** Default `serving`, for a node without subscribers. `differs` if the node was in that phase before its start. */
   readonly startPhase?: NodePhase;
 }
@@ -172,6 +174,7 @@ export function resolveOptions(options: DriverOptions): ResolvedOptions {
     leaseReads: false,
     mixedConfigs: false,
     lazyCommitNotice: true,
+    purgesLog: false,
     startPhase: 'serving',
     electionTicksMax: 2 * electionTicks - 1,
     ...options,

@@ -143,6 +143,17 @@ export class NodeStorage {
     this.#log.endSegment();
   }
 
+  /** Records the newest snapshot in the log once more. After `endSegment`, that begins the next segment without waiting for an entry. */
+  repeatSnapshotMarker(done: StoreDone): void {
+    const newest = this.snapshot();
+    if (newest === null) done(null);
+    else
+      this.#log.append(
+        { marker: { index: newest.index, term: newest.term }, entries: [], hardState: null },
+        done,
+      );
+  }
+
   /**
    * Stores entries and hard state. The entries replace existing ones from their first index on. `done(null)` means that they and everything
    * appended before are durable. After `disk-full` nothing was stored, and the same call may be repeated. Any other error is final. The

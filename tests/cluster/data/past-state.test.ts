@@ -272,12 +272,36 @@ test('the history expires after an hour, and the limit 0 keeps none', () => {
   assert.deepEqual(new Host(1, 0).write(...appends(12)).files('history-'), []);
 });
 
-test('the history takes at most a quarter of the free space', () => {
+test('the span that ends with a FLUSHALL stays while the disk has room, also behind later snapshots', () => {
+  const host = new Host().write(`set large ${'x'.repeat(20_000)}`, 'set a 1', 'flushall', ...appends(8));
+  const { historyBytes } = host;
+  for (const [share, isKept] of [
+    [1, true],
+    [0.05, false],
+  ] as const) {
+    patch(fs, 'statfsSync', () => ({ blocks: 1, bsize: 1, bavail: share * historyBytes }));
+    host.disks[0]?.trimHistory();
+    assert.equal((host.ranges[0]?.[0] ?? 0) <= 3, isKept);
+  }
+});
+
+test('the disk tells the time from which the files lead to the present', () => {
+  const host = new Host().write(...appends(12));
+  const [old, recent] = [Date.now() - 90 * 60_000, Date.now() - 70 * 60_000].map(
+    ms => new Date(ms - (ms % 1_000)),
+  );
+  for (const path of host.files('history-')) utimesSync(path, old as Date, old as Date);
+  for (const path of host.files('snapshot-')) utimesSync(path, recent as Date, recent as Date);
+  host.disks[0]?.trimHistory();
+  assert.deepEqual(host.disks[0]?.history, { bytes: 0, sinceMs: recent?.getTime() });
+});
+
+test('besides its largest span, the history takes a quarter of the free space', () => {
   const host = new Host().write(...appends(20));
   const { historyBytes } = host;
   for (const [share, shrinks] of [
     [3, false],
-    [2, true],
+    [1, true],
   ] as const) {
     patch(fs, 'statfsSync', () => ({ blocks: 1, bsize: 1, bavail: share * historyBytes }));
     host.disks[0]?.trimHistory();
@@ -332,6 +356,35 @@ test('times are Unix times after the clocks were set back, also if only a snapsh
   }
   assert.ok((host.ranges[0]?.[0] ?? 0) > 1);
   assert.equal(host.read({ before: { timeMs: timeOf(20) } }, 'strlen', 'a'), 18);
+});
+
+test('a state can end within an entry or lack one of its commands, also if the batch has parts', () => {
+  const large = batchOf(2, `append a 2; del a ${'x'.repeat(200)}; append a 3`);
+  const host = new Host().write('append a 1', encodePart(large, 0, 200), encodePart(large, 200, 200), large);
+  const states = [1, 2, 3].map(command => host.read({ before: { index: 3, command } }, 'get', 'a'));
+  assert.deepEqual(states, ['1', '12', null]);
+  assert.equal(host.read({ skipCommands: [{ index: 3, command: 2 }] }, 'get', 'a'), '123');
+  assert.throws(() => host.read({ before: { index: 3, command: 4 } }), /the log has no command 3\.4/);
+});
+
+test('a skipped command names the keys on which later commands ran with another state', () => {
+  const host = new Host().write('rpush jobs 1; mset idle 1 read 1', 'del jobs idle; set near 1', 'get near');
+  host.write('rpoplpush jobs taken', 'incr other', 'rpoplpush taken done', 'flushall', 'get read');
+  const keys = (options: ReplayOptions) =>
+    storedState(host.path, options).affectedKeys?.map(({ key }) => key);
+  const before = { index: 7 };
+  assert.deepEqual(keys({ skipCommands: [{ index: 2, command: 1 }], before }), ['jobs', 'taken', 'done']);
+  assert.deepEqual(keys({ skip: [2], before }), ['jobs', 'near', 'taken', 'done']);
+  assert.deepEqual(keys({ skip: [7] }), ['read']);
+});
+
+test('a time that a jump of the clock has made ambiguous is refused, with both places', () => {
+  const aheadMs = 1_800_000;
+  const host = new Host().write('append a x', batchOf(2, 'append a x', timeOf(2) + aheadMs));
+  host.write(batchOf(3, `${OPCODE_CLOCK} ${aheadMs}`, timeOf(3) + aheadMs));
+  for (const index of [4, 5]) host.write(batchOf(index, 'append a x', timeOf(index) + aheadMs));
+  assert.throws(() => host.read({ before: { timeMs: timeOf(5) } }), /twice: at entry 2 and at entry 5/);
+  assert.equal(host.read({ before: { timeMs: timeOf(2) } }, 'strlen', 'a'), 1);
 });
 
 test('a pattern finds names in any case, keys, the keys of scripts and blocked commands, but no values', () => {

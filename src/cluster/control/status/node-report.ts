@@ -38,7 +38,16 @@ export interface NodeReport extends NodeFigures {
 export function figuresOf(report: NodeReport, isUp: boolean): NodeFigures {
   const { raft, isFull, room, heldBytes, trouble, writeLatency, ...figures } = report;
   if (isUp) return figures;
-  const { phase, timerLagMs, snapshotError, dataLimit, dataLimitShare, durations, ...lasting } = figures;
+  const {
+    phase,
+    timerLagMs,
+    snapshotError,
+    historySinceMs,
+    dataLimit,
+    dataLimitShare,
+    durations,
+    ...lasting
+  } = figures;
   return { ...lasting, busy: 0, clients: 0 };
 }
 

@@ -45,10 +45,21 @@ function waitAof(_client: Client, args: readonly string[], gateway: GatewayServi
 const common = { group: 'server', order: 'exclusive' } as const;
 
 /** Returns null if the snapshot was taken, or if there is nothing to do because the gateway is in front of another store. */
-async function takeSnapshot({ admin, settings }: GatewayServices): Promise<Reply> {
+async function takeSnapshot({ admin, settings }: GatewayServices, node = settings.node): Promise<Reply> {
   if (settings.refusesSaving) return error(`ERR ${IN_MEMORY}`);
-  const result = await admin?.execute(`snapshot ${settings.node}`, 'gateway');
+  const result = await admin?.execute(`snapshot ${node}`, 'gateway');
   return result === undefined || result.kind === 'done' ? null : error(`ERR ${toWire(result.text)}`);
+}
+
+/** Without a history, deleted values must leave the disk, as in Redis. Each node of the host has a log on that disk. */
+async function rewriteLogs(gateway: GatewayServices): Promise<Reply> {
+  const { nodes, node: own, purgesLog } = gateway.settings;
+  const host = nodes.find(({ node }) => node === own)?.host;
+  const others = purgesLog ? nodes.filter(each => each.host === host && each.node !== own) : [];
+  const failures = await Promise.all(
+    [own, ...others.map(({ node }) => node)].map(node => takeSnapshot(gateway, node)),
+  );
+  return failures.find(failure => failure !== null) ?? null;
 }
 
 const save = async (_client: Client, _args: readonly string[], gateway: GatewayServices): Promise<Reply> =>
@@ -56,11 +67,11 @@ const save = async (_client: Client, _args: readonly string[], gateway: GatewayS
 
 /** BGSAVE and BGREWRITEAOF also reply only after the snapshot was taken. Otherwise no client would learn of a failure. */
 const inBackground =
-  (answer: string, options: readonly string[]) =>
+  (answer: string, options: readonly string[], work: typeof rewriteLogs = takeSnapshot) =>
   async (_client: Client, args: readonly string[], gateway: GatewayServices): Promise<Reply> => {
     const isKnown =
       args.length === 0 || (args.length === 1 && options.includes(args[0]?.toUpperCase() ?? ''));
-    return isKnown ? ((await takeSnapshot(gateway)) ?? simple(answer)) : SYNTAX_ERROR;
+    return isKnown ? ((await work(gateway)) ?? simple(answer)) : SYNTAX_ERROR;
   };
 
 const ALWAYS_SAVED =
@@ -110,8 +121,9 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     arity: 1,
     role: 'admin',
     summary: 'Takes a snapshot on this node',
-    difference: 'As SAVE.',
-    run: inBackground('Background append only file rewriting started', []),
+    difference:
+      'As SAVE. With `history_mb: 0`, on all nodes of this host, so that deleted values leave its disk.',
+    run: inBackground('Background append only file rewriting started', [], rewriteLogs),
   },
   {
     ...common,

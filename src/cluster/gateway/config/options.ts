@@ -115,6 +115,8 @@ export interface GatewayOptions {
   readonly isDurable?: boolean;
   /** Whether the store imitates a Redis for tests, and so accepts SAVE in memory. Default: false. */
   readonly isThrowaway?: boolean;
+  /** Whether a requested snapshot removes deleted values from the disk. Default: false. */
+  readonly purgesLog?: boolean;
   /** Default: connections are not encrypted. */
   readonly tls?: SharedCertificates;
   /** Set for the control port, whose `nodes` are empty: the number of nodes in the cluster. */

@@ -28,6 +28,7 @@ export interface Settings {
   readonly isDurable: boolean;
   /** Whether the node refuses the commands and settings with which a client asks for durability. */
   readonly refusesSaving: boolean;
+  readonly purgesLog: boolean;
   redirect: boolean;
   readonly firstDatabase: number;
   /** Whether the gateway answers CLUSTER commands and followers report themselves as replicas. */
@@ -103,6 +104,7 @@ export function settingsOf(options: GatewayOptions): Settings {
     hasTls: options.tls !== undefined,
     isDurable: options.isDurable ?? true,
     refusesSaving: options.isDurable === false && options.isThrowaway !== true,
+    purgesLog: options.purgesLog ?? false,
     redirect: options.redirect ?? false,
     firstDatabase: options.firstDatabase ?? 0,
     cluster: options.cluster ?? true,

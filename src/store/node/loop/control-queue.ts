@@ -77,7 +77,7 @@ export class ControlQueue {
     const deadlineTick = clock.tick + options.limits.proposalTimeoutTicks;
     switch (request.kind) {
       case 'snapshot':
-        snapshots.request(done);
+        snapshots.request(done, request.keepsLog);
         return;
       case 'audit':
         this.#parts.checkpoints.request(done);

@@ -21,6 +21,7 @@ import { DIFFERS, type Phases } from '../phase.ts';
 import type { Tracer } from '../trace/tracer.ts';
 import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.ts';
 import { Forwarders } from './forwarders.ts';
+import { LogPurge } from './log-purge.ts';
 import { LogRoom } from './log-room.ts';
 import { SlowFollowers } from './slow-followers.ts';
 import { SnapshotAudit, type SnapshotAuditParts } from './snapshot-audit.ts';
@@ -29,6 +30,7 @@ import { type LogTail, SnapshotMaker } from './snapshot-maker.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 
 const GIVE_UP_ELECTIONS = 6;
+const SPREAD_HEARTBEATS = 2;
 /** A restarted node leads only in a later term, so the numbers of its chunks still rise. */
 const CHUNK_NUMBERS_PER_TERM = 2 ** 24;
 const RETRY_ELECTIONS = 4;
@@ -72,6 +74,7 @@ export class Snapshots {
   readonly #room: LogRoom;
   readonly #inbox: SnapshotInbox;
   readonly #maker: SnapshotMaker;
+  readonly #purge: LogPurge;
   #chunkCount = 0;
   #sentCount = 0;
   #isAccepted = false;
@@ -107,6 +110,14 @@ export class Snapshots {
       },
       failed: error => this.#creationFailed(error),
       damaged: index => parts.phases.foundDamage(index),
+    });
+    this.#purge = new LogPurge({
+      storage,
+      machine,
+      maker: this.#maker,
+      mayCopy: () => this.#inbox.installing === null && !machine.isWithinEntry && parts.phases.allows('copy'),
+      spreadTicks: options.heartbeatTicks * SPREAD_HEARTBEATS,
+      giveUpTicks: electionTicks * GIVE_UP_ELECTIONS,
     });
     this.allowUpTo(parts.raft.commitIndex);
   }
@@ -157,16 +168,19 @@ export class Snapshots {
     if ((environment.freeBytes?.() ?? Number.POSITIVE_INFINITY) >= machine.byteSize) this.#notBeforeTick = 0;
   }
 
-  request(done: ControlDone): void {
+  /** @param keepsLog whether the log stays as usual, also if the option `purgesLog` is set */
+  request(done: ControlDone, keepsLog = false): void {
     if (this.#inbox.installing !== null)
       done({ ok: false, code: 'refused', message: 'a snapshot is being installed' });
     else if (!this.#parts.phases.allows('copy')) done({ ok: false, code: 'refused', message: DIFFERS });
+    else if (this.#parts.options.purgesLog && !keepsLog) this.#purge.request(done);
     else this.#maker.request(done);
   }
 
   /** Ends the requests for a snapshot, and touches no file. */
   abandonRequests(): void {
     this.#maker.abandonRequests();
+    this.#purge.abandonRequests();
   }
 
   /** Continues all snapshot work by one slice. Call this in each turn. */
@@ -256,6 +270,7 @@ export class Snapshots {
     this.#nowTick = nowTick;
     this.#inbox.tick(nowTick);
     this.#audit.tick(nowTick);
+    this.#purge.tick(nowTick);
     for (const [to, sender] of this.#senders) {
       this.#slowFollowers.receives(to, sender.index, nowTick);
       if (this.#parts.phases.allows('copy') && sender.tick(nowTick)) this.#pump(sender);
