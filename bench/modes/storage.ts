@@ -114,7 +114,20 @@ function measureUndo(folder: string): Promised[] {
     unit: 'times',
     details: `${Math.round(small[field])} ms, ${Math.round(large[field])} ms`,
   });
-  return [row('inspect --log --match', 'searchMs'), row('backup --before', 'beforeMs')];
+  const manyRow = (entries: string, { undoOneMs, undoManyMs }: UndoTimes): Promised => ({
+    what: `processor time of \`undo\` in ${entries} entries, from 1 to 6,000 selected commands`,
+    figure: undoManyMs / undoOneMs,
+    below: 2,
+    unit: 'times',
+    details: `${Math.round(undoOneMs)} ms, ${Math.round(undoManyMs)} ms`,
+  });
+  return [
+    row('inspect --log --match', 'searchMs'),
+    row('backup --before', 'beforeMs'),
+    row('undo', 'undoOneMs'),
+    manyRow('100,000', small),
+    manyRow('1 million', large),
+  ];
 }
 
 function measureReturn(folder: string, quick: boolean): Promised {

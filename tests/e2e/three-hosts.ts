@@ -7,7 +7,7 @@ import { eventually, type Server, startServer, type Workspace, workspace } from 
 import { keptAsideIn, readImage, writeImage } from './disk-images.ts';
 
 export const ALL = [0, 1, 2] as const;
-const addressOf = (host: number): string => `127.0.0.${host + 1}`;
+export const addressOf = (host: number): string => `127.0.0.${host + 1}`;
 
 export class ThreeHosts {
   readonly #port: number;
@@ -24,6 +24,10 @@ export class ThreeHosts {
       'snapshot_entries: 100',
       ...settings,
     ]);
+  }
+
+  get config(): string {
+    return this.#space.config;
   }
 
   dataOf(host: number): string {

@@ -1,143 +1,325 @@
 /**
- * Runs the commands of "Undo a mistake" in docs/operate/operations.md on one host and on three, while clients write and nodes take snapshots.
+ * Runs `raftkv undo` as the manual does, and for the usual mistakes of a running application, while nodes take snapshots.
  *
  * @module
  */
 import * as assert from 'node:assert/strict';
 import { exec } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { promisify } from 'node:util';
+import { join } from 'node:path';
+import { Queue } from 'bullmq';
 import { suite } from 'uvu';
-import { ClusterClient, plain } from '../../src/base/client/index.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
-import {
-  eventually,
-  LASTING_LEADER,
-  PATIENT_REQUESTS,
-  RAFTKV,
-  raftkv,
-  startServer,
-  workspace,
-} from '../helpers/serve.ts';
-import { ALL, ThreeHosts } from './three-hosts.ts';
+import { eventually, RAFTKV, type Ran, raftkv } from '../helpers/serve.ts';
+import { connectTo, ServedStore } from '../ops/undo/served-store.ts';
 
 const test = suite('undoing a mistake');
 const PAGE = readFileSync(new URL('../../docs/operate/operations.md', import.meta.url), 'utf8');
 const SECTION = PAGE.split(/^## /m).find(text => text.startsWith('Undo a mistake\n')) ?? '';
-const [FLUSHALL = [], DEL = []] = [...SECTION.matchAll(/^```sh\n([\s\S]*?)\n```$/gm)].map(([, block = '']) =>
-  block.split('\n'),
+const [FLUSHALL = [], BAD_DEPLOY = []] = [...SECTION.matchAll(/^```sh\n([\s\S]*?)\n```$/gm)].map(
+  ([, block = '']) => block.split('\n'),
 );
-const SETTINGS = ['snapshot_entries: 20', PATIENT_REQUESTS, ...LASTING_LEADER];
-const USERS = Array.from({ length: 50 }, (_, at) => `user:${at}`);
+let store: ServedStore;
+/** Selects what the current test writes. */
+let since: string;
 
-/** @param restart restarts the host that has the directory `data` */
-async function undoMistakes(port: number, data: string, restart: () => Promise<void>): Promise<void> {
-  const client = new ClusterClient({
-    nodes: [{ host: '127.0.0.1', port }],
-    timeoutMs: HANG_MS,
-    deadlineMs: HANG_MS,
-  });
-  const ask = async (...words: readonly string[]): Promise<unknown> => plain(await client.command(words));
-  const run = async (line: string): Promise<string> => {
-    const command = line
-      .replace(/^raftkv /, `"${process.execPath}" "${RAFTKV}" `)
-      .replace('raftkv-data', data)
-      .replace(':5001', `:${port}`);
-    return (await promisify(exec)(command, { cwd: dirname(data), timeout: HANG_MS })).stdout;
-  };
-  const follow = async ([search = '', backup = '', migrate = '']: readonly string[], name: string) => {
-    const [, index] = new RegExp(`^(\\d+)  \\S+  ${name}`, 'm').exec(await run(search)) ?? [];
-    await run(backup.replace(/--before \d+/, `--before ${index}`));
-    await run(migrate);
-  };
-  let writes = 0;
-  let isLoaded = true;
-  const load = (async () => {
-    for (; isLoaded; writes++) await client.execute(['SET', `load:${writes % 10}`, 'x'.repeat(1_000)]);
-  })();
-  const snapshotsPass = (): Promise<true> => {
-    const enough = writes + 120;
-    return eventually('more writes', async () => writes > enough || undefined);
-  };
-  try {
-    await ask('MSET', ...USERS.flatMap(key => [key, `name of ${key}`]));
-    await ask('RPUSH', 'jobs', 'a', 'b');
-    await snapshotsPass();
-    await ask('FLUSHALL');
-    await ask('SET', 'user:0', 'written since');
-    await snapshotsPass();
-    await run(`raftkv backup ordinary.backup --connect 127.0.0.1:${port}`);
-    await restart();
-    await snapshotsPass();
-    assert.ok(readdirSync(data, { recursive: true }).some(name => name.includes('history-snapshot')));
+test.before(async () => {
+  store = await ServedStore.start(['snapshot_entries: 20', 'num_of_nodes_in_each_aws: 3']);
+});
+test.before.each(async () => {
+  await store.ask('FLUSHALL');
+  await mistakeBegins();
+});
+test.after(() => store.stop());
 
-    await follow(FLUSHALL, 'FLUSHALL');
-    const names = USERS.map((key, at) => (at === 0 ? 'written since' : `name of ${key}`));
-    assert.deepEqual(await ask('MGET', ...USERS), names);
-    assert.deepEqual(await ask('LRANGE', 'jobs', '0', '-1'), ['a', 'b']);
-
-    await ask('DEL', 'user:42', 'user:43');
-    await snapshotsPass();
-    await follow(DEL, 'DEL');
-    assert.deepEqual(await ask('MGET', 'user:42', 'user:43'), ['name of user:42', null]);
-
-    const { entries, history } = JSON.parse(
-      await run('raftkv inspect raftkv-data --log --match flushall --json'),
-    );
-    assert.deepEqual([entries.length, entries[0].commands, history[0].first], [1, [['flushall']], 1]);
-    const keysWith = async (option: string, value: string): Promise<number> =>
-      JSON.parse(
-        await run(`raftkv backup with-${option}.backup --data raftkv-data --json --${option} ${value}`),
-      ).keys;
-    assert.equal(await keysWith('before', entries[0].time), USERS.length + 11);
-    assert.equal(await keysWith('skip-entry', entries[0].index), USERS.length + 10);
-  } finally {
-    isLoaded = false;
-    await load;
-    client.close();
-  }
+async function mistakeBegins(): Promise<void> {
+  since = `--since ${(await store.next()).index}`;
 }
 
-test('on one host', async () => {
-  const port = await freePorts(10);
-  const space = workspace(3, port, SETTINGS);
-  const start = () => startServer([space.config, '--data', space.data]);
-  let server = await start();
+/** Runs a line in the folder of the config. */
+function run(line: string): Promise<Ran> {
+  const command = line
+    .replace(/^raftkv /, `"${process.execPath}" "${RAFTKV}" `)
+    .replace('raftkv-data', 'data');
+  return new Promise(resolve => {
+    exec(command, { cwd: store.space.folder, timeout: HANG_MS }, (error, stdout, stderr) =>
+      resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr }),
+    );
+  });
+}
+
+async function undo(options: string, expectedCode = 0): Promise<string> {
+  const { code, stdout, stderr } = await run(`raftkv undo ${options} ${since} --data data --apply`);
+  assert.equal(code, expectedCode, stdout + stderr);
+  return stdout;
+}
+
+const numbered = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => prefix + at);
+const setAll = (keys: readonly string[], value: string) =>
+  store.send(['MSET', ...keys.flatMap(key => [key, value])]);
+const valuesOf = async (keys: readonly string[]): Promise<unknown[]> => [
+  ...new Set((await store.ask(['MGET', ...keys])) as unknown[]),
+];
+
+/** Runs `work` beside eight clients. Returns the number of their acknowledged writes. */
+async function beside(
+  wordsOf: (serial: number) => readonly string[],
+  work: (more: () => Promise<true>) => Promise<void>,
+): Promise<number> {
+  let [serial, isLoaded] = [0, true];
+  const load = Array.from({ length: 8 }, async () => {
+    const client = await connectTo(store.port);
+    while (isLoaded) await client.command(wordsOf(serial++));
+    client.close();
+  });
+  const more = (enough = serial + 300) => eventually('more writes', async () => serial > enough || undefined);
   try {
-    await undoMistakes(port, space.data, async () => {
-      await server.end('SIGKILL');
-      server = await start();
+    await work(more);
+  } finally {
+    isLoaded = false;
+    await Promise.all(load);
+  }
+  return serial;
+}
+
+test('the manual: a FLUSHALL beside writers loses no acknowledged write', async () => {
+  const [search = '', preview = '', apply = ''] = FLUSHALL;
+  const count = await beside(
+    serial => ['SET', `order:${serial}`, 'paid'],
+    async more => {
+      await more();
+      await store.send('SET piped paid', 'FLUSHALL');
+      await more();
+    },
+  );
+  assert.ok(
+    readdirSync(store.space.data, { recursive: true }).some(name => name.includes('history-snapshot')),
+  );
+  const [, place = ''] =
+    /^(\d+\.\d+) {2}\S+ {2}FLUSHALL\n$/.exec((await run(`${search} ${since}`)).stdout) ?? [];
+  const size = await store.ask('DBSIZE');
+  const { stdout } = await run(preview.replace('4953.7', place));
+  assert.match(
+    stdout,
+    /^restore \d+ keys:\n( {2}order:\d+\n){20} {2}… and \d+ more; --json lists all\nNothing was changed/m,
+  );
+  assert.equal(await store.ask('DBSIZE'), size);
+  assert.equal((await run(apply.replace('4953.7', place))).code, 0);
+  assert.deepEqual(await valuesOf([...numbered('order:', count), 'piped']), ['paid']);
+  assert.equal(await store.ask('DBSIZE'), count + 1);
+
+  const skipped = await run(`raftkv backup skipped.backup --data data --json --skip-entry ${place}`);
+  assert.deepEqual(JSON.parse(skipped.stdout).skipped[0].commands, [['flushall']]);
+  assert.match((await run('raftkv status')).stdout, /^undo can go back \d+[sm]/m);
+});
+
+test('the manual: a bad deploy beside good increments', async () => {
+  const prices = numbered('price:', 30);
+  await setAll(prices, 'good');
+  const times: string[] = [];
+  const markTime = async (): Promise<void> => {
+    const [seconds, microseconds] = (await store.ask([
+      'EVAL',
+      "redis.call('SET', 'clock', 1) return redis.call('TIME')",
+      '0',
+    ])) as string[];
+    const timeMs = 1_000 * Number(seconds) + Number(microseconds) / 1_000 + 1;
+    times.push(new Date(timeMs).toISOString());
+    await eventually('a later time', async () => Date.now() > timeMs + 100 || undefined);
+  };
+  const increments = await beside(
+    serial => ['HINCRBY', 'billing', `customer${serial % 5}`, '1'],
+    async () => {
+      await markTime();
+      for (const key of prices) await store.send(`SET ${key} bad`, `SET ${key}:junk bad`, 'INCR deploys');
+      await markTime();
+      const line = BAD_DEPLOY[0]?.replace('14:00', times[0] ?? '').replace('14:05', times[1] ?? '') ?? '';
+      assert.match((await run(line)).stdout, /^restored 30 keys, deleted 30 keys$/m);
+    },
+  );
+  const counts = (await store.ask('HVALS billing')) as string[];
+  assert.equal(
+    counts.reduce((sum, count) => sum + Number(count), 0),
+    increments,
+  );
+  assert.deepEqual(
+    [await valuesOf(prices), await store.send('KEYS *junk', 'GET deploys')],
+    [['good'], [[], '30']],
+  );
+});
+
+test('a bad deploy whose writes differ from the good ones only by their command', async () => {
+  await store.ask('SET balance 100');
+  await mistakeBegins();
+  await store.send('SET balance 0', 'INCR visits', 'SET junk 1', 'INCR balance');
+  assert.match(
+    await undo('--match set', 1),
+    /^ {2}balance\n {4}\d+\.\d+ .* INCR balance\nNothing was changed/m,
+  );
+  assert.equal(await store.ask('GET junk'), '1');
+  await undo('--match set --keep-newer');
+  assert.deepEqual(await store.ask('MGET balance visits junk'), ['1', '1', null]);
+});
+
+test('a spam filter that has learned again after a FLUSHALL is a conflict, and --overwrite counts the dropped writes', async () => {
+  const learn = (mail: number) =>
+    store.send('MULTI', 'HINCRBY learns spam 1', `HINCRBY token:${mail} S 1`, 'EXEC');
+  for (let mail = 0; mail < 20; mail++) await learn(mail);
+  await store.ask('FLUSHALL');
+  for (const mail of [20, 21]) await learn(mail);
+  assert.match(
+    await undo('--match flushall', 1),
+    /^ {2}learns\n( {4}.* MULTI; HINCRBY learns spam 1; .*\n){2}/m,
+  );
+  const said = await undo('--match flushall --overwrite');
+  assert.match(said, /^restored 21 keys, deleted 0 keys, dropped 2 later writes$/m);
+  assert.deepEqual(await store.send('HGET learns spam', 'DBSIZE'), ['20', 23]);
+  await undo(/^To undo this undo, use (.*)$/m.exec(said)?.[1] ?? '');
+  assert.deepEqual(await store.send('HGET learns spam', 'DBSIZE'), ['2', 3]);
+});
+
+test('BullMQ jobs that were added after a FLUSHALL are conflicts', async () => {
+  const queue = new Queue('mail', { connection: { host: '127.0.0.1', port: store.port } });
+  try {
+    await queue.addBulk(numbered('old', 50).map(name => ({ name, data: {} })));
+    await store.ask('FLUSHALL');
+    await queue.addBulk(numbered('new', 5).map(name => ({ name, data: {} })));
+  } finally {
+    await queue.close();
+  }
+  const { conflicts, restore } = JSON.parse(await undo('--match flushall --json', 1));
+  const named = conflicts.map(({ key }: { key: string }) => key);
+  for (const key of ['id', 'wait', '1', '5']) assert.ok(named.includes(`bull:mail:${key}`), key);
+  assert.ok(restore.length >= 45);
+  assert.equal(await store.ask('LLEN bull:mail:wait'), 5);
+});
+
+test('an XTRIM returns the entries, or names the consumer that has read since', async () => {
+  const entries = numbered('1-', 9).slice(1);
+  for (const key of ['idle', 'busy'])
+    await store.send(
+      ...entries.map(id => `XADD ${key} ${id} f v`),
+      `XGROUP CREATE ${key} g 0`,
+      `XTRIM ${key} MAXLEN 2`,
+    );
+  await store.ask('XREADGROUP GROUP g ann STREAMS busy >');
+  assert.match(await undo('--match xtrim --keep-newer'), /^ {2}busy\n {4}.* XREADGROUP GROUP g ann/m);
+  assert.deepEqual(await store.send('XLEN idle', 'XPENDING idle g - + 10', 'XLEN busy'), [8, [], 2]);
+});
+
+test('a wrong EXPIRE: the expired keys return, and the others lose their TTL', async () => {
+  const keys = numbered('user:', 50);
+  await setAll(keys, 'kept');
+  await store.send(...keys.map((key, at) => `PEXPIRE ${key} ${at < 25 ? 1 : 3_600_000}`));
+  await eventually('the expiry', async () => (await store.ask(['EXISTS', ...keys])) === 25 || undefined);
+  await undo('--match pexpire');
+  assert.deepEqual([...new Set(await store.send(...keys.map(key => `TTL ${key}`)))], [-1]);
+});
+
+test('a key finds the script that has deleted it without naming it, and texts stay text', async () => {
+  const keys = [...numbered('cart:', 50), 'cart:\x1b[2J\n'];
+  await setAll(keys, 'full');
+  await mistakeBegins();
+  await store.ask([
+    'EVAL',
+    "for _, key in ipairs(redis.call('KEYS', 'cart:*')) do redis.call('DEL', key) end",
+    '0',
+  ]);
+  const { stdout } = await run(`raftkv undo --match 'cart:?[[]*' ${since} --data data`);
+  assert.match(stdout, /^restore 1 key:\n {2}cart:\\x1b\[2J\\n$/m);
+  await undo(/^ {2}(\d+\.\d+) .* EVAL /m.exec(stdout)?.[1] ?? '');
+  assert.deepEqual(await valuesOf(keys), ['full']);
+});
+
+test('a FLUSHDB is undone in its database alone, also by migrate', async () => {
+  await store.send(
+    'SET session 1',
+    'SELECT 3',
+    'MSET page html other html',
+    'FLUSHDB',
+    'SELECT 0',
+    'DEL session',
+  );
+  const [place] = (await run(`raftkv inspect data --log --match flushdb ${since}`)).stdout.split(' ');
+  await run(`raftkv backup before.backup --data data --before ${place}`);
+  await store.send('SELECT 3', 'SET other new', 'SELECT 0');
+  const migrate = (database: number, more = '') =>
+    run(`raftkv migrate before.backup redis://127.0.0.1:${store.port}/${database} --match '*' ${more}`);
+  const { code, stdout } = await migrate(3);
+  assert.deepEqual(
+    [code, stdout.split('\n').slice(-3)],
+    [1, ['the copy is incomplete: 1 of them differs from the source:', '  other', '']],
+  );
+  assert.match((await migrate(3, '--overwrite')).stdout, /^replaced 1 key .*:\n {2}other$/m);
+  assert.match((await migrate(2)).stderr, /has no keys in database 2, only in 0, 3/);
+  await store.send('SELECT 3', 'FLUSHDB', 'SELECT 0');
+  await undo('--match flushdb --overwrite');
+  assert.deepEqual(await store.send('DBSIZE', 'SELECT 3', 'MGET page other', 'SELECT 0'), [
+    0,
+    'OK',
+    ['html', 'html'],
+    'OK',
+  ]);
+});
+
+test('without a history, BGREWRITEAOF removes a deleted value from all nodes of the host, and the metric says so', async () => {
+  const metricsPort = await freePorts(1);
+  const bare = await ServedStore.start([
+    'history_mb: 0',
+    'num_of_nodes_in_each_aws: 3',
+    `metrics_port: ${metricsPort}`,
+  ]);
+  const holders = (): readonly string[] =>
+    readdirSync(bare.space.data, { recursive: true, withFileTypes: true })
+      .filter(file => file.isFile() && /^(wal|snapshot|history)/.test(file.name))
+      .map(file => join(file.parentPath, file.name))
+      .filter(path => readFileSync(path).includes('SECRET'));
+  try {
+    await bare.ask('SET card SECRET');
+    await eventually('three copies', async () => holders().length === 3 || undefined);
+    const deletedAtMs = Date.now();
+    await bare.send('DEL card', 'BGREWRITEAOF');
+    assert.deepEqual(holders(), []);
+    await eventually('the metric', async () => {
+      const metrics = await (await fetch(`http://localhost:${metricsPort}/metrics`)).text();
+      const seconds = [...metrics.matchAll(/^raftkv_history_seconds\S* (.*)/gm)].map(([, value]) =>
+        Number(value),
+      );
+      return seconds.some(each => each * 1_000 < Date.now() - deletedAtMs) || undefined;
     });
   } finally {
-    await server.end('SIGKILL');
-    space.remove();
+    await bare.stop();
   }
 });
 
-test('on three hosts', async () => {
-  const port = await freePorts(10);
-  const hosts = new ThreeHosts(port, SETTINGS.slice(1));
-  try {
-    for (const host of ALL) hosts.launch(host);
-    await hosts.until('all hosts are ready', () => ALL.every(host => /^ready/m.test(hosts.said(host))));
-    await undoMistakes(port, hosts.dataOf(0), async () => {
-      await hosts.end(ALL, 'SIGTERM');
-      for (const host of ALL) hosts.launch(host);
-      await hosts.until('all hosts are back', () => ALL.every(host => /^ready/m.test(hosts.said(host))));
-    });
-  } finally {
-    await hosts.close();
-  }
-});
-
-test('a mistyped command names the cause', () => {
+test('a mistyped command names the cause', async () => {
   const missing = 'no-folder/missing.backup';
   assert.match(raftkv('inspect', missing).stderr, /missing\.backup does not exist/);
-  assert.match(raftkv('inspect', '.', '--match', 'a').stderr, /--match needs --log/);
+  assert.match(raftkv('inspect', '.', '--since', '1m').stderr, /--since needs --log/);
   assert.match(raftkv('backup', missing, '--before', '5').stderr, /--before needs --data/);
   assert.match(raftkv('backup', missing, '--before', '2999-01-01T00:00').stderr, /it is only 20/);
+  await store.send('SET a 1', 'SET b 1');
+  const { index } = await store.next();
+  const other = await ServedStore.start();
+  try {
+    for (const [options, cause] of [
+      ['--since 1m', /name the mistake/],
+      ['--match a --since 1m --until 2m', /--until \S+ is before --since/],
+      ['--match nothing', /no command has changed a matching key/],
+      [`${index - 1}.9`, /the log has no command \d+\.9/],
+      [`${index - 1}`, /2 commands of entry \d+ have changed keys/],
+      [`${index + 99}.1`, /the history of this host has entries 1–/],
+      [`--match a --apply --port ${other.port}`, /does not belong to the cluster of the data directory/],
+    ] as const) {
+      const { code, stderr } = await run(`raftkv undo ${options} --data data`);
+      assert.match(stderr, cause);
+      assert.notEqual(code, 0);
+    }
+  } finally {
+    await other.stop();
+  }
 });
 
 test.run();

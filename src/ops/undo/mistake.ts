@@ -153,9 +153,8 @@ export class Mistake {
     const known = this.#keys[database]?.get(key);
     const isSelected = this.#filter(key);
     if ((known === undefined && !isSelected) || isUndoKey(key)) return;
-    const changes = this.#open.get(database) ?? new Map<string, OpenChange>();
+    const changes = this.#open.getOrInsertComputed(database, () => new Map());
     if (changes.has(key)) return;
-    this.#open.set(database, changes);
     if (isNew) {
       changes.set(key, { version: 0, state: null });
       return;

@@ -4,6 +4,7 @@
  * @module
  */
 import { OperationFailed } from '../../base/console/cli-error.ts';
+import { typeOf, type ValueType } from '../../store/kv/values/value-types.ts';
 import { type HistoryReplay, ifOutOfReach } from './history-replay.ts';
 import { isAlive, recordOf } from './key-state.ts';
 import { bytesOf, type KeyWriter, type Replacement, TRANSACTION_BYTES } from './key-writer.ts';
@@ -21,6 +22,7 @@ export interface RestorationListener {
 
 type Item = Replacement & { readonly changed: ChangedKey };
 
+const QUEUE_TYPES = new Set<ValueType>(['list', 'zset', 'stream']);
 const KEYS_A_TRANSACTION = 256;
 /** The versions miss a client that deletes a missing key, so the replay follows the log at this interval. */
 const FOLLOW_MS = 500;
@@ -65,15 +67,21 @@ export class Restoration {
     return { kept: rest.filter(isKept), left: rest.filter(key => !isKept(key)) };
   }
 
-  /** Tries each open key once. Deletions come first, because the mistake may have filled the store. @throws OperationFailed */
+  /**
+   * Tries each open key once. Deletions come first, because the mistake may have filled the store. Queues come last, because a worker that
+   * takes a job expects the job's other keys.
+   *
+   * @throws OperationFailed
+   */
   async write(): Promise<void> {
     const { clock } = this.#replay.mistake;
     const open = this.open();
     const total = this.written.size + open.length;
-    const { deletions = [], others = [] } = Object.groupBy(open, ({ before }) =>
-      isAlive(before, clock) ? 'others' : 'deletions',
-    );
-    for (const keys of [deletions, others]) {
+    const phases = Object.groupBy(open, ({ before }) => {
+      if (!isAlive(before, clock)) return 'deletions';
+      return QUEUE_TYPES.has(typeOf(before.value)) ? 'queues' : 'values';
+    });
+    for (const keys of [phases.deletions ?? [], phases.values ?? [], phases.queues ?? []]) {
       for (const page of this.#pagesOf(keys)) {
         if (this.#listener.isStopped()) throw new OperationFailed('interrupted');
         this.hasBegun = true;

@@ -1,7 +1,7 @@
 /** @module Tests how moments are printed and read in a time zone. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { localTime, parseTime } from '../../../src/base/text/local-time.ts';
+import { localTime, parseTime, repetitionOf } from '../../../src/base/text/local-time.ts';
 
 process.env.TZ = 'America/St_Johns';
 const NOW_MS = Date.parse('2027-03-01T22:00:00-03:30');
@@ -31,6 +31,20 @@ test('any other text is no time', () => {
     'now',
   ])
     assert.equal(read(text), null, text);
+});
+
+test('an age counts back from now', () => {
+  const ages = ['90s', '10m', '10 minutes ago', '1.5h', '10', '10ms'].map(text =>
+    parseTime(text, 10_000_000),
+  );
+  assert.deepEqual(ages, [9_910_000, 9_400_000, 9_400_000, 4_600_000, null, null]);
+});
+
+test('a local time comes twice when daylight saving time ends', () => {
+  const again = (text: string) => repetitionOf(text, parseTime(text, NOW_MS) ?? 0);
+  assert.equal(again('2026-11-01 01:30'), Date.parse('2026-11-01T01:30-03:30'));
+  for (const text of ['2026-11-01 00:30', '2026-11-01 02:00', '2026-11-01T01:30-02:30', '2026-03-08 01:30'])
+    assert.equal(again(text), null, text);
 });
 
 test.run();
