@@ -20,9 +20,9 @@ const GOAL_CALLS = 2_000;
 const SHOWN_FUNCTIONS = 20;
 
 async function callsOfWrites(portStart: number, writes: number): Promise<readonly FunctionCalls[]> {
-  const scratch = scratchFolder('calls');
+  using scratch = scratchFolder('calls');
   const config = { portStart, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 2_000 };
-  const cluster = await startCluster({ nodes: NODES, dataDirectory: scratch.path, config });
+  await using _cluster = await startCluster({ nodes: NODES, dataDirectory: scratch.path, config });
   const write = (keys: number): Promise<unknown> =>
     measureRound('SET', [], {
       ...DEFAULT_LOAD,
@@ -34,14 +34,9 @@ async function callsOfWrites(portStart: number, writes: number): Promise<readonl
       warmupMs: 0,
       durationMs: WITHIN_MS,
     });
-  try {
-    // The first writes also run code that no later write needs.
-    await write(QUICK_WRITES);
-    return await countCalls(() => write(writes));
-  } finally {
-    await cluster.stop();
-    scratch.remove();
-  }
+  // The first writes also run code that no later write needs.
+  await write(QUICK_WRITES);
+  return await countCalls(() => write(writes));
 }
 
 export async function benchCalls(flags: BenchFlags): Promise<void> {

@@ -59,8 +59,8 @@ const line = ({ way, keys, fileBytes, cpuSeconds, peakBytes }: Row): string =>
   `| ${way} | ${thousands(keys)} | ${(fileBytes / MIB).toFixed(0)} | ${cpuSeconds.toFixed(2)} | ${((1e6 * cpuSeconds) / keys).toFixed(1)} | ${(peakBytes / MIB).toFixed(0)} |`;
 
 async function measure(keys: number, flags: BenchFlags): Promise<Row[]> {
-  const scratch = scratchFolder('rdb-export');
-  const served = await serve({ nodes: 1, durable: true, portStart: flags.port });
+  using scratch = scratchFolder('rdb-export');
+  await using served = await serve({ nodes: 1, durable: true, portStart: flags.port });
   const backup = async (name: string, flag: string, value: string): Promise<Row> => {
     const file = join(scratch.path, `${flag.slice(2)}-${name}`);
     const child = spawn(process.execPath, [PROGRAM, 'backup', file, flag, value], {
@@ -69,36 +69,31 @@ async function measure(keys: number, flags: BenchFlags): Promise<Row[]> {
     const cost = await costOf(child.pid ?? 0, once(child, 'exit'));
     return { keys, way: `backup ${flag}: ${name}`, fileBytes: statSync(file).size, ...cost };
   };
-  try {
-    const port = await leaderPort(served.ports);
-    await runFill(port, keys);
-    const rows = [
-      await backup('x.backup', '--port', String(port)),
-      await backup('x.rdb', '--port', String(port)),
-    ];
-    const before = usageOf([served.pid]);
-    const socket = connect(port, '127.0.0.1').resume();
-    socket.write('REPLCONF rdb-only 1\r\nSYNC\r\n');
-    const { cpuSeconds, peakBytes } = await costOf(served.pid, once(socket, 'close'));
-    rows.push({
-      keys,
-      way: 'redis-cli --rdb: added to the node',
-      fileBytes: socket.bytesRead,
-      cpuSeconds: cpuSeconds - before.cpuSeconds,
-      peakBytes: peakBytes - before.residentBytes,
-    });
-    rows.push({
-      keys,
-      way: 'the encoder, after garbage collections',
-      ...(await liveCost(join(scratch.path, 'port-x.backup'))),
-    });
-    const copy = join(scratch.path, 'data');
-    cpSync(served.dataDirectory, copy, { recursive: true, filter: path => !isLockFile(basename(path)) });
-    return [...rows, await backup('x.backup', '--data', copy), await backup('x.rdb', '--data', copy)];
-  } finally {
-    await served.stop();
-    scratch.remove();
-  }
+  const port = await leaderPort(served.ports);
+  await runFill(port, keys);
+  const rows = [
+    await backup('x.backup', '--port', String(port)),
+    await backup('x.rdb', '--port', String(port)),
+  ];
+  const before = usageOf([served.pid]);
+  const socket = connect(port, '127.0.0.1').resume();
+  socket.write('REPLCONF rdb-only 1\r\nSYNC\r\n');
+  const { cpuSeconds, peakBytes } = await costOf(served.pid, once(socket, 'close'));
+  rows.push({
+    keys,
+    way: 'redis-cli --rdb: added to the node',
+    fileBytes: socket.bytesRead,
+    cpuSeconds: cpuSeconds - before.cpuSeconds,
+    peakBytes: peakBytes - before.residentBytes,
+  });
+  rows.push({
+    keys,
+    way: 'the encoder, after garbage collections',
+    ...(await liveCost(join(scratch.path, 'port-x.backup'))),
+  });
+  const copy = join(scratch.path, 'data');
+  cpSync(served.dataDirectory, copy, { recursive: true, filter: path => !isLockFile(basename(path)) });
+  return [...rows, await backup('x.backup', '--data', copy), await backup('x.rdb', '--data', copy)];
 }
 
 /** Exports a backup in this process. Resident memory includes garbage, and this figure does not. */

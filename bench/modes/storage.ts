@@ -32,21 +32,17 @@ interface Promised {
 }
 
 export async function benchStorage(flags: BenchFlags): Promise<void> {
-  const scratch = scratchFolder('storage');
-  try {
-    const rows = [
-      ...measureLog(scratch.path),
-      ...measureSnapshot(scratch.path),
-      ...measureUndo(scratch.path),
-      measureReturn(scratch.path, flags.quick),
-    ];
-    const text = `${describeMachine()}\n\n${tableOf(rows)}`;
-    process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${text}\n`);
-    say(`kept in ${keepResult('storage', rows)}`);
-    for (const row of rows) flags.targets.check(row.what, isKept(row));
-  } finally {
-    scratch.remove();
-  }
+  using scratch = scratchFolder('storage');
+  const rows = [
+    ...measureLog(scratch.path),
+    ...measureSnapshot(scratch.path),
+    ...measureUndo(scratch.path),
+    measureReturn(scratch.path, flags.quick),
+  ];
+  const text = `${describeMachine()}\n\n${tableOf(rows)}`;
+  process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${text}\n`);
+  say(`kept in ${keepResult('storage', rows)}`);
+  for (const row of rows) flags.targets.check(row.what, isKept(row));
 }
 
 function measureLog(folder: string): Promised[] {

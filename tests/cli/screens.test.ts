@@ -42,17 +42,11 @@ test.after(() => rmSync(folder, { recursive: true, force: true }));
 /** Returns what the terminal shows when the command has ended. */
 async function screenOf(line: string): Promise<string> {
   const environment = { PATH: `${folder}:${process.env.PATH}`, PS1: `${PROMPT} `, LC_ALL: 'C.UTF-8' };
-  const terminal = new TmuxTerminal(80, 24, environment, null);
-  try {
-    await terminal.waitFor('the prompt', screen => screen.includes(PROMPT));
-    terminal.run(`raftkv ${line}`);
-    const screen = await terminal.waitFor('the next prompt', shown =>
-      shown.trimEnd().endsWith(`\n${PROMPT}`),
-    );
-    return screen.trimEnd();
-  } finally {
-    terminal.close();
-  }
+  using terminal = new TmuxTerminal(80, 24, environment, null);
+  await terminal.waitFor('the prompt', screen => screen.includes(PROMPT));
+  terminal.run(`raftkv ${line}`);
+  const screen = await terminal.waitFor('the next prompt', shown => shown.trimEnd().endsWith(`\n${PROMPT}`));
+  return screen.trimEnd();
 }
 
 /** The typed command is still in the first row. */

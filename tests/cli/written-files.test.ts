@@ -109,22 +109,18 @@ test('a container reads its mount whatever the umask is, and other users do not'
 });
 
 test('only files with values of a real store are private', async () => {
-  const server = await startServer(['config.txt', '--trace', 'real.jsonl'], { folder });
-  try {
-    for (const [line, file, mode] of [
-      ['backup - --config config.txt >piped', 'piped', '600'],
-      ['run fine.chaos --trace - >piped.jsonl', 'piped.jsonl', '600'],
-      [GRADE, 'grades/grades.csv', '600'],
-      ['replay piped.jsonl --html new.html', 'new.html', '644'],
-      ['replay real.jsonl --html real.html', 'real.html', '600'],
-      ['test static --seconds 1 --nodes 1 --report tested', 'tested/report.html', '644'],
-      ['test static --seconds 1 --config config.txt --report tested', 'tested/report.html', '600'],
-    ] as const) {
-      const { code, said } = raftkv(line);
-      assert.equal([code, modeOf(file)], [0, mode], `${line}: ${said}`);
-    }
-  } finally {
-    await server.end('SIGTERM');
+  await using _server = await startServer(['config.txt', '--trace', 'real.jsonl'], { folder });
+  for (const [line, file, mode] of [
+    ['backup - --config config.txt >piped', 'piped', '600'],
+    ['run fine.chaos --trace - >piped.jsonl', 'piped.jsonl', '600'],
+    [GRADE, 'grades/grades.csv', '600'],
+    ['replay piped.jsonl --html new.html', 'new.html', '644'],
+    ['replay real.jsonl --html real.html', 'real.html', '600'],
+    ['test static --seconds 1 --nodes 1 --report tested', 'tested/report.html', '644'],
+    ['test static --seconds 1 --config config.txt --report tested', 'tested/report.html', '600'],
+  ] as const) {
+    const { code, said } = raftkv(line);
+    assert.equal([code, modeOf(file)], [0, mode], `${line}: ${said}`);
   }
 });
 

@@ -15,24 +15,20 @@ async function checkKills(
   kills: Pick<CrashRoundsOptions, 'rounds' | 'isAlwaysUnderLoad'>,
   config: readonly string[] = [],
 ): Promise<void> {
-  const place = workspace(NODES, PORT, config);
+  using place = workspace(NODES, PORT, config);
   // The runner kills a file that prints nothing for too long.
   const onRound = (): void => void process.stdout.write('.');
-  try {
-    const result = await runCrashRounds({
-      place,
-      portStart: PORT,
-      nodes: NODES,
-      seed: 11,
-      onRound,
-      ...kills,
-    });
-    assert.ok(result.outcomes.done > 25, JSON.stringify(result.outcomes));
-    const { verdict, violations } = checkLinearizable(result.history);
-    assert.is(verdict, 'linearizable', violations.map(({ explanation }) => explanation).join('\n'));
-  } finally {
-    place.remove();
-  }
+  const result = await runCrashRounds({
+    place,
+    portStart: PORT,
+    nodes: NODES,
+    seed: 11,
+    onRound,
+    ...kills,
+  });
+  assert.ok(result.outcomes.done > 25, JSON.stringify(result.outcomes));
+  const { verdict, violations } = checkLinearizable(result.history);
+  assert.is(verdict, 'linearizable', violations.map(({ explanation }) => explanation).join('\n'));
 }
 
 crashes('killed at random points: what was acknowledged stays, what was refused never appears', () =>

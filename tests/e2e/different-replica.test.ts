@@ -89,16 +89,12 @@ test('a node gives no backup of data that only its peers know to be wrong, even 
   await diverge(0);
   const copy = join(space.folder, 'copy');
   cpSync(space.data, copy, { recursive: true });
-  const server = await startServer([space.config, '--data', copy]);
-  try {
-    const file = join(space.folder, 'live');
-    assert.is(raftkv('backup', file, '--port', String(PORT)).code, 1);
-    assert.not.ok(existsSync(file));
-    const { code, stderr } = raftkv('backup', file, '--port', String(PORT + 1));
-    assert.equal([code, stderr], [0, '']);
-  } finally {
-    await server.end('SIGTERM');
-  }
+  await using _server = await startServer([space.config, '--data', copy]);
+  const file = join(space.folder, 'live');
+  assert.is(raftkv('backup', file, '--port', String(PORT)).code, 1);
+  assert.not.ok(existsSync(file));
+  const { code, stderr } = raftkv('backup', file, '--port', String(PORT + 1));
+  assert.equal([code, stderr], [0, '']);
 });
 
 test('the log, the health state and the metrics name the node, in a cluster without writes', async () => {

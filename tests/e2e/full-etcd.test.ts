@@ -72,7 +72,7 @@ async function alarmsWithoutStatus(endpoints: readonly string[]): Promise<readon
 check(
   'a gateway shows that old versions have filled etcd, also to a user who may not ask for the status',
   async () => {
-    const members = await EtcdMembers.start(1, ['--quota-backend-bytes', '2000000']);
+    await using members = await EtcdMembers.start(1, ['--quota-backend-bytes', '2000000']);
     const [endpoint = ''] = members.endpoints;
     const fill = async (): Promise<void> => {
       // The errors open the circuit breaker of this client.
@@ -84,11 +84,7 @@ check(
         .finally(() => etcd.close());
       assert.deepEqual(await alarmsWithoutStatus(members.endpoints), ['NOSPACE']);
     };
-    try {
-      await checkAlarm(['--endpoints', endpoint], endpoint, fill);
-    } finally {
-      await members.stop();
-    }
+    await checkAlarm(['--endpoints', endpoint], endpoint, fill);
   },
 );
 

@@ -1,5 +1,5 @@
 /** Tests that a checker without enough time accuses no store. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -11,28 +11,23 @@ import { HANG_MS } from '../helpers/hang-limit.ts';
 import { underTest } from './under-test.ts';
 
 test('a check that ends early is UNDECIDED', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
-  const cluster = await startCluster({ nodes: 1 });
-  try {
-    const run = new TestRun(await underTest(cluster), {
-      clients: 4,
-      seed: 1,
-      historyPath: join(folder, 'history.jsonl'),
-      timeoutMs: HANG_MS,
-      distribution: 'uniform',
-      valueBytes: 16,
-      faultIntervalMs: 500,
-      convergeMs: 30_000,
-      signal: new AbortController().signal,
-      cleanUp: false,
-      check: { threads: 1, signal: AbortSignal.abort() },
-    });
-    await run.phase({ name: 'bank', workloads: ['bank'], readShare: 0.3, durationMs: 2_000 });
-    assert.is(verdictLine(await run.finish()), 'UNDECIDED: the history is undecided');
-  } finally {
-    await cluster.stop();
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-test-'));
+  await using cluster = await startCluster({ nodes: 1 });
+  const run = new TestRun(await underTest(cluster), {
+    clients: 4,
+    seed: 1,
+    historyPath: join(folder.path, 'history.jsonl'),
+    timeoutMs: HANG_MS,
+    distribution: 'uniform',
+    valueBytes: 16,
+    faultIntervalMs: 500,
+    convergeMs: 30_000,
+    signal: new AbortController().signal,
+    cleanUp: false,
+    check: { threads: 1, signal: AbortSignal.abort() },
+  });
+  await run.phase({ name: 'bank', workloads: ['bank'], readShare: 0.3, durationMs: 2_000 });
+  assert.is(verdictLine(await run.finish()), 'UNDECIDED: the history is undecided');
 });
 
 test.run();

@@ -1,5 +1,5 @@
 /** Runs the default tests in virtual time, behind a proxy. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '../../src/base/client/connection.ts';
@@ -49,7 +49,7 @@ export async function runVirtualTest(
   { clients, workloads }: TestKind,
   { experiment = 'static', onPhase, ...options }: VirtualTest,
 ): Promise<TestResult> {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-virtual-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-virtual-'));
   class ReportingRun extends TestRun {
     override phase(phase: Parameters<TestRun['phase']>[0]): Promise<void> {
       onPhase?.(phase.name);
@@ -62,7 +62,7 @@ export async function runVirtualTest(
   }
   const run = new ReportingRun(store, {
     ...{ clients, seed: 1, timeoutMs: 600, distribution: 'uniform', valueBytes: 8, faultIntervalMs: 200 },
-    historyPath: join(folder, 'history.jsonl'),
+    historyPath: join(folder.path, 'history.jsonl'),
     signal: new AbortController().signal,
     cleanUp: true,
     faults: { kinds: ['slow-disk'] },
@@ -70,17 +70,13 @@ export async function runVirtualTest(
     ...options,
   });
   run.probes.maxConversations = 1;
-  try {
-    return await runExperiment(experiment, run, {
-      durationMs: 400,
-      readShare: 0.65,
-      rate: 300,
-      workloads,
-      ...options,
-    });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  return await runExperiment(experiment, run, {
+    durationMs: 400,
+    readShare: 0.65,
+    rate: 300,
+    workloads,
+    ...options,
+  });
 }
 
 const FIRST_PHASES = ['put', 'get', 'put-then-get'];

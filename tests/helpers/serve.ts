@@ -4,7 +4,7 @@
  * @module
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { programPath } from '../../src/base/system/entries.ts';
@@ -21,7 +21,7 @@ export const PATIENT_REQUESTS = 'rpc_timeout: 20';
 /** Config lines for tests that need a leader that stays, although a busy machine pauses the nodes. */
 export const LASTING_LEADER = ['election_timeout_start: 2', 'election_timeout_end: 3'] as const;
 
-export interface Workspace {
+export interface Workspace extends Disposable {
   readonly folder: string;
   readonly config: string;
   readonly data: string;
@@ -33,7 +33,7 @@ export interface Workspace {
  * config lines, or replaces the line with the same key.
  */
 export function workspace(nodes: number, portStart: number, more: readonly string[] = []): Workspace {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'raftkv-test-'));
   const config = join(folder, 'config.txt');
   const lines = [
     'servers: localhost',
@@ -46,15 +46,11 @@ export function workspace(nodes: number, portStart: number, more: readonly strin
   ];
   const byKey = new Map([...lines, ...more].map(line => [line.split(':')[0], line]));
   writeFileSync(config, `${[...byKey.values()].join('\n')}\n`);
-  return {
-    folder,
-    config,
-    data: join(folder, 'data'),
-    remove: () => rmSync(folder, { recursive: true, force: true }),
-  };
+  return { folder, config, data: join(folder, 'data'), remove, [Symbol.dispose]: remove };
 }
 
-export interface Server {
+/** The end of an `await using` block stops the server with SIGTERM. */
+export interface Server extends AsyncDisposable {
   readonly child: ChildProcess;
   output(): string;
   /** Resolves with the exit code. */
@@ -99,6 +95,7 @@ export function startServer(args: readonly string[], options: StartOptions = {})
       child.kill(signal);
       return exited;
     },
+    [Symbol.asyncDispose]: async () => void (await server.end('SIGTERM')),
   };
   options.onSpawn?.(server);
   return new Promise((resolve, reject) => {

@@ -64,14 +64,10 @@ test('raftkv-tui stores a key, loses its leader and reads the key back', async (
 });
 
 test('raftkv serve keeps a key when its leader restarts', async () => {
-  const server = await startServer(['--nodes', '3', '--data', space.data, '--port', String(PORT)]);
-  try {
-    await resultOf(PORT, 'set', 'greeting', 'hello');
-    assert.match(await resultOf(CONTROL_PORT, 'CHAOS', 'restart', 'leader'), 'restarted');
-    assert.match(await resultOf(PORT + 1, 'get', 'greeting'), 'hello');
-  } finally {
-    await server.end('SIGTERM');
-  }
+  await using _server = await startServer(['--nodes', '3', '--data', space.data, '--port', String(PORT)]);
+  await resultOf(PORT, 'set', 'greeting', 'hello');
+  assert.match(await resultOf(CONTROL_PORT, 'CHAOS', 'restart', 'leader'), 'restarted');
+  assert.match(await resultOf(PORT + 1, 'get', 'greeting'), 'hello');
 });
 
 test('raftkv run plays a chaos script, and checks what it expects', async () => {
@@ -102,24 +98,20 @@ posixTest('raftkv try passes a program that survives a lost reply', async () => 
 });
 
 posixTest('raftkv try --target puts the same fault in front of a server that already runs', async () => {
-  const server = await startServer([space.config, '--memory']);
-  try {
-    assert.match(
-      await start(
-        'raftkv',
-        'try',
-        '--target',
-        `redis://127.0.0.1:${PORT}`,
-        '--flush',
-        '--port',
-        String(TRY_PORT),
-        ...oneLostReply(),
-      ),
-      /^PASS/m,
-    );
-  } finally {
-    await server.end('SIGTERM');
-  }
+  await using _server = await startServer([space.config, '--memory']);
+  assert.match(
+    await start(
+      'raftkv',
+      'try',
+      '--target',
+      `redis://127.0.0.1:${PORT}`,
+      '--flush',
+      '--port',
+      String(TRY_PORT),
+      ...oneLostReply(),
+    ),
+    /^PASS/m,
+  );
 });
 
 test('startRedis starts a store that keeps a key', async () => {

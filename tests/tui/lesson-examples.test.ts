@@ -25,27 +25,22 @@ const STORIES: Readonly<Record<string, readonly string[]>> = {
 
 for (const play of plays().filter(({ group }) => group === 'script' || group === 'lesson')) {
   test(`${play.name} passes although the user reads each caption slowly`, async () => {
-    const home = await startCluster({ nodes: 1, gateway: false });
-    const screen = new LiveScreen(home, 80, 24);
-    try {
-      screen.choose(play);
-      const told: string[] = [];
-      while (screen.state.lesson?.state !== 'ended' && screen.state.toast?.kind !== 'bad') {
-        await delay(50);
-        const state = screen.state.lesson?.state;
-        if (state === 'reading') await delay(READING_MS);
-        if (state === 'reading') told.push(screen.state.lesson?.caption ?? '');
-        if (state === 'replaying') told.push(ringWords(screen.text()));
-        if (state === 'reading' || state === 'replaying') screen.press('right');
-      }
-      assert.is(screen.state.script?.state, 'done', screen.text());
-      assert.ok(told.length > 0);
-      assert.not.match(told.join(), /\$[a-z]/);
-      assert.match(told.join(), new RegExp((STORIES[play.name] ?? []).join('.*')), told.join('\n'));
-    } finally {
-      await screen.close();
-      await home.stop();
+    await using home = await startCluster({ nodes: 1, gateway: false });
+    await using screen = new LiveScreen(home, 80, 24);
+    screen.choose(play);
+    const told: string[] = [];
+    while (screen.state.lesson?.state !== 'ended' && screen.state.toast?.kind !== 'bad') {
+      await delay(50);
+      const state = screen.state.lesson?.state;
+      if (state === 'reading') await delay(READING_MS);
+      if (state === 'reading') told.push(screen.state.lesson?.caption ?? '');
+      if (state === 'replaying') told.push(ringWords(screen.text()));
+      if (state === 'reading' || state === 'replaying') screen.press('right');
     }
+    assert.is(screen.state.script?.state, 'done', screen.text());
+    assert.ok(told.length > 0);
+    assert.not.match(told.join(), /\$[a-z]/);
+    assert.match(told.join(), new RegExp((STORIES[play.name] ?? []).join('.*')), told.join('\n'));
   });
 }
 

@@ -171,6 +171,10 @@ export class TmuxTerminal {
     }
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #tmux(...args: readonly string[]): string {
     return execFileSync('tmux', ['-L', this.#socket, ...args], {
       encoding: 'utf8',

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
@@ -173,15 +173,11 @@ const shrunkPathOf = ({ path }: ScriptFile, { shrink }: RunFlags): string =>
 const runWithPage = async (file: ScriptFile, flags: RunFlags, batch: Batch): Promise<boolean> => {
   const { html } = flags;
   if (html === undefined) return runFile(file, flags, batch);
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-run-'));
-  const trace = join(folder, 'trace.jsonl');
-  try {
-    const ok = await runFile(file, { ...flags, trace }, batch);
-    await writePage({ trace, html, source: file.path, isQuiet: flags.json === true });
-    return ok;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-run-'));
+  const trace = join(folder.path, 'trace.jsonl');
+  const ok = await runFile(file, { ...flags, trace }, batch);
+  await writePage({ trace, html, source: file.path, isQuiet: flags.json === true });
+  return ok;
 };
 
 const runFile = async (

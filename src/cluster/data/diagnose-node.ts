@@ -153,24 +153,20 @@ function tryStart(
   path: string,
 ): { readonly repairs: readonly string[]; readonly membership: StoredMembership; readonly start: NodeStart } {
   const raftId = raftIdOf(nodeIndex(node), incarnation);
-  const storage = NodeStorage.open(new DryRunDisk(path), {
+  using storage = NodeStorage.open(new DryRunDisk(path), {
     clusterId: directory.clusterId,
     node,
     incarnation,
     raftId,
     initialMembers: { voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false },
   });
-  try {
-    loadMachine(storage);
-    const repairs = storage.recovery.reports.map(({ message }) => message);
-    return {
-      repairs,
-      membership: storedMembership(raftId, storage),
-      start: nodeStartOf(raftId, storage.recovery),
-    };
-  } finally {
-    storage.close();
-  }
+  loadMachine(storage);
+  const repairs = storage.recovery.reports.map(({ message }) => message);
+  return {
+    repairs,
+    membership: storedMembership(raftId, storage),
+    start: nodeStartOf(raftId, storage.recovery),
+  };
 }
 
 function reasonOf(error: unknown): Pick<NodeDiagnosis, 'code' | 'message' | 'explanation'> {

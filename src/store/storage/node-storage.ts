@@ -245,6 +245,10 @@ export class NodeStorage {
     this.#log.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #publish(
     file: SnapshotFileWriter | SnapshotReceiver,
     snapshot: Snapshot,

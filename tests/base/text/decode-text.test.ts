@@ -1,6 +1,6 @@
 /** Tests that a file has the same text whichever program saved it, and that the error for other data names its position. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -27,18 +27,14 @@ const SAVED: Readonly<Record<string, Buffer>> = {
 for (const [saving, bytes] of Object.entries(SAVED)) {
   test(`reads ${saving}`, () => assert.is(decodeText(bytes, 'f'), TEXT));
   test(`reads ${saving} line by line`, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raftkv-text-'));
-    try {
-      writeFileSync(join(folder, 'f'), bytes);
-      const lines: string[] = [];
-      for await (const rows of readLines(join(folder, 'f'))) lines.push(...rows);
-      assert.equal(
-        lines.map(line => line.trimEnd()),
-        TEXT.split('\n'),
-      );
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-text-'));
+    writeFileSync(join(folder.path, 'f'), bytes);
+    const lines: string[] = [];
+    for await (const rows of readLines(join(folder.path, 'f'))) lines.push(...rows);
+    assert.equal(
+      lines.map(line => line.trimEnd()),
+      TEXT.split('\n'),
+    );
   });
 }
 

@@ -15,24 +15,20 @@ const environment = {
 
 test('serve keeps its data through a snapshot and a kill', async () => {
   const port = await freePorts(1);
-  const place = workspace(1, port, [PATIENT_REQUESTS]);
-  try {
-    for (const expected of [1, 2]) {
-      // On Linux, the named pipe of the lock becomes a socket in the working directory.
-      const server = await startServer([place.config, '--data', place.data], {
-        environment,
-        folder: place.folder,
-      });
-      try {
-        const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
-        assert.is(plain(await client.command(['INCR', 'starts'])), expected);
-        await client.command(['RAFT', 'SNAPSHOT']).finally(() => client.close());
-      } finally {
-        await server.end('SIGKILL');
-      }
+  using place = workspace(1, port, [PATIENT_REQUESTS]);
+  for (const expected of [1, 2]) {
+    // On Linux, the named pipe of the lock becomes a socket in the working directory.
+    const server = await startServer([place.config, '--data', place.data], {
+      environment,
+      folder: place.folder,
+    });
+    try {
+      const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
+      assert.is(plain(await client.command(['INCR', 'starts'])), expected);
+      await client.command(['RAFT', 'SNAPSHOT']).finally(() => client.close());
+    } finally {
+      await server.end('SIGKILL');
     }
-  } finally {
-    place.remove();
   }
 });
 

@@ -17,20 +17,16 @@ for (const flags of [[], ['--memory'], ETCD, [...ETCD, '--memory']]) {
   (hasEtcd || !flags.includes('etcd') ? test : test.skip)(`serve ${flags.join(' ')}`, async () => {
     const { config, folder, remove } = workspace(1, PORT, [PATIENT_REQUESTS]);
     const session = async (...lines: readonly string[]): Promise<readonly string[]> => {
-      const server = await startServer([config, ...flags], { folder });
-      try {
-        // A member of etcd serves its data to everyone who reaches one of its ports.
-        if (flags.includes('etcd')) {
-          const members = execFileSync('ps', ['-o', 'args=', '--ppid', `${server.child.pid}`]).toString();
-          assert.equal(members.match(/(?<=--listen-\w+-urls=)\S+/g), ['unix://client:0', 'unix://peer:0']);
-        }
-        const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
-        const replies = await Promise.all(lines.map(line => client.command(line.split(' '))));
-        client.close();
-        return replies.map(reply => String(plain(reply)));
-      } finally {
-        await server.end('SIGTERM');
+      await using server = await startServer([config, ...flags], { folder });
+      // A member of etcd serves its data to everyone who reaches one of its ports.
+      if (flags.includes('etcd')) {
+        const members = execFileSync('ps', ['-o', 'args=', '--ppid', `${server.child.pid}`]).toString();
+        assert.equal(members.match(/(?<=--listen-\w+-urls=)\S+/g), ['unix://client:0', 'unix://peer:0']);
       }
+      const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
+      const replies = await Promise.all(lines.map(line => client.command(line.split(' '))));
+      client.close();
+      return replies.map(reply => String(plain(reply)));
     };
     try {
       const [, setting, info = ''] = await session('set k v', 'config get appendonly', 'info persistence');

@@ -137,6 +137,10 @@ export class RawClient {
   close(): void {
     this.socket.destroy();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 export function encode(args: readonly string[]): string {

@@ -169,7 +169,7 @@ withOpenssl('hosts with certificates know each other by them, and nobody else', 
 withOpenssl(
   'who connects and never begins its handshake holds no place for longer than a greeting may take',
   async () => {
-    const authority = new Authority();
+    using authority = new Authority();
     const tls = { ...pemOf(authority.issue(B, [`IP:${B}`])), ca: authority.ca };
     const host = new LinkedHost({
       host: B,
@@ -177,17 +177,13 @@ withOpenssl(
       security: { secret: Buffer.alloc(0), tls },
       times: { greetingMs: 100 },
     });
-    try {
-      await withHosts([host], async () => {
-        const socket = connect({ host: B, port: PORT + 4 });
-        socket.on('error', () => {});
-        await until('the end of the connection', () => socket.destroyed || socket.readableEnded);
-        await until('a word about it', () => host.logged('silent').length === 1);
-        socket.destroy();
-      });
-    } finally {
-      authority.remove();
-    }
+    await withHosts([host], async () => {
+      const socket = connect({ host: B, port: PORT + 4 });
+      socket.on('error', () => {});
+      await until('the end of the connection', () => socket.destroyed || socket.readableEnded);
+      await until('a word about it', () => host.logged('silent').length === 1);
+      socket.destroy();
+    });
   },
 );
 
@@ -222,34 +218,30 @@ withOpenssl(
 );
 
 withOpenssl('without a secret, a name outside the list is heard only if it answers as a host', async () => {
-  const authority = new Authority();
+  using authority = new Authority();
   const port = PORT + 6;
   const certified = (host: string, hosts: TestHostOptions['hosts'], purpose?: 'clientAuth'): LinkedHost => {
     const tls = { ...pemOf(authority.issue(host, [`IP:${host}`], 2, purpose)), ca: authority.ca };
     return new LinkedHost({ host, hosts, mayProbe: true, security: { secret: Buffer.alloc(0), tls } });
   };
-  try {
-    for (const [ownPort, purpose, failure] of [
-      [port, 'clientAuth', 'wrong-certificate'],
-      [port + 1, undefined, 'unreachable'],
-      [port, undefined, 'none'],
-    ] as const) {
-      const member = certified(B, [{ host: B, port }]);
-      const outsider = certified(
-        A,
-        [
-          { host: A, port: ownPort },
-          { host: B, port },
-        ],
-        purpose,
-      );
-      await withHosts([member, outsider], () =>
-        until('the callback', () => member.heard.size + member.logged(failure, A).length > 0),
-      );
-      assert.equal([...member.heard], failure === 'none' ? [A] : []);
-    }
-  } finally {
-    authority.remove();
+  for (const [ownPort, purpose, failure] of [
+    [port, 'clientAuth', 'wrong-certificate'],
+    [port + 1, undefined, 'unreachable'],
+    [port, undefined, 'none'],
+  ] as const) {
+    const member = certified(B, [{ host: B, port }]);
+    const outsider = certified(
+      A,
+      [
+        { host: A, port: ownPort },
+        { host: B, port },
+      ],
+      purpose,
+    );
+    await withHosts([member, outsider], () =>
+      until('the callback', () => member.heard.size + member.logged(failure, A).length > 0),
+    );
+    assert.equal([...member.heard], failure === 'none' ? [A] : []);
   }
 });
 

@@ -111,19 +111,15 @@ withOpenssl('a host adopts only files with which it could link to itself', async
 });
 
 withOpenssl('a self-signed host that trusts only its peer gets a warning only for a wrong name', async () => {
-  const authority = new Authority();
+  using authority = new Authority();
   const caFile = authority.selfSigned('peer', [`IP:${B}`]).certFile;
   const files = { ...authority.selfSigned('host', [`IP:${A}`]), caFile };
-  try {
-    for (const host of [A, C]) {
-      const said: string[] = [];
-      const certificates = new CertificateHolder(linkUse(files, host));
-      await certificates.watch(text => said.push(text));
-      certificates.close();
-      assert.equal(said.join().includes('hosts will refuse it'), host === C, said.join());
-    }
-  } finally {
-    authority.remove();
+  for (const host of [A, C]) {
+    const said: string[] = [];
+    const certificates = new CertificateHolder(linkUse(files, host));
+    await certificates.watch(text => said.push(text));
+    certificates.close();
+    assert.equal(said.join().includes('hosts will refuse it'), host === C, said.join());
   }
 });
 

@@ -348,18 +348,14 @@ const WAYS: readonly Way[] = [
     name: 'the terminal UI',
     places: CLUSTER,
     async report(run) {
-      const terminal = new TmuxTerminal(200, 40, { ...run.environment, XDG_STATE_HOME: run.folder });
-      try {
-        terminal.run(
-          `${process.execPath} ${build.tui} ${write(run, 'config.txt', CONFIG)} --script ${script(run)}`,
-        );
-        await terminal.waitFor('the bug', screen => screen.includes('raftkv has a bug'));
-        // A panel may cut the line, so the UI prints it again at its end.
-        for (const pid of terminal.children()) process.kill(pid, 'SIGTERM');
-        return await terminal.waitFor('the end', screen => screen.includes('--verbose prints'));
-      } finally {
-        terminal.close();
-      }
+      using terminal = new TmuxTerminal(200, 40, { ...run.environment, XDG_STATE_HOME: run.folder });
+      terminal.run(
+        `${process.execPath} ${build.tui} ${write(run, 'config.txt', CONFIG)} --script ${script(run)}`,
+      );
+      await terminal.waitFor('the bug', screen => screen.includes('raftkv has a bug'));
+      // A panel may cut the line, so the UI prints it again at its end.
+      for (const pid of terminal.children()) process.kill(pid, 'SIGTERM');
+      return await terminal.waitFor('the end', screen => screen.includes('--verbose prints'));
     },
   },
 ];
@@ -439,20 +435,16 @@ test('if a bug ends the cluster, its open calls fail with the error', async () =
   'if a bug ends its cluster, the UI restores the terminal, prints the error and exits with 1',
   async () => {
     const run = build.plant({ file: PLACES['the router'], after: null, kind: 'uncaught' });
-    const terminal = new TmuxTerminal(200, 40, { ...run.environment, XDG_STATE_HOME: run.folder });
-    try {
-      terminal.run(`${process.execPath} ${build.tui} ${write(run, 'config.txt', CONFIG)}; echo status=$?`);
-      await terminal.waitFor('a leader', screen => /★ n\d/.test(screen));
-      await terminal.runInPrompt('delay * * 1ms');
-      run.arm();
-      const screen = await terminal.waitFor('the end', shown => /^status=\d/m.test(shown));
-      assert.match(
-        screen,
-        /echo status.*a planted error \(at src\/cluster\/router\/.*the cluster ended.*^status=1/ms,
-      );
-    } finally {
-      terminal.close();
-    }
+    using terminal = new TmuxTerminal(200, 40, { ...run.environment, XDG_STATE_HOME: run.folder });
+    terminal.run(`${process.execPath} ${build.tui} ${write(run, 'config.txt', CONFIG)}; echo status=$?`);
+    await terminal.waitFor('a leader', screen => /★ n\d/.test(screen));
+    await terminal.runInPrompt('delay * * 1ms');
+    run.arm();
+    const screen = await terminal.waitFor('the end', shown => /^status=\d/m.test(shown));
+    assert.match(
+      screen,
+      /echo status.*a planted error \(at src\/cluster\/router\/.*the cluster ended.*^status=1/ms,
+    );
   },
 );
 

@@ -86,6 +86,10 @@ export class Authority {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
+  [Symbol.dispose](): void {
+    this.remove();
+  }
+
   #file(name: string): string {
     return join(this.folder, name);
   }

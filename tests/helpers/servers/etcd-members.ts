@@ -135,6 +135,10 @@ export class EtcdMembers {
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   async #isLedInTime(tls?: EtcdTls): Promise<boolean> {
     const endMs = performance.now() + START_MS;
     const engine = new EtcdEngine({ endpoints: this.endpoints, ...(tls === undefined ? {} : { tls }) });

@@ -65,34 +65,30 @@ for (const version of [7, 8, 'valkey'] as const) {
   (isRedisInstalled(version) ? test : test.skip)(
     `a file of ${version} gives the replies of its server (needs that server)`,
     async () => {
-      const redis = await RedisProcess.start(PORT, version, [
+      await using redis = await RedisProcess.start(PORT, version, [
         '--dir',
         folder,
         '--dbfilename',
         `${version}.rdb`,
       ]);
-      try {
-        for (const words of WRITES) await redis.call(words);
-        await redis.call(['SAVE']);
-        const file = join(folder, `${version}.rdb`);
-        const { rdb } = await restoreBackup(file, join(folder, `data-${version}`), 1);
-        assert.match(rdb?.writer ?? '', version === 'valkey' ? 'Valkey' : `Redis ${version}.`);
-        assert.is(rdb?.hasChecksum, true);
-        const { machine } = storedState(join(folder, `data-${version}`));
-        for (const words of READS)
-          assert.equal(machine.readWords(words), await redis.call(words), words.join(' '));
-        assert.is(machine.readWords(['GET', 'elsewhere'], 0, 5), 'five');
-        assert.match(JSON.stringify(machine.readWords(['XPENDING', 'stream', 'group'])), /anna/);
-        if (version === 8)
-          assert.equal(machine.readWords(['HPEXPIRETIME', 'hash', 'FIELDS', '1', 'a']), [Number(LATER)]);
-        const whole = readFileSync(file);
-        writeFileSync(file, whole.subarray(0, whole.length >> 1));
-        assert.throws(() => loadBackup(file), /cannot be loaded|damaged/);
-        writeFileSync(file, whole.toString('latin1').replace('five', 'fivf'), 'latin1');
-        assert.throws(() => loadBackup(file), /checksum/);
-      } finally {
-        await redis.stop();
-      }
+      for (const words of WRITES) await redis.call(words);
+      await redis.call(['SAVE']);
+      const file = join(folder, `${version}.rdb`);
+      const { rdb } = await restoreBackup(file, join(folder, `data-${version}`), 1);
+      assert.match(rdb?.writer ?? '', version === 'valkey' ? 'Valkey' : `Redis ${version}.`);
+      assert.is(rdb?.hasChecksum, true);
+      const { machine } = storedState(join(folder, `data-${version}`));
+      for (const words of READS)
+        assert.equal(machine.readWords(words), await redis.call(words), words.join(' '));
+      assert.is(machine.readWords(['GET', 'elsewhere'], 0, 5), 'five');
+      assert.match(JSON.stringify(machine.readWords(['XPENDING', 'stream', 'group'])), /anna/);
+      if (version === 8)
+        assert.equal(machine.readWords(['HPEXPIRETIME', 'hash', 'FIELDS', '1', 'a']), [Number(LATER)]);
+      const whole = readFileSync(file);
+      writeFileSync(file, whole.subarray(0, whole.length >> 1));
+      assert.throws(() => loadBackup(file), /cannot be loaded|damaged/);
+      writeFileSync(file, whole.toString('latin1').replace('five', 'fivf'), 'latin1');
+      assert.throws(() => loadBackup(file), /checksum/);
     },
   );
 }

@@ -258,19 +258,15 @@ withEtcd('serve and migrate use TLS for an endpoint with https://, without any o
 });
 
 withPlainEtcd('an endpoint with https:// never falls back to plain text', async () => {
-  const members = await EtcdMembers.start(1);
+  await using members = await EtcdMembers.start(1);
   const [endpoint = ''] = members.endpoints;
-  try {
-    for (const endpoints of [`https://${endpoint}`, `${endpoint}, https://${endpoint}`])
-      assert.match(await refusalOf(etcdAccessOf(endpoints, {}, {})), /TLS|SSL|ECONNRESET/);
-    assert.is(await refusalOf(etcdAccessOf(`http://${endpoint}`, {}, {})), 'it got in');
-    assert.throws(
-      () => etcdAccessOf(`http://${endpoint},https://${endpoint}`, {}, {}),
-      /use either https:\/\/ or http:\/\//,
-    );
-  } finally {
-    await members.stop();
-  }
+  for (const endpoints of [`https://${endpoint}`, `${endpoint}, https://${endpoint}`])
+    assert.match(await refusalOf(etcdAccessOf(endpoints, {}, {})), /TLS|SSL|ECONNRESET/);
+  assert.is(await refusalOf(etcdAccessOf(`http://${endpoint}`, {}, {})), 'it got in');
+  assert.throws(
+    () => etcdAccessOf(`http://${endpoint},https://${endpoint}`, {}, {}),
+    /use either https:\/\/ or http:\/\//,
+  );
 });
 
 withOpenssl('a certificate must be for the address that is called', async () => {

@@ -72,7 +72,7 @@ test('a run is postponed after ten seconds and the waits of its faults, if that 
 });
 
 programTest('a postponed run runs again, unless it has had its whole limit', async () => {
-  const cluster = await startCluster({ nodes: 1, threads: 'one' });
+  await using cluster = await startCluster({ nodes: 1, threads: 'one' });
   let [printed, limitMs] = ['', 120_000];
   const progress = new RunProgress({ write: (text: string) => (printed += text) } as never);
   const limits = Object.assign(new TimeLimits(undefined), { postponeMs: () => 50, limitMs: () => limitMs });
@@ -90,24 +90,17 @@ programTest('a postponed run runs again, unless it has had its whole limit', asy
     signal: new AbortController().signal,
     onSlow: run => progress.tellSlowRun(run, 300),
   });
-  try {
-    const schedule = scheduleOf(['clients break before reply of next lpop']);
-    const request = { purpose: 'search', schedule, seed: 1 } as const;
-    const postponed = await runner.run({ ...request, mayPostpone: true });
-    assert.is(postponed.isPostponed, true);
-    assert.match(printed, /fault: clients break .*\n.*\n.* repeats this run later and waits up to 120 s/);
-    limitMs = 1;
-    const same = await runner.run({ ...request, postponed });
-    assert.equal([same.end === postponed.end, same.isPostponed], [true, undefined]);
-    limitMs = Math.ceil(postponed.end.elapsedMs) + 1;
-    const again = await runner.run({ ...request, postponed });
-    assert.equal(
-      [again.end === postponed.end, again.end.how, again.isPostponed],
-      [false, 'limit', undefined],
-    );
-  } finally {
-    await cluster.stop();
-  }
+  const schedule = scheduleOf(['clients break before reply of next lpop']);
+  const request = { purpose: 'search', schedule, seed: 1 } as const;
+  const postponed = await runner.run({ ...request, mayPostpone: true });
+  assert.is(postponed.isPostponed, true);
+  assert.match(printed, /fault: clients break .*\n.*\n.* repeats this run later and waits up to 120 s/);
+  limitMs = 1;
+  const same = await runner.run({ ...request, postponed });
+  assert.equal([same.end === postponed.end, same.isPostponed], [true, undefined]);
+  limitMs = Math.ceil(postponed.end.elapsedMs) + 1;
+  const again = await runner.run({ ...request, postponed });
+  assert.equal([again.end === postponed.end, again.end.how, again.isPostponed], [false, 'limit', undefined]);
 });
 
 /** Every run is slow at once. */

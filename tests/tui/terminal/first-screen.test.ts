@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -17,9 +17,14 @@ const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
 const PROGRAM = programPath('raftkv-tui');
 
 check('a write reaches each replica, an isolated one keeps its value, and V is remembered', async () => {
-  const home = mkdtempSync(join(tmpdir(), 'raftkv-first-'));
-  const environment = { CI: undefined, LC_ALL: 'C.UTF-8', XDG_STATE_HOME: home, XDG_CONFIG_HOME: home };
-  const terminal = new TmuxTerminal(80, 24, environment, null);
+  using home = mkdtempDisposableSync(join(tmpdir(), 'raftkv-first-'));
+  const environment = {
+    CI: undefined,
+    LC_ALL: 'C.UTF-8',
+    XDG_STATE_HOME: home.path,
+    XDG_CONFIG_HOME: home.path,
+  };
+  using terminal = new TmuxTerminal(80, 24, environment, null);
   /** A busy machine causes elections, during which a write may fail. */
   const write = async (value: string, shown: RegExp): Promise<void> => {
     for (let isShown = false; !isShown;) {
@@ -28,20 +33,15 @@ check('a write reaches each replica, an isolated one keeps its value, and V is r
       isShown = shown.test(await terminal.waitFor(`${shown}`, isOver));
     }
   };
-  try {
-    terminal.run(`exec '${process.execPath}' '${PROGRAM}' --nodes 3 --no-gateway`);
-    await terminal.waitFor('an empty store', screen => /★ n\d[\s\S]*is empty/.test(screen));
-    await write('one', /a +one +one +one/);
-    await terminal.runInPrompt('isolate 0');
-    await terminal.waitFor('another leader', screen => /★ n[12].*LIVE[\s\S]*1 fault/.test(screen));
-    await write('two', /old one[\s\S]*a +≠one +two +two/);
-    terminal.type('V');
-    await terminal.waitFor('the tables', screen => /role +term/.test(screen));
-    assert.is(loadView(environment), 'tables');
-  } finally {
-    terminal.close();
-    rmSync(home, { recursive: true, force: true });
-  }
+  terminal.run(`exec '${process.execPath}' '${PROGRAM}' --nodes 3 --no-gateway`);
+  await terminal.waitFor('an empty store', screen => /★ n\d[\s\S]*is empty/.test(screen));
+  await write('one', /a +one +one +one/);
+  await terminal.runInPrompt('isolate 0');
+  await terminal.waitFor('another leader', screen => /★ n[12].*LIVE[\s\S]*1 fault/.test(screen));
+  await write('two', /old one[\s\S]*a +≠one +two +two/);
+  terminal.type('V');
+  await terminal.waitFor('the tables', screen => /role +term/.test(screen));
+  assert.is(loadView(environment), 'tables');
 });
 
 test.run();

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { programPath } from '../../../src/base/system/entries.ts';
 import type { Bug } from '../../../src/base/text/bug.ts';
@@ -84,26 +84,22 @@ export async function gradeOne(
   options: GradeOptions,
   earlier?: Grade,
 ): Promise<Grade | null> {
-  const scratch = mkdtempSync(join(options.scratch, 'hand-in-'));
+  using scratch = mkdtempDisposableSync(join(options.scratch, 'hand-in-'));
   // A second test of Raft plays only the scenes that are open.
   const first = earlier?.open?.length ? earlier : undefined;
-  try {
-    const openEnded: string[] = [];
-    const tested = await testHandIn(handIn, { ...options, scratch }, first, archive =>
-      openEnded.push(archive),
-    );
-    const { file, draft, notes } = tested;
-    const judgement = unlessCut(tested.judgement, openEnded);
-    if (options.signal.aborted) return null;
-    const report = first === undefined ? handIn.report : join(handIn.report, 'again');
-    replaceReport(join(options.report, report), draft);
-    const shown = judgement.outcome === 'failed' || first === undefined ? join(report, PAGE) : first.page;
-    const page = shown !== null && existsSync(join(options.report, shown)) ? shown : null;
-    const why = judgement.outcome === 'not tested' ? { why: judgement.why ?? 'no verdict' } : {};
-    return { name: handIn.name, file, page, ...judgement, ...why, ...choiceOf(handIn, notes) };
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  const openEnded: string[] = [];
+  const tested = await testHandIn(handIn, { ...options, scratch: scratch.path }, first, archive =>
+    openEnded.push(archive),
+  );
+  const { file, draft, notes } = tested;
+  const judgement = unlessCut(tested.judgement, openEnded);
+  if (options.signal.aborted) return null;
+  const report = first === undefined ? handIn.report : join(handIn.report, 'again');
+  replaceReport(join(options.report, report), draft);
+  const shown = judgement.outcome === 'failed' || first === undefined ? join(report, PAGE) : first.page;
+  const page = shown !== null && existsSync(join(options.report, shown)) ? shown : null;
+  const why = judgement.outcome === 'not tested' ? { why: judgement.why ?? 'no verdict' } : {};
+  return { name: handIn.name, file, page, ...judgement, ...why, ...choiceOf(handIn, notes) };
 }
 
 /** A missing file may be the cause of any failure, so only a pass counts if an archive may be cut off. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { plainCount } from '../../../src/base/text/count.ts';
@@ -81,8 +81,8 @@ function proofMsOf({ result, zeroMs }: NodeTestResult): number | null {
 
 /** Calculates the measurements with the code of all other reports, which reads a file. */
 function measured({ result, zeroMs, test }: NodeTestResult): Measurements {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-page-'));
-  const path = join(folder, 'calls.jsonl');
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-page-'));
+  const path = join(folder.path, 'calls.jsonl');
   const names = { ok: true, failed: false, unknown: 'unknown' } as const;
   const lines = result.calls.map(({ f, outcome, isFinal, problem, callNs, returnNs }) =>
     JSON.stringify({
@@ -95,12 +95,8 @@ function measured({ result, zeroMs, test }: NodeTestResult): Measurements {
       return_ns: returnNs,
     }),
   );
-  try {
-    writeFileSync(path, lines.join('\n'));
-    return measureHistory(path, 1_000 * test.seconds + zeroMs, { offsetMs: zeroMs });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  writeFileSync(path, lines.join('\n'));
+  return measureHistory(path, 1_000 * test.seconds + zeroMs, { offsetMs: zeroMs });
 }
 
 const settingsOf = ({ test }: NodeTestResult): Readonly<Record<string, string>> => ({

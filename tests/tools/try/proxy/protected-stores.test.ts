@@ -88,16 +88,12 @@ withRedis('try tells a program without a login where the password is', () => {
 });
 
 withRedis('serve, and its control port', async () => {
-  const server = await startServer([scratch.config, '--engine', 'redis', '--target', URL]);
-  try {
-    assert.match(clientsAt(PORT + 1, `redis://default:${PASSWORD}@127.0.0.1:${PORT + 1}`), EXPECTED);
-    const chaos = (...login: readonly string[]): string =>
-      spawnSync('redis-cli', ['-p', String(PORT + 2), ...login, 'chaos', 'get', 'email']).stdout.toString();
-    assert.match(chaos(), /^NOAUTH/);
-    assert.match(chaos('-a', PASSWORD), 'private');
-  } finally {
-    await server.end('SIGTERM');
-  }
+  await using _server = await startServer([scratch.config, '--engine', 'redis', '--target', URL]);
+  assert.match(clientsAt(PORT + 1, `redis://default:${PASSWORD}@127.0.0.1:${PORT + 1}`), EXPECTED);
+  const chaos = (...login: readonly string[]): string =>
+    spawnSync('redis-cli', ['-p', String(PORT + 2), ...login, 'chaos', 'get', 'email']).stdout.toString();
+  assert.match(chaos(), /^NOAUTH/);
+  assert.match(chaos('-a', PASSWORD), 'private');
 });
 
 test('a client certificate is a login too, and a server without a login gets no lock', async () => {

@@ -59,12 +59,8 @@ withSharedRedis('a private copy', ({ test, costlyTest, version }) => {
     options: RedisOptions,
     use: (store: Awaited<ReturnType<typeof startRedis>>) => Promise<void>,
   ) {
-    const store = await startRedis(options);
-    try {
-      await use(store);
-    } finally {
-      await store.stop();
-    }
+    await using store = await startRedis(options);
+    await use(store);
   }
 
   costlyTest(
@@ -201,28 +197,21 @@ withSharedRedis('a private copy', ({ test, costlyTest, version }) => {
 
   test('can come from a replica', async ({ redis, port }) => {
     const own = await freePort();
-    const replica = await RedisProcess.start(own, version);
-    try {
-      await redis.call(['config', 'set', 'repl-diskless-sync-delay', '0']);
-      await redis.call(['set', 'a', '1']);
-      await replica.call(['config', 'set', 'repl-diskless-load', 'swapdb']);
-      await replica.call(['replicaof', '127.0.0.1', String(port)]);
-      await eventually(
-        'the link',
-        async () => /link_status:up/.exec(String(await replica.call(['info']))) ?? undefined,
-      );
-      assert.equal(
-        (await read(own)).keys.map(({ key }) => key),
-        ['a'],
-      );
-      await replica.call(['acl', 'setuser', 'default', '-info']);
-      assert.match(
-        await read(own).then(String, String),
-        /does not tell whether it is connected to its master/,
-      );
-    } finally {
-      await replica.stop();
-    }
+    await using replica = await RedisProcess.start(own, version);
+    await redis.call(['config', 'set', 'repl-diskless-sync-delay', '0']);
+    await redis.call(['set', 'a', '1']);
+    await replica.call(['config', 'set', 'repl-diskless-load', 'swapdb']);
+    await replica.call(['replicaof', '127.0.0.1', String(port)]);
+    await eventually(
+      'the link',
+      async () => /link_status:up/.exec(String(await replica.call(['info']))) ?? undefined,
+    );
+    assert.equal(
+      (await read(own)).keys.map(({ key }) => key),
+      ['a'],
+    );
+    await replica.call(['acl', 'setuser', 'default', '-info']);
+    assert.match(await read(own).then(String, String), /does not tell whether it is connected to its master/);
   });
 
   costlyTest(

@@ -12,21 +12,16 @@ import { HANG_MS } from '../../../helpers/hang-limit.ts';
 import { startRedis } from '../../../helpers/start-redis.ts';
 
 test('a restore undoes changed, deleted and added keys, and a changed TTL', async () => {
-  const server = await startRedis();
+  await using server = await startRedis();
   const login = { host: server.host, port: server.port };
-  const client = await connect({ ...login, timeoutMs: HANG_MS });
+  using client = await connect({ ...login, timeoutMs: HANG_MS });
   const run = async (line: string): Promise<unknown> => plain(await client.command(line.split(' ')));
-  try {
-    await run('MSET changed 1 deleted 2 lasting 3');
-    const snapshot = await takeSnapshot(login);
-    for (const line of ['MSET changed 9 added 9', 'DEL deleted', 'EXPIRE lasting 900']) await run(line);
-    await restoreSnapshot(login, snapshot);
-    assert.equal(await run('MGET changed deleted lasting added'), ['1', '2', '3', null]);
-    assert.is(Number(await run('TTL lasting')), -1);
-  } finally {
-    client.close();
-    await server.stop();
-  }
+  await run('MSET changed 1 deleted 2 lasting 3');
+  const snapshot = await takeSnapshot(login);
+  for (const line of ['MSET changed 9 added 9', 'DEL deleted', 'EXPIRE lasting 900']) await run(line);
+  await restoreSnapshot(login, snapshot);
+  assert.equal(await run('MGET changed deleted lasting added'), ['1', '2', '3', null]);
+  assert.is(Number(await run('TTL lasting')), -1);
 });
 
 test.run();

@@ -4,7 +4,7 @@
  * @module
  */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempDisposableSync, symlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,8 +21,8 @@ const STALLED_MS = 20;
 
 /** Plays a runner with one test, which then stays connected. Returns whether it was asked to end. */
 async function isEndedAfter(error: string | null, isInFile: boolean, exits = false): Promise<boolean> {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-survey-'));
-  if (isInFile) symlinkSync(String(process.pid), join(folder, 'turn'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'raftkv-survey-'));
+  if (isInFile) symlinkSync(String(process.pid), join(folder.path, 'turn'));
   const messages: readonly RunnerMessage[] = [
     {
       kind: 'begin',
@@ -36,7 +36,7 @@ async function isEndedAfter(error: string | null, isInFile: boolean, exits = fal
     { kind: 'end', error, hasTimedOut: false },
   ];
   const run = async (stalled: AbortSignal) => {
-    const socket = connect(join(folder, 'socket')).on('error', () => {});
+    const socket = connect(join(folder.path, 'socket')).on('error', () => {});
     for (const message of exits ? messages.slice(0, 1) : messages) {
       socket.write(`${JSON.stringify(message)}\n`);
       await once(socket, 'data');
@@ -47,11 +47,7 @@ async function isEndedAfter(error: string | null, isInFile: boolean, exits = fal
     socket.destroy();
     return { events: [], isEnded: stalled.aborted };
   };
-  try {
-    return (await survey({ folder, planSuite: () => {} }, run, STALLED_MS)).whole.isEnded;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  return (await survey({ folder: folder.path, planSuite: () => {} }, run, STALLED_MS)).whole.isEnded;
 }
 
 test('a runner that stays silent after a failed test, or after its file, is ended', async () => {
