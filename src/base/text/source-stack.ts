@@ -5,14 +5,15 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import { SourceMap, type SourceMapPayload } from 'node:module';
+import { findPackageJSON, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** `at NAME (FILE:LINE:COLUMN)` or `at FILE:LINE:COLUMN`. `util.inspect` may append a brace or a comma. */
 const FRAME =
-  /^([ \t]+at (?:async )?)(?:([^(\n]+) \((?=.*\d\)(?: \{|,)?$))?(.+\.c?js):(\d+):(\d+)(?=\)?(?: \{|,)?$)/gm;
+  /^([ \t]+at (?:async )?)(?:([^(\n]+) \((?=.*\d\)(?: \{|,)?$))?(.+\.(?:c?js|tsx?)):(\d+):(\d+)(?=\)?(?: \{|,)?$)/gm;
 const BUILT_FILE = /^(.*[\\/])dist[\\/]/;
+const SOURCE_FILE = /^file:.*\.tsx?$/;
 const IDENTIFIER = /[\w$]+/g;
 
 interface FileMap {
@@ -35,6 +36,7 @@ export function sourceStack(stack: string): string {
   return stack.replace(
     FRAME,
     (frame, at: string, name: string | undefined, file: string, line: string, column: string) => {
+      if (SOURCE_FILE.test(file)) return frame.replace(file, () => inOwnPackage(file));
       const map = mapOf(file);
       const place = map === null ? null : placeIn(map, Number(line), Number(column));
       if (map === null || place === null) return frame;
@@ -43,6 +45,20 @@ export function sourceStack(stack: string): string {
     },
   );
 }
+
+/** Shortens the URL of a source file of this program to its path in the clone. */
+function inOwnPackage(url: string): string {
+  try {
+    const root = dirname(findPackageJSON(url) ?? '');
+    return isOwn(root) ? relative(root, fileURLToPath(url)).replaceAll(sep, '/') : url;
+  } catch {
+    // An error here would replace the bug that the caller reports.
+    return url;
+  }
+}
+
+const isOwn = (root: string): boolean =>
+  readJson<{ name?: string }>(join(root, 'package.json')).name === 'raftkv-tui';
 
 function placeIn({ root, folder, places }: FileMap, line: number, column: number): string | null {
   const entry = places.findEntry(line - 1, column - 1);
@@ -65,8 +81,7 @@ function mapOf(file: string): FileMap | null {
 /** Returns null for a file of another package, whose `src/` a reader would mistake for ours. */
 function readMap(path: string): FileMap | null {
   const root = BUILT_FILE.exec(path)?.[1];
-  if (root === undefined) return null;
-  if (readJson<{ name?: string }>(join(root, 'package.json')).name !== 'raftkv-tui') return null;
+  if (root === undefined || !isOwn(root)) return null;
   const payload = readJson<SourceMapPayload & { x_renamed?: Record<string, string> }>(`${path}.map`);
   const names = new Map(Object.entries(payload.x_renamed ?? {}));
   return { root, folder: dirname(path), places: new SourceMap(payload), names };

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../src/base/config/load-config.ts';
+import { bugError } from '../../../src/base/text/bug-log.ts';
 import { sourceStack } from '../../../src/base/text/source-stack.ts';
 import { sourceLineOf } from '../../helpers/source-line.ts';
 
@@ -57,10 +58,11 @@ for (const [kind, [files, pattern]] of Object.entries(BUILT)) {
   });
 }
 
-test('a real stack keeps its message and the frames of Node.js, and a second pass changes nothing', () => {
-  const { stack = '' } = new Error('price$1 at /app/dist/main.js:1:1');
+test('a stack of the source keeps its message and names the files of the clone, and a second pass changes nothing', () => {
+  const { stack = '' } = bugError({ message: 'at /app/dist/main.js:1:1', stack: '', atMs: 0 });
   const [message, first = ''] = sourceStack(stack).split('\n');
-  assert.is(message, 'Error: price$1 at /app/dist/main.js:1:1');
+  assert.is(message, 'Error: raftkv has a bug: at /app/dist/main.js:1:1');
+  assert.match(first, '(src/base/text/bug-log.ts:');
   assert.match(sourceLineOf(first), 'new Error(');
   assert.is(sourceStack(sourceStack(stack)), sourceStack(stack));
 });
