@@ -18,8 +18,13 @@ const historyOf = ({ action, result }: ScriptStep): History | null =>
     ? (result.data as History)
     : null;
 
-const isCheck = ({ action }: ScriptStep): boolean =>
-  action.kind === 'expect' && isOfHistory(action.condition);
+/** Returns how long after its start a step stops the clients for a check. Null for any other step. */
+function checkAfterMs({ action, elapsedMs }: ScriptStep): number | null {
+  if (action.kind !== 'expect') return null;
+  if (isOfHistory(action.condition)) return 0;
+  if (action.condition.kind !== 'latency' || action.limit?.kind === 'within') return null;
+  return Math.min(action.limit?.ms ?? 0, elapsedMs);
+}
 
 /**
  * Measures the workload of a script from its history.
@@ -39,13 +44,14 @@ export function scriptLoad(
   let stoppedMs: number | null = 0;
   for (const step of steps) {
     const endMs = step.atMs + step.elapsedMs;
+    const afterMs = checkAfterMs(step);
     if (historyOf(step) !== null) {
       if (stoppedMs !== null) idle.push({ fromMs: stoppedMs, toMs: endMs });
       stoppedMs = null;
     } else if (step.action.kind === 'workload-stop' && step.result.kind === 'done') {
       stoppedMs = step.atMs;
-    } else if (isCheck(step) && stoppedMs === null) {
-      idle.push({ fromMs: step.atMs, toMs: endMs });
+    } else if (afterMs !== null && stoppedMs === null) {
+      idle.push({ fromMs: step.atMs + afterMs, toMs: endMs });
     }
   }
   return measureHistory(history.path, stoppedMs ?? elapsedMs, {
