@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import type { CellResult } from '../../../src/harness/series/series.ts';
 import { LINK_MS, ROUTER_MS } from '../../../src/sim/cluster/series-model.ts';
+import { inLongForm } from '../../helpers/long-form.ts';
 import { raftkv } from '../../helpers/serve.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-speed-'));
@@ -76,7 +77,7 @@ test('a limited leader divides its bandwidth among its followers', () => {
     assertNear(cell, writesAtBandwidth(cell.settings), 0.1);
 });
 
-test('a real cluster with a bandwidth agrees with the simulation within a quarter', () => {
+inLongForm(test)('a real cluster with a bandwidth agrees with the simulation within a quarter', () => {
   // The link must be far slower than a busy machine.
   const vary =
     'nodes=3 bandwidth=200kB/s value_size=1000 clients_at=leader clients=8 election_timeout=1-2s timeout=5s';
@@ -88,7 +89,7 @@ test('a real cluster with a bandwidth agrees with the simulation within a quarte
   assertNear(real, expected, 0.25);
 });
 
-test('dead followers do not move the clients towards the leader', () => {
+inLongForm(test)('dead followers do not move the clients towards the leader', () => {
   const [healthy, ...others] = cellsOf(`${WRITES} --simulated --seconds 1`, 'down=0,2 delay=5ms clients=6');
   for (const cell of others) assertNear(cell, healthy?.throughput?.median ?? 0, 0.05);
 });
@@ -108,7 +109,7 @@ test('kill-nodes keeps its leader and the places of its clients, and plots its s
   assert.match(stdout, /cannot tell the numbers of dead nodes apart/);
 });
 
-test('a simulation says which cells it cannot tell apart', () => {
+inLongForm(test)('a simulation says which cells it cannot tell apart', () => {
   const { stdout } = series(
     `${WRITES} --simulated --seconds 1`,
     'nodes=3,5 bandwidth=off,20kB/s delay=5ms clients_at=leader',

@@ -32,7 +32,7 @@ const OF_NODE: Readonly<Record<(typeof NODE_MEASURES)[number], (node: NodeStatus
 };
 
 /** Without a node, the highest value of all nodes counts. */
-function valueOf(
+function numberIn(
   measure: Measured['measure'],
   node: number | null,
   status: ClusterStatus,
@@ -49,7 +49,7 @@ function valueOf(
 
 export function readMeasure({ measure, node: pick }: Measured, context: ExecutionContext): Reading {
   const node = pick === null ? null : resolvePick(pick, context);
-  const value = valueOf(measure, node, context.control.status(), context);
+  const value = numberIn(measure, node, context.control.status(), context);
   const name = node === null ? measure : `${measure} of ${node}`;
   return value === undefined
     ? { value: 0, isKnown: false, seen: `${name} was never reported` }
