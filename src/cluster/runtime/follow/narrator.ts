@@ -140,7 +140,8 @@ export class Narrator {
       const { stepNumber } = recording;
       await this.#update(recording);
       await this.#advance(recording, stepNumber);
-      return recording.view;
+      // The last step has been told already.
+      return recording.isOver && recording.stepNumber === stepNumber ? null : recording.view;
     });
   }
 
@@ -198,10 +199,18 @@ export class Narrator {
     this.#observer = new ClusterObserver(this.#parts);
     this.#stopListening();
     this.#stopListening = router.tap.listen((from, to, message, fate) => {
-      if (recording.add(from, to, message, FATES[fate] ?? 'lost')) time.interrupt();
+      if (recording.add(from, to, message, this.#fateAt(to, fate))) time.interrupt();
     });
     this.#pollLater(recording);
     return recording;
+  }
+
+  /** The simulator's router also hands messages to a node that is down. Only a paused node handles them later. */
+  #fateAt(receiver: number, fate: MessageFate): Passage['fate'] {
+    const { runningNode, status } = this.#parts;
+    const isGone =
+      fate === 'delivered' && runningNode(receiver) === null && status().nodes[receiver]?.state !== 'paused';
+    return isGone ? 'lost' : (FATES[fate] ?? 'lost');
   }
 
   async #beginElection(): Promise<Recording | null> {

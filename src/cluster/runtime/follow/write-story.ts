@@ -254,6 +254,9 @@ export class WriteStory implements Story {
     ];
     if (facts.length === 0) facts.push(...this.#waitingFacts(traffic));
     else if (this.isComplete) facts.push(...strandedFacts(this.#now));
+    const { leader } = moment;
+    if (facts.length === 0 && this.isComplete && leader !== null && leader !== this.#told.moment.leader)
+      facts.push({ kind: 'majority-follows', leader });
     for (const { from, to } of withPurpose(traffic.arrived, 'acknowledgement'))
       this.#acknowledged.add(`${from} ${to}`);
     for (const fact of facts) this.#remember(fact);
