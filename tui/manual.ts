@@ -42,12 +42,12 @@ const KEY_TABLES: readonly (readonly [caption: string, scope: KeyScope])[] = [
   ['Session panel: the running script', 'session'],
   ['Messages panel', 'messages'],
   ['Clients panel: the selected client', 'clients'],
-  ['During a slow replay', 'election'],
   ['During a slow replay, while Nodes has the focus', 'election-nodes'],
   ['While time stands still', 'stopped'],
-  ['In the past, and in a replay', 'replay'],
-  ['In the past, while Nodes has the focus', 'replay-nodes'],
-  ['Only in the past', 'past'],
+  ['Away from the present: in a slow replay, a frozen view, the past or a trace', 'replay'],
+  ['After `[` or `{`, and in a trace', 'browsing'],
+  ['Away from the present, while Nodes has the focus', 'replay-nodes'],
+  ['Away from the present of a running cluster', 'past'],
   ['During the tour', 'tour'],
   ['During a script from the menu', 'lesson'],
 ];
@@ -195,11 +195,11 @@ Steps work only if all nodes run on one machine.
 
 ### While time runs
 
-After you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. It also replays the election that your key or your typed fault has caused: the timeout, the pre-vote, the votes, and the first heartbeat. \`3/6 votes\` means that a candidate has three votes and needs six. A lost message ends at a \`✕\`.
+After you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. The other panels stay in the present.
 
-Only the replay is slow. The header, the other panels and the values below the nodes are current, and every key acts on the present. Your next fault or write ends the replay, and so does Escape.
+If your key or your typed fault causes an election, the screen [goes back in time](#go-back-in-time) and replays it slowly: the timeout, the pre-vote, the votes, and the first heartbeat. All panels show the same stage, so none gives the winner away. \`3/6 votes\` means that a candidate has three votes and needs six. A lost message ends at a \`✕\`.
 
-\`P\` pauses the replay of an election, while the cluster keeps running. \`←\` and \`→\` step through it. After its end, \`←\` leads back into it. For [your own nodes](../learn/own-node.md), the ring replaces the tables during a replay, and shows only what their messages prove.
+\`P\` pauses the replay of an election, while the cluster keeps running. \`←\` and \`→\` step through it. After its end, \`←\` leads back into it, and so does a \`P\` within two seconds. For [your own nodes](../learn/own-node.md), the ring replaces the tables during a replay, and shows only what their messages prove.
 
 Of several failed rounds, the replay shows the one that came furthest, and counts the others. It shows no election that begins more than 5 seconds, or three election timeouts, after your fault. Replays need all nodes on one machine.
 
@@ -219,7 +219,7 @@ A write that has timed out can still commit. Press \`L\`, then Enter, to see its
 
 ## Type commands
 
-Type \`put 3 2\` and Enter. A letter that stays alone for half a second is a key; different letters in quick succession are text. Moves of the selection and answers to questions never wait. If you type slowly, press \`:\` first. Tab completes commands, stored keys and file names.
+Type \`put 3 2\` and Enter. A letter that stays alone for half a second is a key; different letters in quick succession are text. The exceptions are \`qy\`, and up to three keys that begin with a capital and begin no command, such as \`KP\`. Moves of the selection and answers to questions never wait. If you type slowly, press \`:\` first. Tab completes commands, stored keys and file names.
 
 | you type | effect |
 |---|---|
@@ -257,7 +257,7 @@ After a minute without a key, an event or a client's command, the screen shows \
 
 ## Guided tour
 
-\`T\` opens a menu of scenes and scripts. The whole tour takes about 15 minutes.
+\`T\` opens a menu of the tour, its scenes and the lessons. The example scripts are one level below. The whole tour takes about 15 minutes.
 
 Each scene starts five new nodes, whose election timeouts are long enough to watch. Your own cluster keeps running. The tour stops its nodes until you press Enter, but keys still expire. A fault of your own ends the scene. If an election decides a scene, the Nodes panel replays it, and waits at the deciding vote or refusal.
 
@@ -291,14 +291,23 @@ While a lesson waits, disks and clients keep real time. So a script does not sto
 
 ## Go back in time
 
-Press \`[\` to step back, by up to ten minutes. The cluster keeps running. Escape returns to the present.
+The screen has one time cursor. The header and the panels show the moment at the cursor, and the header says how far back that is. The cluster keeps running.
 
-The Keys and Clients panels always show the present, and your commands always affect the present.
+| the header says | the cursor has moved because |
+|---|---|
+| \`PAST\` | You have pressed \`[\` or \`{\`. The past reaches ten minutes back, and has the stages of each replayed election. |
+| \`FROZEN\` | You have pressed \`f\`, or the checker has found a wrong reply. |
+| \`REPLAY\` | An election is [being replayed](#while-time-runs), or the screen plays a trace. |
+
+The same keys work in each case: \`P\` or Space pauses and plays, and \`[\`, \`]\` or the arrows step. Escape returns to the present. A command or a fault returns first, and then acts.
+
+The Keys, Clients and Session panels have no past. They are dimmed, and say that they show the present.
 
 \`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay opens at the first leader. The Nodes panel says what the nodes have just reported, such as a vote. A replay lacks keys, throughput, latency and election timers. A trace from \`raftkv sim\` also lacks link faults. A trace of 0.14.0 or older does not say who is a candidate, or which votes have arrived. Several runs in one file play one after the other.
 
 ## Share a recording
 
+- \`:export FILE\` writes the session so far [as a script that tests its replies](chaos.md#record-a-session).
 - \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, it plays the trace. The page works offline, and shows the replies to your commands.
 - \`raftkv replay TRACE --html FILE\` makes the same page from a trace, with every message and vote.
 - \`raftkv run SCRIPT --html FILE\` makes the page of a script, with [its captions](#write-a-lesson). On the page of a lesson, → plays up to the next caption, and Shift+→ goes to the next event. The address identifies the step.

@@ -27,12 +27,12 @@ const REPLAY = /replay (?:\d+\/\d+ )?\[1\]/;
 /** Returns the record of the next replay, and one frame for each of its stages. */
 async function watched(screen: LiveScreen): Promise<{ record: RecordedElection; frames: readonly string[] }> {
   const endMs = performance.now() + 60_000;
-  while (screen.state.election === null && performance.now() < endMs) await sleep(50);
-  const record = screen.state.election?.record;
+  while (screen.state.cursor === null && performance.now() < endMs) await sleep(50);
+  const record = screen.state.cursor?.stage?.record;
   if (record === undefined) throw new Error(`no replay has begun:\n${screen.text()}`);
   const frames: string[] = [];
-  for (; screen.state.election?.state === 'playing'; screen.tick()) {
-    if (screen.state.election?.at === frames.length) frames.push(screen.text());
+  for (; screen.state.cursor?.isPlaying === true; screen.tick()) {
+    if (screen.state.cursor?.stage?.at === frames.length) frames.push(screen.text());
     await sleep(100);
   }
   assert.is(frames.length, electionStages(record).length);
@@ -66,7 +66,7 @@ test('after K, ten nodes show who asked, who voted, and the count up to the majo
       `would vote for n${leader}`,
       `n${leader} starts term ${term}`,
       `vote for n${leader} in term ${term}`,
-      `The votes are on their way to n${leader}`,
+      `n${leader} receives 4 votes. With its own, it has 5 of 6`,
       String.raw`n${leader} has the votes of a majority \(6 of 10\)`,
       `n${leader} sends its first heartbeat`,
     ];
@@ -77,26 +77,93 @@ test('after K, ten nodes show who asked, who voted, and the count up to the majo
     const decisive = frames.at(-2) ?? '';
     assert.is(decisive.match(new RegExp(`votes n${leader}`, 'g'))?.length, voters.length, decisive);
     assert.match(decisive, new RegExp(`◐n${leader}[\\s\\S]*6/6 votes`));
-    assert.not.match(storyOf(frames.slice(0, -1)), '★');
+    assert.not.match(frames.slice(0, -1).join(), /★|n\d +leads in term 2/);
     assert.not.match(screen.text(), REPLAY);
   }));
 
-test('the header, the events and the values are live during a replay, and the cluster runs at full speed', () =>
-  withScreen(5, async (screen, cluster) => {
-    await cluster.execute('put a old');
+test('all panels show the stage of a replay, while the cluster runs at full speed', () =>
+  withScreen(3, async (screen, cluster) => {
+    await screen.reply('put a old');
+    await screen.shows(/Keys on each replica[\s\S]*a +old/);
+    const { term } = await cluster.status();
     screen.press('K');
     await screen.shows(/heard no leader/);
+    screen.press('P');
     await cluster.execute('put a new');
-    const { leader, term, speed = 1 } = await cluster.status();
-    const frame = await screen.until(
-      'the new value',
-      text => ringWords(text).match(/\bnew\b/g)?.length === 4,
-    );
+    const { leader, speed } = await cluster.status();
+    const first = await screen.shows(/REPLAY 3s ago[\s\S]*Keys now, not in the past[\s\S]*a +new/);
     assert.is(speed, 1);
-    assert.match(frame, REPLAY);
-    assert.not.match(ringWords(frame), '★');
-    assert.match(frame, `term ${term} │ ★ n${leader}`);
-    assert.match(frame, new RegExp(`n${leader} +leads in term ${term}`));
+    assert.match(first, `term ${term} │  NO LEADER`);
+    assert.not.match(first, new RegExp(`★|term ${term + 1}`));
+    assert.not.match(ringWords(first), 'new');
+    while (!screen.text().includes('first heartbeat')) screen.press('right');
+    assert.match(
+      screen.text(),
+      new RegExp(`term ${term + 1} │ ★ n${leader}[\\s\\S]*n${leader} +leads in term ${term + 1}`),
+    );
+    screen.press('escape');
+    assert.match(screen.text(), /LIVE[\s\S]*Keys on each replica/);
+  }));
+
+test('a P that just misses the end of a replay pauses that replay, and a later one stops the cluster', () =>
+  withScreen(3, async (screen, cluster) => {
+    screen.press('K');
+    await watched(screen);
+    await sleep(1_000);
+    screen.press('P');
+    assert.match(screen.text(), /REPLAY[\s\S]*paused (\d+)\/\1/);
+    screen.press('space');
+    await screen.shows(/LIVE/);
+    await sleep(3_000);
+    assert.is((await cluster.status()).speed, 1);
+    screen.press('P');
+    await screen.shows(/TIME STANDS STILL/);
+  }));
+
+test('the same keys step and play wherever the cursor is, and the past has the stages of earlier elections', () =>
+  withScreen(3, async screen => {
+    screen.press('K');
+    const { frames } = await watched(screen);
+    await screen.reply('put a 1');
+    screen.press('f');
+    await screen.shows(/FROZEN 2s ago/);
+    const seen: string[] = [];
+    for (let presses = 0; presses < 30; presses++) {
+      screen.press('[');
+      seen.unshift(ringWords(screen.text()));
+    }
+    const sentences = /heard no leader|would vote for|starts term|votes of a majority|first heartbeat/g;
+    assert.equal(new Set(seen.join().match(sentences)), new Set(storyOf(frames).match(sentences)));
+    for (const key of ['P', 'space']) {
+      screen.press(key);
+      assert.match(screen.text(), /PAST .*playing/);
+      screen.press(key);
+      assert.not.match(screen.text(), 'playing');
+    }
+  }));
+
+test('a fault returns to the present, and acts on it', () =>
+  withScreen(3, async (screen, cluster) => {
+    screen.press('K');
+    await screen.shows(/heard no leader/);
+    screen.press('r');
+    assert.not.match(screen.text(), 'REPLAY');
+    await screen.shows(/3\/3 up/);
+    screen.press('{');
+    screen.press('x');
+    await screen.untilAnswered();
+    assert.is((await cluster.status()).nodes[screen.state.node]?.state, 'down');
+    assert.is(screen.state.cursor, null);
+  }));
+
+test('a replay does not move a cursor that the user has placed', () =>
+  withScreen(3, async screen => {
+    screen.press('K');
+    screen.press('f');
+    await sleep(5_000);
+    assert.match(screen.text(), /FROZEN/);
+    screen.press('f');
+    assert.match(screen.text(), /2\/3 up.*LIVE/);
   }));
 
 test('P pauses the replay and not the cluster, and the arrows step through it, also after its end', () =>
@@ -105,7 +172,7 @@ test('P pauses the replay and not the cluster, and the arrows step through it, a
     assert.match(await screen.shows(/heard no leader/), 'P pause/play  ← → step');
     screen.press('P');
     await sleep(10_000);
-    assert.match(screen.text(), /LIVE[\s\S]*paused 1\/\d+[\s\S]*heard no leader/);
+    assert.match(screen.text(), /REPLAY 1\ds ago[\s\S]*paused 1\/\d+[\s\S]*heard no leader/);
     assert.is((await cluster.status()).speed, 1);
     screen.press('right');
     assert.match(screen.text(), /paused 2\/\d+[\s\S]*would vote/);
@@ -127,7 +194,7 @@ test('a pre-vote has other lines and other words than a vote', () =>
     await screen.shows(/heard no leader/);
     screen.press('P');
     const frames: string[] = [];
-    for (; screen.state.election?.state === 'paused'; screen.press('right')) {
+    for (; screen.state.cursor?.isPlaying === false; screen.press('right')) {
       await sleep(1_000);
       frames.push(screen.text());
     }
@@ -198,7 +265,7 @@ test('a recording ends with its election or without one, and the screen then ask
     ] as const) {
       await screen.reply(fault);
       await sleep(endsWithinMs);
-      assert.is(screen.state.election !== null, fault === 'kill leader', fault);
+      assert.is(screen.state.cursor !== null, fault === 'kill leader', fault);
       assert.match((await cluster.execute('debug election 0')).text, '"isOver": true');
       const sent = lines.length;
       await sleep(2_000);

@@ -54,9 +54,9 @@ test('a waiting call has one line, and the key bar says how to cancel it', () =>
 });
 
 test('the ring shows the direction of a link that is cut only one way', () => {
-  const replay = { atMs: 0, endMs: 1, position: 1, events: 1, isPlaying: false, speed: 1 };
+  const cursor = { atMs: 0, endMs: 1, position: 1, events: 1, isPlaying: false, speed: 1 };
   const markOf = (...drops: readonly (readonly [number, number, number])[]): string | undefined => {
-    const rows = viewer({ drops }).during({ replay }).rows();
+    const rows = new User({ drops }, { view: 'overview', cursor }).rows();
     return /✕[▸◂▾▴]?/.exec(rows.map(row => row.slice(0, 52)).join())?.[0];
   };
   assert.equal([markOf([2, 0, 1]), markOf([0, 2, 1]), markOf([2, 0, 1], [0, 2, 1])], ['✕▴', '✕▾', '✕']);

@@ -11,7 +11,6 @@ import { LiveCluster } from '../../tui/session/live-cluster.ts';
 import { RunningCommands } from '../../tui/session/running-commands.ts';
 import { update } from '../../tui/session/update.ts';
 import type { EventLine } from '../../tui/state/event-lines.ts';
-import { isGuided } from '../../tui/state/guided.ts';
 import type { Play } from '../../tui/state/play.ts';
 import type { SessionEvent } from '../../tui/state/session-event.ts';
 import type { State } from '../../tui/state/state.ts';
@@ -48,6 +47,7 @@ export class LiveScreen {
     this.#live = new LiveCluster(cluster, {
       options: { access: {}, traceFile, isProven: false },
       store: this.#store,
+      past: this.#past,
       happen: event => this.#happen(event),
       execute: (line, sender = 'tui') => this.#live.shown.execute(line, sender),
       serving: () => {},
@@ -133,6 +133,7 @@ export class LiveScreen {
   async close(): Promise<void> {
     await this.#commands.stop();
     await this.#live.stop();
+    this.#past.stop();
     this.#store.close();
   }
 
@@ -143,7 +144,7 @@ export class LiveScreen {
   #happen(event: SessionEvent): void {
     const { state, effects } = update(this.#store.state, event, CHAOS_LANGUAGE);
     this.#store.set(state, 'input');
-    if (isGuided(state.present ?? state)) this.#past.add(state);
+    this.#past.add(state);
     for (const effect of effects) {
       if (effect.kind === 'tour') this.#live.activities.moveTour(effect.move);
       if (effect.kind === 'script') this.#live.activities.moveScript(effect.move);

@@ -10,7 +10,7 @@ import { readProjectText } from '../helpers/project-text.ts';
 import { assertGolden, repositoryFile } from './golden.ts';
 
 const test = suite('manual and key table');
-const PANELS_MODE = { mode: { kind: 'panels' }, tour: null, replay: null } as const;
+const PANELS_MODE = { mode: { kind: 'panels' }, tour: null, cursor: null } as const;
 
 test('docs/reference/tui.md is what the tables say', () => {
   const frame = readProjectText(repositoryFile('tests/tui/golden/80x24-overview.txt'));

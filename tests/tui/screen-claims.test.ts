@@ -411,8 +411,8 @@ test('each key acts on the time that the commands before it have left, however q
     assert.is(await speedAfter('P', 'P'), 0.2);
     assert.is(await speedAfter('P', 'P', 'P'), 0);
     assert.match(screen.text(), 'TIME STANDS STILL');
-    assert.is(await speedAfter('f', 'P'), 0.2);
-    assert.is(await speedAfter('P'), 0, 'in a frozen view');
+    assert.is(await speedAfter('P'), 0.2);
+    assert.is(await speedAfter('f', '%'), 0.1, 'in a frozen view');
   }));
 
 test('quick steps leave every sentence in the events, and do not go past the last one', () =>

@@ -21,7 +21,7 @@ export async function settled(screen: LiveScreen): Promise<State> {
   do await delay(100);
   while (screen.state.tour?.state === 'acting');
   await delay(LOOK_MS);
-  for (; screen.state.election?.state === 'playing' && screen.state.tour !== null; screen.tick())
+  for (; screen.state.cursor?.isPlaying === true && screen.state.tour !== null; screen.tick())
     await delay(400);
   return screen.state;
 }

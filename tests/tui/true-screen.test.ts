@@ -69,7 +69,7 @@ test('a replay has no load panel, because a trace has no load', () => {
   const state = stateWith([statusOf()], { columns: 140, rows: 45 });
   const replay = { atMs: 0, endMs: 1, position: 0, events: 1, isPlaying: false, speed: 1 };
   assert.match(screenOf(state), '─ Load ');
-  assert.not.match(screenOf({ ...state, replay }), /─ Load |\d\/s/);
+  assert.not.match(screenOf({ ...state, cursor: replay }), /─ Load |\d\/s/);
 });
 
 const TOUR: TourView = {

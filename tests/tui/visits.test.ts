@@ -77,13 +77,11 @@ visit('a-lecturer', size => {
   const lecturer = new User(size);
   lecturer.type(':theme light').press('enter');
   assert.is(lecturer.state.look.choice, 'light');
-  // The lecturer cuts the links of the leader, freezes the picture to explain it, and restores everything.
+  // The lecturer cuts the links of the leader, and restores everything.
   lecturer
     .press('down', 'down', 'i')
     .hears({ ...ELECTED, down: [], drops: [2, 2, 2, 2].map((from, at) => [from, at > 1 ? at + 1 : at, 1]) });
-  lecturer.press('f');
-  assert.match(lecturer.screen(), 'FROZEN');
-  lecturer.press('f', 'u');
+  lecturer.press('u');
   assert.equal(lecturer.sent(), [
     'isolate 2',
     'matrix 0 0 0 0 0; 0 0 0 0 0; 0 0 0 0 0; 0 0 0 0 0; 0 0 0 0 0',

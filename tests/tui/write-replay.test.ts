@@ -83,4 +83,21 @@ test('the next leader commits the write with an entry of its own term, and not b
     );
   }));
 
+test('at 80×24, the key 3 gives the steps more room', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    const screen = new LiveScreen(cluster, 80, 24);
+    try {
+      await screen.shows(/writable/);
+      screen.press('P');
+      screen.run('set a 1');
+      await screen.shows(/has appended/);
+      for (let press = 0; press < 10; press++) screen.press('.');
+      await screen.shows(/That was the last step/);
+      screen.press('3');
+      assert.match(screen.text(), /has appended[\s\S]*stored by a majority[\s\S]*committed[\s\S]*answered/);
+    } finally {
+      await screen.close();
+    }
+  }));
+
 test.run();

@@ -11,7 +11,7 @@ import { selectedSubject } from '../explain/explain.ts';
 import type { ActionName } from '../keys/keys.ts';
 import { lessonPage } from '../layout/lesson-lines.ts';
 import { layoutFor } from '../layout/screen-layout.ts';
-import { isElectionOpen } from '../state/election-replay.ts';
+import { isLookingBack, isSlowReplay } from '../state/cursor.ts';
 import { EVENT_FILTERS, shownLine } from '../state/event-lines.ts';
 import { namedClient, selectedClient } from '../state/lists/clients.ts';
 import { selectedKey } from '../state/lists/key-list.ts';
@@ -26,7 +26,6 @@ import { type ActionHandler, note, only, type ReplayMove, withEffect } from '../
 import { linesBack } from '../state/undo.ts';
 import { openCalls } from './calls-input.ts';
 import { copy } from './copy-action.ts';
-import { electionBack, electionOn, pauseElection, skipElection } from './election-actions.ts';
 import { dropFilter, openFilter, withQuery } from './filter-input.ts';
 import { cancelJobs } from './job-actions.ts';
 import { changeLoss, clearLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.ts';
@@ -123,7 +122,7 @@ const goHome: ActionHandler = state => withEffect(state, { kind: 'local', comman
 /** Shows the rest of a long caption, or lets the script continue. After the end of the script, returns to the user's cluster. */
 const continueLesson: ActionHandler = (state, key, around) => {
   const { lesson, lessonScroll } = state;
-  if (isElectionOpen(state.election)) return skipElection(state, key, around);
+  if (isSlowReplay(state)) return withEffect(state, { kind: 'replay', move: 'end' });
   if (lesson?.state === 'ended') return goHome(state, key, around);
   if (lesson?.state !== 'reading') return only(state);
   const { lines, hasMore } = lessonPage(lesson, state);
@@ -153,7 +152,7 @@ const back: ActionHandler = (state, key, around) => {
       zoomed: false,
       enlarged: null,
       welcome: false,
-      election: null,
+      lastReplay: null,
     },
     effects: [...effects, ...allKeysAgain(state).map(command => ({ kind: 'local', command }) as const)],
   };
@@ -175,9 +174,6 @@ const switchView: ActionHandler = state => {
   return withEffect(next, { kind: 'remember-view', view });
 };
 
-const freeze: ActionHandler = state =>
-  only(state.frozen ? { ...state, ...state.live, frozen: false } : { ...state, frozen: true });
-
 function replayMove(move: ReplayMove): ActionHandler {
   return state => withEffect(state, { kind: 'replay', move });
 }
@@ -185,7 +181,7 @@ function replayMove(move: ReplayMove): ActionHandler {
 /** Undoes the last command of this terminal, or explains why that is not possible. */
 const undoLast: ActionHandler = (state, _key, around) => {
   const last = state.undo.at(-1);
-  const status = state.frozen ? state.live.status : state.status;
+  const { status } = state;
   if (last === undefined || status === null) return note(state, 'nothing to undo');
   const line = shownLine(last.line);
   const undone: State = { ...state, undo: state.undo.slice(0, -1) };
@@ -218,7 +214,6 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   back,
   // An impatient second Enter in the menu must not cover the first picture.
   explain: state => (state.isStarting ? only(state) : openExplanation(state, selectedSubject(state))),
-  freeze,
   up: move(-1, 0),
   down: move(1, 0),
   left: sortOrMove(-1),
@@ -259,7 +254,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'tour-next': state =>
     withEffect(
       state,
-      state.replay === null ? { kind: 'tour', move: 'next' } : { kind: 'replay', move: 'step-on' },
+      isLookingBack(state) ? { kind: 'replay', move: 'step-on' } : { kind: 'tour', move: 'next' },
     ),
   'tour-back': state => withEffect(state, { kind: 'tour', move: 'back' }),
   'tour-auto': state => withEffect(state, { kind: 'tour', move: 'auto' }),
@@ -305,15 +300,15 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'time-step-message': stepMessage,
   'time-drop': dropMessage,
   'time-step-term': stepTerm,
-  'election-pause': pauseElection,
-  'election-back': electionBack,
-  'election-on': electionOn,
   'lesson-next': continueLesson,
   'lesson-stop': goHome,
   'script-pause': state => withEffect(state, { kind: 'script', move: 'pause' }),
   'script-step': state => withEffect(state, { kind: 'script', move: 'step' }),
   'script-stop': state => withEffect(state, { kind: 'script', move: 'stop' }),
   'replay-play': replayMove('play'),
+  'replay-freeze': replayMove('freeze'),
+  'replay-stage-on': replayMove('stage-on'),
+  'replay-stage-back': replayMove('stage-back'),
   'replay-event-on': replayMove('event-on'),
   'replay-event-back': replayMove('event-back'),
   'replay-step-on': replayMove('step-on'),

@@ -3,19 +3,16 @@
  *
  * @module
  */
-import { commandOf } from '../state/play.ts';
+import { commandOf, menuLines, type Play } from '../state/play.ts';
 import { READ_ONLY } from '../state/send.ts';
-import type { State } from '../state/state.ts';
+import type { Mode, State } from '../state/state.ts';
 import { type ActionHandler, only, type Transition } from '../state/step.ts';
 import type { KeyPress } from '../terminal/input.ts';
 import { movedBy } from './list-keys.ts';
 
 export const openMenu: ActionHandler = state => only({ ...state, mode: { kind: 'menu', at: 0 } });
 
-/** Plays the scene or script in line `at`. */
-function playAt(state: State, at: number): Transition {
-  const play = state.plays[at];
-  if (play === undefined) return only(state);
+function begin(state: State, play: Play): Transition {
   const { isReadOnly, isTraced, isAttached, store } = state.facts;
   const panels: State = { ...state, mode: { kind: 'panels' }, welcome: false, toast: null };
   const command = commandOf(play);
@@ -32,10 +29,24 @@ function playAt(state: State, at: number): Transition {
   return { state: panels, effects: [{ kind: 'local', command }] };
 }
 
-export function menuKey(state: State, at: number, key: KeyPress): Transition {
-  const next = movedBy(key, at, state.plays.length);
-  if (next !== null) return only({ ...state, mode: { kind: 'menu', at: next } });
-  if (key.name === 'enter') return playAt(state, at);
-  const isOver = ['escape', 'q', 'T', 'ctrl-c'].includes(key.name);
-  return only(isOver ? { ...state, mode: { kind: 'panels' } } : state);
+export function menuKey(
+  state: State,
+  mode: Extract<Mode, { readonly kind: 'menu' }>,
+  key: KeyPress,
+): Transition {
+  const lines = menuLines(state.plays, mode.isInExamples === true);
+  const line = lines[mode.at];
+  const show = (next: Mode): Transition => only({ ...state, mode: next });
+  const at = movedBy(key, mode.at, lines.length);
+  if (at !== null) return show({ ...mode, at });
+  if (line?.group === 'examples') {
+    if (key.name === 'enter' || key.name === 'right')
+      return show({ kind: 'menu', at: 0, isInExamples: true });
+  } else if (key.name === 'enter' && line !== undefined) return begin(state, line);
+  if (mode.isInExamples && (key.name === 'escape' || key.name === 'left'))
+    return show({
+      kind: 'menu',
+      at: menuLines(state.plays, false).findIndex(({ group }) => group === 'examples'),
+    });
+  return ['escape', 'q', 'T', 'ctrl-c'].includes(key.name) ? show({ kind: 'panels' }) : only(state);
 }

@@ -72,7 +72,7 @@ export const reviveNode: ActionHandler = (state, _key, { nowMs }) => {
   // The status does not show a kill that still runs, so the command waits for it.
   if (['kill leader', `kill ${selected}`].includes(state.jobs.at(-1)?.line ?? ''))
     return sendUndoable(state, [`revive ${selected}`], nowMs, true);
-  const dead = ((state.frozen ? state.live.status : state.status)?.nodes ?? [])
+  const dead = (state.status?.nodes ?? [])
     .filter(node => node.state === 'down' || node.state === 'faulty')
     .sort((one, other) => other.sinceMs - one.sinceMs);
   const target = dead.find(({ node }) => node === selected) ?? dead[0];

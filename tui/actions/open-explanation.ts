@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { explain } from '../explain/explain.ts';
 import { entryHolders } from '../explain/explain-entry.ts';
+import { isRecorded } from '../state/cursor.ts';
 import type { EventLine } from '../state/event-lines.ts';
 import type { SessionEvent } from '../state/session-event.ts';
 import type { State, Subject } from '../state/state.ts';
@@ -20,7 +21,8 @@ function timesRequest({ fate, reply, atMs, sentAtMs = atMs }: EventLine): ReadEf
 }
 
 /** Returns what the open window needs from the cluster besides the status. The session repeats the request while the window is open. */
-export function wantedDetails({ mode, status, events, replay }: State): ReadEffect | null {
+export function wantedDetails(state: State): ReadEffect | null {
+  const { mode, status, events } = state;
   if (mode.kind === 'calls') return { kind: 'read-calls' };
   const subject = mode.kind === 'text' ? mode.subject : undefined;
   switch (subject?.kind) {
@@ -33,7 +35,7 @@ export function wantedDetails({ mode, status, events, replay }: State): ReadEffe
       return line === undefined ? null : timesRequest(line);
     }
     case 'entry': {
-      const nodes = status === null || replay !== null ? [] : entryHolders(subject.at, status);
+      const nodes = status === null || isRecorded(state) ? [] : entryHolders(subject.at, status);
       return nodes.length === 0 ? null : { kind: 'read-entry', at: subject.at, nodes };
     }
     default:

@@ -8,6 +8,7 @@
 import { count } from '../../src/base/display/format.ts';
 import { DATA } from '../../src/cluster/chaos/language/commands/command-row.ts';
 import { userKeys } from '../../src/explain/view/status-facts.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { send, sendUndoable } from '../state/send.ts';
 import type { State } from '../state/state.ts';
 import { type ActionHandler, andThen, only, type Transition, withEffect } from '../state/step.ts';
@@ -28,7 +29,7 @@ function keysInMemory({ status, facts, undo, check }: State): number {
 }
 
 export const quit: ActionHandler = state => {
-  if (state.replay !== null) return withEffect(state, { kind: 'quit' });
+  if (isRecorded(state)) return withEffect(state, { kind: 'quit' });
   // While another cluster is shown, the number of keys in the user's own cluster is unknown.
   if (state.facts.isGuest === true) return ask(state, 'Quit the program and stop its cluster?', 'quit');
   if (state.jobs.length > 0) {

@@ -3,26 +3,24 @@
  *
  * @module
  */
-import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { keepsOffice } from '../../src/explain/texts/voting.ts';
 import { type ExpectedTime, expectedTime } from '../state/expected-speed.ts';
 import { DROP_MESSAGE, hasEventToFollow, NEXT_EVENT } from '../state/following.ts';
 import { sendUndoable } from '../state/send.ts';
 import type { State, StepKind } from '../state/state.ts';
-import { type ActionHandler, note, only, type Transition } from '../state/step.ts';
+import { type ActionHandler, note, only, type Transition, withEffect } from '../state/step.ts';
 
 const SPEEDS = [1, 0.5, 0.2, 0.1, 0.05, 0.02, 0.01] as const;
 
 const NO_SPEED = 'this cluster cannot be slowed down';
 
-/** A frozen view shows an older status. */
-const newestStatus = (state: State): ClusterStatus | null =>
-  state.frozen ? state.live.status : state.status;
+/** A `P` that comes this soon after the end of a slow replay was meant for that replay. */
+const JUST_MISSED_MS = 2_000;
 
 /** Sends the command that `line` returns for the expected speed. Null: no command. */
 function atSpeed(line: (time: ExpectedTime) => string | null): ActionHandler {
   return (state, _key, { nowMs }) => {
-    const status = newestStatus(state);
+    const { status } = state;
     if (status === null) return only(state);
     if (status.speed === undefined) return note(state, NO_SPEED);
     const sent = line(expectedTime(status, state.jobs));
@@ -41,10 +39,16 @@ export const faster = atSpeed(({ speed }) => {
   return next === undefined ? null : `speed ${next}`;
 });
 
-export const stopOrGoOn = atSpeed(({ isStopped }) => (isStopped ? 'resume all' : 'speed 0'));
+const toggleTime = atSpeed(({ isStopped }) => (isStopped ? 'resume all' : 'speed 0'));
+
+export const stopOrGoOn: ActionHandler = (state, key, around) => {
+  const ranOutAtMs = state.lastReplay?.ranOutAtMs ?? Number.NEGATIVE_INFINITY;
+  const isLate = key === 'P' && around.nowMs - ranOutAtMs < JUST_MISSED_MS;
+  return isLate ? withEffect(state, { kind: 'replay', move: 'stage-back' }) : toggleTime(state, key, around);
+};
 
 function sendStep(state: State, kind: StepKind, nowMs: number): Transition {
-  const status = newestStatus(state);
+  const { status } = state;
   if (status === null) return only(state);
   if (status.speed === undefined) return note(state, NO_SPEED);
   const send = (line: string): Transition => sendUndoable(state, [line], nowMs);

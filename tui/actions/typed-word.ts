@@ -1,11 +1,13 @@
 /**
  * Tells keys from text: a letter that stays alone for half a second is a key, and different letters in quick succession are text.
+ * A few quick letters that begin no command are keys too, such as `K` and then `P`.
  *
  * The selection moves without that wait. So the `k` of `kill` moves it, and the `i` moves it back and opens the command line with `ki`.
  *
  * @module
  */
 import { type ActionName, bindingOf } from '../keys/keys.ts';
+import type { CommandLanguage } from '../state/prompt/command-language.ts';
 import { setLine } from '../state/prompt/line-editor.ts';
 import type { State, TypedWord } from '../state/state.ts';
 import { andThen, only, type Transition } from '../state/step.ts';
@@ -23,7 +25,7 @@ const MOVES: readonly (ActionName | undefined)[] = [
   'right',
   'first',
   'last',
-  'election-pause',
+  'replay-play',
 ];
 
 /** Performs the action of a key. */
@@ -66,7 +68,20 @@ export function endWord(state: State, press: Press): Transition {
   );
 }
 
-function typeLetter(state: State, key: KeyPress, press: Press): Transition {
+/**
+ * Whether quick letters may still be keys. Small letters such as `ps` could be any mistyped word, so keys must begin with a capital. `q` is
+ * followed by its answer.
+ */
+function mayBeKeys(state: State, letters: string, language: CommandLanguage): boolean {
+  if (/^q[yn]$/.test(letters)) return true;
+  if (!/^\p{Lu}.{1,2}$/u.test(letters) || [...letters].some(letter => actionOf(state, letter) === undefined))
+    return false;
+  return language.complete(letters.toLowerCase(), letters.length, 0).words.length === 0;
+}
+
+const isOneLetter = (letters: string): boolean => new Set(letters).size <= 1;
+
+function typeLetter(state: State, key: KeyPress, press: Press, language: CommandLanguage): Transition {
   const action = actionOf(state, key.text);
   if (action === 'tour-yes' && state.word === null) return press(state, key);
   const word = state.word ?? { moves: '', waiting: '', before: {}, isInPanels: state.mode.kind === 'panels' };
@@ -77,17 +92,23 @@ function typeLetter(state: State, key: KeyPress, press: Press): Transition {
       return only({ ...moved, word: { ...word, moves: withLetter(word.moves), before } });
     });
   }
-  if (state.word !== null && !word.waiting.endsWith(key.text)) return press(openLine(state, word), key);
+  const isRepeated = word.waiting !== '' && isOneLetter(word.waiting + key.text);
+  const isKey = isRepeated || mayBeKeys(state, word.moves + word.waiting + key.text, language);
+  if (state.word !== null && !isKey) return press(openLine(state, word), key);
   return only({ ...state, word: { ...word, waiting: withLetter(word.waiting) } });
 }
 
 /** Handles a key from the keyboard. */
-export function typeKey(state: State, key: KeyPress, press: Press): Transition {
+export function typeKey(state: State, key: KeyPress, press: Press, language: CommandLanguage): Transition {
   if (takesWords(state) && !isTypedAhead(state, key)) {
-    if (/^\p{L}$/u.test(key.text)) return typeLetter(state, key, press);
+    if (/^\p{L}$/u.test(key.text)) return typeLetter(state, key, press, language);
     // As in `n2> get a`, a letter that the user continues or erases has not stayed alone.
     const isEditing = /^[^:]/.test(key.text) || ['tab', 'backspace', 'escape'].includes(key.name);
-    if (isEditing) return press(beginText(state), key);
+    const { waiting = '' } = state.word ?? {};
+    // No command has a key of time after its first letters. Enter ends a mistyped command.
+    const isTimeKey = /^\p{Lu}/u.test(waiting) && /^[.,[{%]$/.test(key.text);
+    if ((isEditing && !isTimeKey) || (key.name === 'enter' && !isOneLetter(waiting)))
+      return press(beginText(state), key);
   }
   return andThen(endWord(state, press), at => press(at, key));
 }

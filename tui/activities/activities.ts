@@ -25,7 +25,6 @@ import {
 import { readMessages } from '../../src/explain/view/messages.ts';
 import type { LinkAt } from '../../src/explain/view/selected.ts';
 import type { Cluster } from '../../src/index.ts';
-import { replayOf } from '../state/election-replay.ts';
 import type { GuestFacts } from '../state/guest.ts';
 import type { LocalCommand } from '../state/local-command.ts';
 import type { PanelId, Toast } from '../state/state.ts';
@@ -36,7 +35,7 @@ import { type FateWatchContext, watchFates } from './fate-watch.ts';
 import { watchFlights } from './flight-watch.ts';
 import { type FollowWatchContext, watchFollowing } from './follow-watch.ts';
 import { type GuestOptions, startGuest, TOUR_NODES } from './guest-cluster.ts';
-import { Lesson } from './lesson.ts';
+import { Lesson, type LessonOptions } from './lesson.ts';
 import { type LoadContext, LoadControl } from './load-control.ts';
 import { watchMessages } from './message-watch.ts';
 import type { Poll } from './poll.ts';
@@ -47,6 +46,7 @@ export interface ActivityContext
   extends StoreWatchContext,
     LoadContext,
     Omit<FateWatchContext, 'handle'>,
+    Pick<LessonOptions, 'replay'>,
     Pick<FollowWatchContext, 'followInterest'> {
   /** Shows another cluster until `leave` is called. */
   readonly visit: (guest: ClusterHandle, facts: GuestFacts) => void;
@@ -176,8 +176,8 @@ export class Activities {
       this.#note('bad', 'a script is running already');
       return;
     }
-    const { handle: cluster, show, execute } = this.#context;
-    const lesson = new Lesson({ script, cluster, isGuided, show });
+    const { handle: cluster, show, execute, replay } = this.#context;
+    const lesson = new Lesson({ script, cluster, isGuided, show, replay });
     const session = new ScriptSession({
       name,
       script,
@@ -294,7 +294,7 @@ export class Activities {
           tour: view,
           lesson: null,
           isStarting: false,
-          election: view?.election ? replayOf(view.election, Date.now()) : null,
+          lastReplay: null,
         }),
     });
     this.#tour = tour;

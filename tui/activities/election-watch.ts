@@ -4,22 +4,24 @@
  * @module
  */
 import { messageOf } from '../../src/base/text/errors.ts';
-import { isFailed, isWon } from '../../src/cluster/common/actions/recorded-election.ts';
+import {
+  isFailed,
+  isWon,
+  type RecordedElection,
+} from '../../src/cluster/common/actions/recorded-election.ts';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.ts';
 import { beginRecording, readRecording } from '../../src/explain/view/record-election.ts';
-import { replayOf } from '../state/election-replay.ts';
-import type { ElectionReplay } from '../state/state.ts';
 import { type Poll, poll } from './poll.ts';
 
 const LOOK_MS = 100;
 
 export interface ElectionWatchContext {
   readonly handle: ClusterHandle;
-  readonly show: (changed: { readonly election: ElectionReplay }) => void;
+  readonly replay: (record: RecordedElection) => void;
 }
 
 /** Sends its first request at once, so that the request precedes the fault. Ends by itself when the recording is over. */
-export function watchElection({ handle, show }: ElectionWatchContext): Poll {
+export function watchElection({ handle, replay }: ElectionWatchContext): Poll {
   const execute = (line: string): Promise<CommandResult> =>
     handle.execute(line, 'tui').catch(error => ({ kind: 'failed', text: messageOf(error), code: 'stopped' }));
   const begun = beginRecording(execute);
@@ -36,7 +38,7 @@ export function watchElection({ handle, show }: ElectionWatchContext): Poll {
     if (record === null) return;
     // The failed pre-votes of a few nodes are no election while a leader stays in office.
     const hasFailed = record.episodes.some(isFailed) && !record.hasLeader;
-    if (record.episodes.some(isWon) || hasFailed) show({ election: replayOf(record, Date.now()) });
+    if (record.episodes.some(isWon) || hasFailed) replay(record);
   });
   return { stop };
 }

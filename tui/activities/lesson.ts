@@ -12,17 +12,19 @@ import { commentsOf } from '../../src/cluster/chaos/script/comments.ts';
 import type { ScriptCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
 import type { ScriptStep } from '../../src/cluster/chaos/script/run-script.ts';
 import { commandsIn, type Script } from '../../src/cluster/chaos/script/script.ts';
+import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
 import type { LessonView } from '../../src/explain/view/activity-views.ts';
 import { electionStages } from '../../src/explain/view/election-stages.ts';
 import { beginRecording, readRecording } from '../../src/explain/view/record-election.ts';
-import { replayOf } from '../state/election-replay.ts';
 import type { Activities } from '../state/state.ts';
 
 export interface LessonOptions {
   readonly script: Script;
   readonly cluster: ScriptCluster;
   readonly isGuided: boolean;
-  readonly show: (changed: Pick<Activities, 'lesson'> & Partial<Pick<Activities, 'election'>>) => void;
+  readonly show: (changed: Pick<Activities, 'lesson'> & Partial<Pick<Activities, 'lastReplay'>>) => void;
+  /** Begins the slow replay of a record. */
+  readonly replay: (record: RecordedElection) => void;
 }
 
 /** The words of the Redis commands that set a TTL. */
@@ -121,7 +123,7 @@ export class Lesson {
     await this.#replay();
     this.#caption = caption;
     await this.#wait('reading');
-    this.#show('acting', { election: null });
+    this.#show('acting', { lastReplay: null });
     await this.#record();
     await resume();
     this.waitedMs += performance.now() - startMs;
@@ -136,15 +138,16 @@ export class Lesson {
 
   async #replay(): Promise<void> {
     const record = this.#recording === null ? null : await readRecording(this.#execute, this.#recording);
-    if (record !== null && electionStages(record).length > 0)
-      await this.#wait('replaying', { election: replayOf(record, Date.now()) });
+    if (record === null || electionStages(record).length === 0 || this.#isOver) return;
+    this.#options.replay(record);
+    await this.#wait('replaying');
   }
 
-  async #wait(state: LessonView['state'], changed?: Pick<Activities, 'election'>): Promise<void> {
+  async #wait(state: LessonView['state']): Promise<void> {
     if (this.#isOver) return;
     await new Promise<void>(resolve => {
       this.#continue = resolve;
-      this.#show(state, changed);
+      this.#show(state);
     });
   }
 
@@ -157,7 +160,7 @@ export class Lesson {
     return () => set(speed, this.#clocks);
   }
 
-  #show(state: LessonView['state'], changed?: Pick<Activities, 'election'>): void {
+  #show(state: LessonView['state'], changed?: Pick<Activities, 'lastReplay'>): void {
     const { isGuided, show } = this.#options;
     show({
       ...changed,

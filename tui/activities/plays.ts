@@ -40,13 +40,19 @@ export function ownPlays(): readonly Play[] {
 
 /** The shipped scripts that are written for a class, the easiest first. */
 const LESSONS = ['why-pre-vote', 'snapshot-catch-up', 'figure-8'];
+/** The lesson `figure-8` tells the same story. The scene stays a part of the tour. */
+const TOLD_BY_LESSON = 'old-term';
 
 export function plays(): readonly Play[] {
   const scripts = shippedScripts();
   const lessons = LESSONS.flatMap(lesson => scripts.filter(({ name }) => name === lesson));
   return [
     { name: '', about: `The tour: all ${SCENES.length} scenes, one after the other`, group: 'tour' },
-    ...SCENES.map(({ name, title }) => ({ name, about: title, group: 'scene' as const })),
+    ...SCENES.filter(({ name }) => name !== TOLD_BY_LESSON).map(({ name, title }) => ({
+      name,
+      about: title,
+      group: 'scene' as const,
+    })),
     ...lessons.map(script => ({ ...script, group: 'lesson' as const })),
     ...scripts.filter(one => !lessons.includes(one)).map(script => ({ ...script, group: 'script' as const })),
   ];

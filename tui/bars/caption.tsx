@@ -5,6 +5,7 @@ import { useAppState } from '../hooks/use-app-state.ts';
 import { captionHeight } from '../layout/caption-height.ts';
 import { captionLines } from '../layout/caption-lines.ts';
 import { span } from '../pictures/rows.ts';
+import { isLookingBack } from '../state/cursor.ts';
 
 /** The caption of the guided tour: what to watch, and the outcome. */
 export function Caption({ tour }: { readonly tour: TourView }) {
@@ -17,7 +18,7 @@ export function Caption({ tour }: { readonly tour: TourView }) {
   return (
     <Frame
       title={title}
-      note={tour.auto && state.replay === null && span('plays by itself', 'dim')}
+      note={tour.auto && !isLookingBack(state) && span('plays by itself', 'dim')}
       height={captionHeight(state)}
       edge="accent"
     >

@@ -11,9 +11,10 @@ import { type WriteBlock, writeBlockOf } from '../../src/explain/texts/write-blo
 import { leadersTerm, reportsRaft, standsStill } from '../../src/explain/view/status-facts.ts';
 import { hasCheckLine } from '../layout/screen-layout.ts';
 import { inverse, type Row, type Span, span, type View } from '../pictures/rows.ts';
+import { type Cursor, isRecorded } from '../state/cursor.ts';
 import { isOverview } from '../state/overview.ts';
 import { runningMsSince } from '../state/picture.ts';
-import type { ReplayPosition, State } from '../state/state.ts';
+import type { State } from '../state/state.ts';
 
 /** Formats a latency. 0 means that there was no write in the last second. */
 function latency(ms: number): string {
@@ -59,7 +60,8 @@ function verdict({ state, theme }: View): Row {
   if (check === null) return [];
   if (check.problem !== '') return [span(`check ended: ${check.problem}`, 'bad')];
   if (check.verdict === 'not-linearizable') return [inverse(' NOT LINEARIZABLE ', 'bad')];
-  if (hasCheckLine(state)) return [];
+  // The count is that of the present.
+  if (hasCheckLine(state) || state.cursor !== null) return [];
   if (check.windows === 0) return [span('checking', 'dim')];
   const undecided = check.undecided === 0 ? '' : `, ${check.undecided} undecided`;
   return [span(`${theme.glyphs.ok} ${compact(check.checked)} ops linearizable${undecided}`, 'good')];
@@ -96,7 +98,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const block = blockOf(state);
   const term = [span(`term ${leadersTerm(status)}`)];
   const live = (text: string, style?: Span['style']): Row =>
-    state.replay === null && state.tour === null ? [span(text, style)] : [];
+    !isRecorded(state) && state.tour === null ? [span(text, style)] : [];
   const perSecond = compact(status.writesPerSecond + status.readsPerSecond);
   const rate = state.isResting ? live('resting', 'dim') : live(`${perSecond} op/s`);
   const figures = [
@@ -127,19 +129,22 @@ export const headerParts = (view: View, status: ClusterStatus): readonly Row[] =
     part => part.length > 0,
   );
 
-/** Describes the position in a recording, as in `REPLAY 12.340 of 25.400 s ×2`. */
-function replayText({ atMs, endMs, isPlaying, speed, isLive }: ReplayPosition): string {
-  if (isLive === true) {
-    return ` PAST ${clockTime(atMs)}, ${duration(endMs - atMs)} ago${isPlaying ? ', playing' : ''} `;
-  }
+/** Says how far back the cursor is, as in `PAST 12:04:30, 5s ago`. */
+function pastText({ status, present }: State, { atMs, isPlaying, cause }: Cursor): string {
+  const ago = `${duration((present?.status?.atMs ?? 0) - (status?.atMs ?? 0))} ago`;
+  if (cause !== undefined) return ` ${cause === 'freeze' ? 'FROZEN' : 'REPLAY'} ${ago} `;
+  return ` PAST ${clockTime(atMs)}, ${ago}${isPlaying ? ', playing' : ''} `;
+}
+
+/** Describes the position in a trace, as in `REPLAY 12.340 of 25.400 s ×2`. */
+function replayText({ atMs, endMs, isPlaying, speed }: Cursor): string {
   const seconds = (ms: number): string => (ms / 1000).toFixed(3);
   const pace = speed === 1 ? '' : ` ×${speed < 1 ? `1/${1 / speed}` : speed}`;
   return ` REPLAY ${seconds(atMs)} of ${seconds(endMs)} s${pace}${isPlaying ? ' playing' : ''} `;
 }
 
 function runningMode({ state, theme }: View): Span {
-  const { status, frozen } = state;
-  if (frozen) return inverse(' FROZEN ', 'accent');
+  const { status } = state;
   if (status !== null && standsStill(status)) return inverse(' TIME STANDS STILL ', 'accent');
   const speed = status?.speed ?? 1;
   if (speed !== 1) return inverse(` SLOW: ${speed} of real time `, 'accent');
@@ -148,8 +153,10 @@ function runningMode({ state, theme }: View): Span {
 
 /** Returns the text at the right end of the header. */
 export function headerMode(view: View): Span {
-  const { replay, phase } = view.state;
-  if (replay !== null) return inverse(replayText(replay), 'accent');
+  const { cursor, phase, mode } = view.state;
+  if (cursor !== null)
+    return inverse(cursor.isLive === true ? pastText(view.state, cursor) : replayText(cursor), 'accent');
+  if (mode.kind === 'offer') return span('not connected ', 'dim');
   switch (phase.kind) {
     case 'starting':
       return span('starting ', 'warning');

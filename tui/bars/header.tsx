@@ -10,13 +10,15 @@ import { headerMode, headerParts } from './header-parts.ts';
 export function Header() {
   const state = useAppState();
   const theme = useTheme();
-  const { status, facts, phase } = state;
+  const { status, facts, phase, mode } = state;
   const { separator } = theme.glyphs;
   return (
     <Box height={1} flexShrink={0} columnGap={1} paddingLeft={1}>
       <Styled as="bold">raftkv</Styled>
       <FitRow flexGrow={1} flexBasis={0} columnGap={1}>
-        {status === null ? (
+        {mode.kind === 'offer' ? (
+          <Styled as="dim">{`${separator} a cluster runs at ${mode.address}`}</Styled>
+        ) : status === null ? (
           // The number of nodes in a remote cluster is unknown until its first status.
           <Styled as="dim">{`${separator} ${facts.nodes === 0 ? '' : `${count(facts.nodes, 'node')}, `}${facts.store}`}</Styled>
         ) : phase.kind === 'silent' ? (

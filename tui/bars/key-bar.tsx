@@ -3,8 +3,10 @@ import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { FitRow } from '../components/fit-row.tsx';
 import { KeyHint } from '../components/key-hint.tsx';
 import { useAppState, useTheme } from '../hooks/use-app-state.ts';
+import type { ActionName } from '../keys/key-binding.ts';
 import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.ts';
 import { hasJobLine, hasLinkFault } from '../layout/screen-layout.ts';
+import { isLookingBack } from '../state/cursor.ts';
 import { isGuided, isLesson } from '../state/guided.ts';
 import { shownJobs } from '../state/jobs.ts';
 import { isOverview } from '../state/overview.ts';
@@ -65,6 +67,12 @@ const FIRST_HINTS: readonly Hint[] = [
   ['u', 'undo', 'u'],
 ];
 
+const OF_SLOW_REPLAY: readonly ActionName[] = [
+  'replay-play',
+  'replay-stage-on',
+  'replay-stage-back',
+  'replay-end',
+];
 const FATE_HINT: Hint = ['L', 'fate of your write', 'L'];
 const HEAL_HINT: Hint = ['H', 'heal', 'H'];
 const CANCEL_HINT: Hint = ['C', 'cancel', 'C'];
@@ -72,7 +80,7 @@ const CANCEL_HINT: Hint = ['C', 'cancel', 'C'];
 /** Returns the keys that the situation calls for. They come first. */
 function urgentHints(state: State): readonly Hint[] {
   if (state.mode.kind !== 'panels') return [];
-  const isUsersTurn = state.replay === null && !isGuided(state);
+  const isUsersTurn = !isLookingBack(state) && !isGuided(state);
   // The line of a job has this hint itself.
   const hasWaitingCall = shownJobs(state).some(({ isKeyCommand }) => isKeyCommand) && !hasJobLine(state);
   const isStopped = state.status !== null && standsStill(state.status);
@@ -87,7 +95,7 @@ const hasFirstHints = (state: State): boolean =>
   isOverview(state) &&
   state.focus === 'nodes' &&
   state.mode.kind === 'panels' &&
-  state.replay === null &&
+  !isLookingBack(state) &&
   !isGuided(state) &&
   !state.facts.isReadOnly &&
   !(state.status !== null && standsStill(state.status));
@@ -109,7 +117,10 @@ export function KeyBar() {
   const usual = hasFirstHints(state)
     ? FIRST_HINTS
     : bindings.filter(({ action }) => action !== 'quit').map(hintOf);
-  const ofReplay = isGuided(state) ? [] : bindings.filter(({ action }) => action.startsWith('election-'));
+  const ofReplay =
+    isGuided(state) || isLookingBack(state)
+      ? []
+      : bindings.filter(({ action }) => OF_SLOW_REPLAY.includes(action));
   const urgent = [...urgentHints(state), ...ofReplay.map(hintOf)];
   const hints = typing ?? [...urgent, ...usual.filter(([name]) => !urgent.some(([shown]) => shown === name))];
   const show = ([name, does, press]: Hint) => (

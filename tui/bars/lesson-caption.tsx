@@ -6,7 +6,7 @@ import { useAppState } from '../hooks/use-app-state.ts';
 import { FRAME_HEIGHT } from '../layout/frame-size.ts';
 import { lessonPage } from '../layout/lesson-lines.ts';
 import { span } from '../pictures/rows.ts';
-import { isRecorded } from '../state/overview.ts';
+import { isLookingBack, isRecorded } from '../state/cursor.ts';
 
 /** Cells of the upper edge that the title leaves to the note. */
 const NOTE_WIDTH = 34;
@@ -28,7 +28,7 @@ export function LessonCaption({ lesson }: { readonly lesson: LessonView }) {
   return (
     <Frame
       title={[span(fit(name, state.columns - NOTE_WIDTH).trimEnd(), 'accent')]}
-      note={lesson.isGuided && state.replay === null && span(note, 'dim')}
+      note={lesson.isGuided && !isLookingBack(state) && span(note, 'dim')}
       height={rows.length + FRAME_HEIGHT}
       edge="accent"
     >

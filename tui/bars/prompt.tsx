@@ -6,7 +6,7 @@ import { Line } from '../components/line.tsx';
 import { Styled } from '../components/styled.tsx';
 import { useAppState } from '../hooks/use-app-state.ts';
 import { yesKey } from '../keys/keys.ts';
-import { isRecorded } from '../state/overview.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { filteredList } from '../state/state.ts';
 import { CommandLine } from './command-line.tsx';
 import { TextInput } from './text-input.tsx';

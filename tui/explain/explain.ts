@@ -45,13 +45,13 @@ function explainQuorum(status: ClusterStatus): Explanation {
 
 function explainLogEntry(
   { at, knowledge: read }: Extract<Subject, { kind: 'entry' }>,
-  { replay }: State,
+  { cursor }: State,
   status: ClusterStatus,
 ): Explanation | null {
   const node = status.nodes[at.node];
   if (node === undefined) return null;
   const knowledge: EntryKnowledge =
-    replay === null
+    cursor === null || cursor.isLive === true
       ? entryHolders(at, status).length > 0
         ? (read ?? { kind: 'asking' })
         : { kind: 'unknown', why: 'no running node has it' }

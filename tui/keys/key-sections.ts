@@ -15,7 +15,6 @@ export const KEY_SECTIONS: readonly {
   { title: 'Guided tour', scope: 'tour', note: 'during the tour, instead of the keys of the panels' },
   { title: 'Questions of the tour', scope: 'asked', note: 'when the tour asks what you expect' },
   { title: 'Lesson', scope: 'lesson', note: 'during a script from the menu' },
-  { title: 'Slow replay', scope: 'election', note: 'while the ring replays an election' },
   { title: 'Steps of a slow replay', scope: 'election-nodes', note: 'while Nodes has the focus' },
   { title: 'After a slow replay', scope: 'after-election', note: 'until your next fault or write, or esc' },
   { title: 'Stopped time', scope: 'stopped', note: 'after P, speed 0 or a step' },
@@ -29,8 +28,9 @@ export const KEY_SECTIONS: readonly {
   {
     title: 'Back and forth',
     scope: 'replay',
-    note: 'in the past and with --replay, instead of the keys of the panels',
+    note: 'in a slow replay, in the past, after f, and with --replay',
   },
+  { title: 'Browsing', scope: 'browsing', note: 'after [ or {, and with --replay' },
   { title: 'Steps in the past', scope: 'replay-nodes', note: 'while Nodes has the focus' },
   { title: 'The past of a live cluster', scope: 'past', note: 'additional key' },
   { title: 'Windows', scope: 'overlay', note: 'over the panels' },

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { availableElection, type ElectionContext } from '../state/election-replay.ts';
+import { type Cursor, isSlowReplay } from '../state/cursor.ts';
 import { willStandStill } from '../state/expected-speed.ts';
 import { isGuided } from '../state/guided.ts';
 import type { PanelId, State } from '../state/state.ts';
@@ -188,8 +188,8 @@ export const KEYS: readonly KeyBinding[] = [
   {
     keys: ['f'],
     scopes: ['panels'],
-    action: 'freeze',
-    summary: 'freeze the view; the cluster keeps running',
+    action: 'replay-freeze',
+    summary: 'freeze the view, or return to the present; the cluster keeps running',
   },
   ...TIME_KEYS,
   { keys: ['V'], scopes: ['panels'], action: 'view', summary: 'switch between the overview and the tables' },
@@ -240,7 +240,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['escape'],
     scopes: ['panels'],
     action: 'back',
-    summary: 'leave zoom, filters and a slow replay; cancel a search',
+    summary: 'leave zoom and filters; cancel a search',
   },
   { keys: ['ctrl-l'], scopes: ['panels', 'overlay'], action: 'repaint', summary: 'draw the screen again' },
   { keys: ['ctrl-z'], scopes: ['panels', 'overlay'], action: 'suspend', summary: 'suspend; fg resumes' },
@@ -316,9 +316,8 @@ export const CHANGING_ACTIONS: readonly ActionName[] = [
 ];
 
 /** The parts of the state that determine which keys are valid. */
-export type KeyContext = ElectionContext &
-  Pick<State, 'mode' | 'focus' | 'replay'> &
-  Partial<Pick<State, 'isAfterTour' | 'jobs' | 'facts'>>;
+export type KeyContext = Pick<State, 'mode' | 'focus' | 'cursor' | 'tour'> &
+  Partial<Pick<State, 'isAfterTour' | 'jobs' | 'facts' | 'lesson' | 'status' | 'lastReplay' | 'view'>>;
 
 /** Returns the key that confirms the current question. Ordinary typing must not confirm a change of an attached cluster. */
 export const yesKey = ({ mode, facts }: KeyContext): 'y' | 'ctrl-y' =>
@@ -326,25 +325,34 @@ export const yesKey = ({ mode, facts }: KeyContext): 'y' | 'ctrl-y' =>
 
 /** The other panels need the arrows for their selection. */
 function electionScopes(context: KeyContext): readonly KeyScope[] {
-  const election = availableElection(context);
-  const isAtRing = context.focus === 'nodes';
-  if (election === null) return [];
-  if (election.state === 'ended') return isAtRing ? ['after-election'] : [];
-  return isAtRing ? ['election', 'election-nodes'] : ['election'];
+  const { focus, lastReplay, view } = context;
+  if (isSlowReplay(context)) return focus === 'nodes' ? ['election', 'election-nodes'] : ['election'];
+  return focus === 'nodes' && view === 'overview' && lastReplay != null ? ['after-election'] : [];
+}
+
+/** The same keys move the cursor wherever it is. Keys that also act on the cluster move it only if the user has chosen the moment. */
+function cursorScopes(context: KeyContext, { isLive, cause }: Cursor): readonly KeyScope[] {
+  const { focus } = context;
+  // Keys that act on nodes have no effect in a trace.
+  const ofPanel = isLive === true || !isNodePanel(focus) ? [focus] : [];
+  return [
+    ...(isGuided(context) ? (['past-tour'] as const) : []),
+    ...(cause === 'slow-replay' ? electionScopes(context) : []),
+    ...(isLive === true ? (['past'] as const) : []),
+    ...(focus === 'nodes' ? (['replay-nodes'] as const) : []),
+    ...(cause === undefined
+      ? (['replay', 'browsing', ...ofPanel] as const)
+      : ([...ofPanel, 'replay'] as const)),
+    'panels',
+  ];
 }
 
 function scopesOf(context: KeyContext): readonly KeyScope[] {
-  const { mode, focus, tour, lesson, replay, status, isAfterTour, jobs = [] } = context;
+  const { mode, focus, tour, lesson, cursor, status, isAfterTour, jobs = [] } = context;
   switch (mode.kind) {
     case 'panels':
-      // Keys that act on nodes have no effect in a recording.
-      if (replay !== null) {
-        const past = replay.isLive === true ? (['past'] as const) : [];
-        const pastTour = isGuided(context) ? (['past-tour'] as const) : [];
-        // The other panels need the arrows for their selection.
-        const ofNodes = focus === 'nodes' ? (['replay-nodes'] as const) : [];
-        return [...pastTour, ...past, ...ofNodes, 'replay', ...(isNodePanel(focus) ? [] : [focus]), 'panels'];
-      }
+      if (cursor !== null && !(isGuided(context) && isSlowReplay(context)))
+        return cursorScopes(context, cursor);
       return [
         ...(tour?.state === 'asking' ? (['asked'] as const) : []),
         ...(tour === null ? [] : (['tour'] as const)),

@@ -16,7 +16,7 @@ import {
   type PlacedPanel,
   TABLE_FRAME,
 } from './bands.ts';
-import { FRAME_HEIGHT } from './frame-size.ts';
+import { FRAME_HEIGHT, type Size } from './frame-size.ts';
 
 const WIDE_COLUMNS = 120;
 /** So few nodes fit into the small ring with all their words. */
@@ -46,6 +46,9 @@ const LARGE_LOWER_SHARE = 0.7;
 /** Height of the links panel while it only says that all links are healthy. */
 export const LINKS_SUMMARY_HEIGHT = 3;
 const MIN_LOG_HEIGHT = 6;
+/** From this width, the log has room for a box around each entry. A box takes three rows. */
+export const MIN_BOXED_WIDTH = 40;
+const BOX_ROWS = 3;
 const MIN_LOAD_HEIGHT = 5;
 const LOAD_HEIGHT = 8;
 /** The load stands below the keys if it has no room beside the ring, and the keys keep this height. */
@@ -60,6 +63,8 @@ export interface OverviewChoices {
   readonly needsMatrix: boolean;
   /** Number of rows of the newest step, while the Events panel lists the steps of a followed command; otherwise null. */
   readonly stepRows: number | null;
+  /** Whether the user has enlarged the Events panel during such steps. */
+  readonly readsSteps: boolean;
   /** The panel beside the events; null: none. */
   readonly lower: PanelId | null;
   /** Returns the width that the keys need, up to `max`. */
@@ -83,13 +88,17 @@ const stacked = (width: number, heights: Heights): readonly PlacedPanel[] =>
 function sideHeights(
   { nodes, focus, columns }: LayoutInput,
   { enlarged, needsMatrix, hasLoad, isLesson }: OverviewChoices,
-  height: number,
+  { width, height }: Size,
 ): Heights {
   if (isLesson && !needsMatrix) return [['log', height]];
-  const logHeight = nodes + TABLE_FRAME;
-  const isRoomy = enlarged === null && height >= MAX_RING_HEIGHT && height > 2 * logHeight;
+  const boxedHeight = BOX_ROWS * nodes + TABLE_FRAME;
+  const matrixHeight = nodes + TABLE_FRAME + 1;
+  const isBoxed =
+    width >= MIN_BOXED_WIDTH && boxedHeight <= height - (needsMatrix ? matrixHeight : LINKS_SUMMARY_HEIGHT);
+  const logHeight = isBoxed ? boxedHeight : nodes + TABLE_FRAME;
+  const isRoomy = enlarged === null && height >= MAX_RING_HEIGHT && height >= matrixHeight + logHeight;
   const showsMatrix = isRoomy || (needsMatrix && focus !== 'log');
-  const linksHeight = showsMatrix ? logHeight + 1 : LINKS_SUMMARY_HEIGHT;
+  const linksHeight = showsMatrix ? matrixHeight : LINKS_SUMMARY_HEIGHT;
   const spare = height - linksHeight;
   const wantsLoad = hasLoad && columns >= WIDE_COLUMNS;
   if (enlarged === 'links') return [['links', height]];
@@ -120,7 +129,10 @@ function sideHeights(
 function sideWidth({ columns, nodes }: LayoutInput, { enlarged }: OverviewChoices): number {
   const narrowest = linksWidth(0, 0);
   if (enlarged === 'nodes') return narrowest;
-  if (enlarged === 'links' || enlarged === 'log')
+  // On a narrow screen, a matrix that fits leaves the ring the room for its values.
+  const fitsBeside =
+    columns < WIDE_COLUMNS && linksWidth(nodes, linkCellWidth(columns, nodes)) <= columns - MIN_RING_WIDTH;
+  if ((enlarged === 'links' && !fitsBeside) || enlarged === 'log')
     return Math.min(columns - SMALL_RING_WIDTH, Math.floor(columns * LARGE_SIDE_SHARE));
   const matrix = linksWidth(nodes, linkCellWidth(columns, nodes));
   const wanted = Math.max(matrix, columns >= WIDE_COLUMNS ? Math.floor(columns * SIDE_SHARE) : 0);
@@ -188,7 +200,7 @@ function arranged(input: LayoutInput, choices: OverviewChoices, available: numbe
   );
   const side = sideWidth(input, choices);
   const isAdded = enlarged !== null && !['nodes', 'links', 'log', choices.lower, 'events'].includes(enlarged);
-  const beside = sideHeights(input, choices, top);
+  const beside = sideHeights(input, choices, { width: side, height: top });
   // An enlarged load moves to the added band, and its neighbour takes its room.
   const moved = isAdded ? beside.find(([panel]) => panel === enlarged) : undefined;
   const staying = beside.filter(one => one !== moved);
@@ -265,6 +277,8 @@ export function overviewBands(
   available: number,
 ): readonly Band[] {
   if (choices.tour !== null) return sceneBands(input, choices, available);
+  if (choices.readsSteps && available < 2 * SMALL_RING_HEIGHT)
+    return [wholeBand('events', input.columns, available)];
   if (choices.stepRows !== null) return followingBands(input, choices, available, choices.stepRows);
   const bands = arranged(input, choices, available);
   const hasFocused = bands.some(

@@ -7,6 +7,7 @@ import { textWidth } from '../../src/base/display/clusters.ts';
 import { fit, printable, wrap } from '../../src/base/display/text.ts';
 import { replyHeading } from '../../src/cluster/chaos/open-calls.ts';
 import { type ClientLine, clientLines } from '../../src/explain/texts/client-lines.ts';
+import { isLookingBack } from '../state/cursor.ts';
 import { type Job, shownJobs } from '../state/jobs.ts';
 import type { State, Toast } from '../state/state.ts';
 import { captionLines } from './caption-lines.ts';
@@ -122,7 +123,7 @@ export function replyLines(state: State): readonly ReplyLine[] {
       alike.findLast(({ kind }) => hidesOutcome || kind === toast.kind) ??
       // The reply may arrive before the status that has it.
       alike.find(({ kind }) => kind === 'waiting' && toast.kind !== 'bad');
-    if (typed === undefined || state.replay !== null) lines.push(toast);
+    if (typed === undefined || isLookingBack(state)) lines.push(toast);
     else if (!hidesOutcome) lines[lines.indexOf(typed)] = { ...typed, ...toast, line: typed.line };
   }
   // A long value opens in a window.

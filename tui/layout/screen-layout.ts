@@ -1,8 +1,9 @@
 import { activeFaults, faultyLinks } from '../../src/explain/view/faults.ts';
 import { isForeign } from '../../src/explain/view/status-facts.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { steppedRecord } from '../state/following.ts';
 import { isGuided, isLesson } from '../state/guided.ts';
-import { isOverview, isRecorded } from '../state/overview.ts';
+import { isOverview } from '../state/overview.ts';
 import { replayMomentOf } from '../state/replay-moment.ts';
 import type { PanelId, State } from '../state/state.ts';
 import { type Layout, layoutOf } from './bands.ts';
@@ -21,10 +22,15 @@ const TALL_ROWS = 28;
 
 /** The welcome text disappears when the user focuses a panel that needs the room. */
 export function hasWelcome(state: State): boolean {
-  const { welcome, focus, tour, replay, rows } = state;
+  const { welcome, focus, tour, rows } = state;
   const isAtStart = focus === 'nodes' || focus === 'links' || focus === 'events';
   return (
-    welcome && !isOverview(state) && isAtStart && tour === null && replay === null && rows >= MIN_ROOMY_ROWS
+    welcome &&
+    !isOverview(state) &&
+    isAtStart &&
+    tour === null &&
+    !isRecorded(state) &&
+    rows >= MIN_ROOMY_ROWS
   );
 }
 
@@ -33,11 +39,11 @@ export const hasJobLine = (state: State): boolean => state.tour === null && jobs
 
 /** Whether the result of the live check has a line of its own. Otherwise the header shows it in short form. */
 export function hasCheckLine(state: State): boolean {
-  const { check, tour, replay, script, rows } = state;
+  const { check, tour, cursor, script, rows } = state;
   const isChecking =
     check?.isApart === true && check.problem === '' && !hasJobLine(state) && state.lesson === null;
   return (
-    isChecking && tour === null && replay === null && script?.state !== 'running' && rows >= MIN_ROOMY_ROWS
+    isChecking && tour === null && cursor === null && script?.state !== 'running' && rows >= MIN_ROOMY_ROWS
   );
 }
 
@@ -89,6 +95,7 @@ function overviewChoices(state: State): OverviewChoices {
   const step = listedRecord(state)?.step;
   return {
     enlarged: enlarged === focus ? enlarged : null,
+    readsSteps: enlarged === 'events' && focus === enlarged && steppedRecord(state) !== null,
     lower: lowerPanel(state),
     keysWidth: max => replicaTableWidth(state, max - FRAME_WIDTH) + FRAME_WIDTH,
     hasLoad: !isRecorded(state) && !isGuided(state),
@@ -127,7 +134,7 @@ function computeLayout(state: State): Layout {
       reserved,
       // The welcome text and the bar of a followed command go away.
       borrowed: state.tour === null ? Math.min(WELCOME_ROWS, reserved - Number(rows >= TALL_ROWS)) : 0,
-      hasLoad: (!hasWelcome(state) || rows >= TALL_ROWS) && state.replay === null && state.tour === null,
+      hasLoad: (!hasWelcome(state) || rows >= TALL_ROWS) && !isRecorded(state) && state.tour === null,
       extra: extraPanel(state),
     },
     isOverview(state)

@@ -56,11 +56,12 @@ interface Entry {
 }
 
 /** Returns the relevance of a section: 0 for the tour or recording, 1 for the focused panel, 2 for all others. */
-function rankOf({ tour, lesson, replay, focus, status }: State, scope: KeyScope): number {
+function rankOf({ tour, lesson, cursor, focus, status }: State, scope: KeyScope): number {
   if (scope === 'tour' && tour !== null) return 0;
-  if ((scope === 'replay' || scope === 'replay-nodes') && replay !== null) return 0;
+  if ((scope === 'replay' || scope === 'replay-nodes') && cursor !== null) return 0;
   if (scope === 'lesson' && lesson?.isGuided === true) return 0;
-  if (scope === 'past' && replay?.isLive === true) return 0;
+  if (scope === 'past' && cursor?.isLive === true) return 0;
+  if (scope === 'browsing' && cursor !== null && cursor.cause === undefined) return 0;
   if (scope === 'stopped' && tour === null && status !== null && standsStill(status)) return 0;
   return scope === focus || (scope === 'nodes' && (focus === 'log' || focus === 'roles')) ? 1 : 2;
 }
@@ -109,7 +110,7 @@ const MAIN_KEYS = [
 function legendOf({ state, theme: { glyphs } }: View): string {
   const legends: Readonly<Record<PanelId, string>> = {
     nodes: isOverview(state)
-      ? `Below each node: its value of one key; the bar is its election timer. ${glyphs.message} messages, ${glyphs.reply} replies, ${glyphs.cut} lost. In Keys, ${glyphs.differs} marks an old value.`
+      ? `Below each node: its value of one key; a bar is its election timer, if that runs low or time is slow. ${glyphs.message} messages, ${glyphs.reply} replies, ${glyphs.cut} lost. In Keys, ${glyphs.differs} marks an old value.`
       : 'log: last entry; lag: entries behind the leader; timer: time until an election; sync: fsync in ms; inbox: waiting messages; snap: last snapshot.',
     links: `Rows send, columns receive. A digit is the tenths of messages lost; ${glyphs.cut} cut, d delay, f other fault.`,
     events: 'Reports of the cluster, and your commands with their replies.',

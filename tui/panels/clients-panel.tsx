@@ -14,6 +14,7 @@ import { useAppState, useTheme } from '../hooks/use-app-state.ts';
 import { usePanel } from '../hooks/use-panel.ts';
 import { windowStart } from '../layout/window-start.ts';
 import { span } from '../pictures/rows.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { CLIENT_ORDERS, listedClients, selectedClient } from '../state/lists/clients.ts';
 import { orderText } from '../state/ordering.ts';
 import type { State } from '../state/state.ts';
@@ -86,8 +87,9 @@ function ClientRow({ client }: { readonly client?: ShownClient }) {
   );
 }
 
-function emptyText({ replay, clients, facts }: State): string {
-  if (replay !== null) return 'a recording contains no clients';
+function emptyText(state: State): string {
+  const { clients, facts } = state;
+  if (isRecorded(state)) return 'a recording contains no clients';
   if (facts.hasGateway === false) return 'no clients: the nodes have no ports (--no-gateway)';
   if (clients === null) return 'reading …';
   return clients.problem || 'no clients; any Redis client can connect to the ports of the nodes';

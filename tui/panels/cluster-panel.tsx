@@ -23,15 +23,11 @@ function valueTitle(key: string, width: number): string {
   return `${width < WIDE_NOTE_WIDTH ? 'and value of' : 'and their value of'} ${name}`;
 }
 
-function replayNote(
-  { election }: ReplayMoment,
-  { election: replay, tour, replay: recorded }: State,
-  isNarrow: boolean,
-): string {
-  if (election === null) return isNarrow || recorded !== null ? 'replay' : 'slow replay of the write';
+function replayNote({ election }: ReplayMoment, { tour, cursor }: State, isNarrow: boolean): string {
+  if (election === null) return isNarrow || cursor !== null ? 'replay' : 'slow replay of the write';
   const stages = electionStages(election.record);
   const place = tour === null ? ` ${stages.indexOf(election.stage) + 1}/${stages.length}` : '';
-  if (replay?.state === 'paused') return `${isNarrow ? '' : 'replay '}paused${place}`;
+  if (cursor?.isPlaying === false && tour === null) return `${isNarrow ? '' : 'replay '}paused${place}`;
   return `${isNarrow ? '' : 'slow '}replay${place}`;
 }
 

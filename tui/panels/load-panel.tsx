@@ -8,7 +8,7 @@ import { usePanel } from '../hooks/use-panel.ts';
 import { newestText, SERIES, type Series, seriesValues } from '../pictures/load-series.ts';
 import { span } from '../pictures/rows.ts';
 import { barChart } from '../pictures/sparkline.ts';
-import { isRecorded } from '../state/overview.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { shownSamples } from '../state/shown-samples.ts';
 
 const NAME_WIDTH = 8;

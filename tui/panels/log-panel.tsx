@@ -15,6 +15,7 @@ import { usePanel } from '../hooks/use-panel.ts';
 import { Spans } from '../ink-workarounds/spans.tsx';
 import { MIN_TALL_WIDTH } from '../layout/bands.ts';
 import { FRAME_WIDTH } from '../layout/frame-size.ts';
+import { MIN_BOXED_WIDTH } from '../layout/overview-bands.ts';
 import { windowStart } from '../layout/window-start.ts';
 import { BOX_SIZE, LogPicture, logRemark } from '../pictures/log.ts';
 import { lookOf } from '../pictures/node-look.ts';
@@ -23,6 +24,7 @@ import { followedCopies } from '../state/following.ts';
 import { isGuided } from '../state/guided.ts';
 import { listedNodes } from '../state/lists/node-list.ts';
 import { entryCursor } from '../state/lists/selection.ts';
+import { isOverview } from '../state/overview.ts';
 import { activityOf } from '../state/samples.ts';
 import { ownEntries } from '../state/write-fates.ts';
 
@@ -69,7 +71,10 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const room = width - LABEL_WIDTH - (hasRemarks ? REMARK_WIDTH : 0);
   // The logs of a scene are short.
   const isWide = width >= (isGuided(state) ? MIN_EXPLAINED_WIDTH : MIN_TALL_WIDTH - FRAME_WIDTH);
-  const isBoxed = !theme.ascii && isWide && height > BOX_SIZE * nodes.length;
+  const isBoxed =
+    !theme.ascii &&
+    (isWide || (isOverview(state) && width >= MIN_BOXED_WIDTH - FRAME_WIDTH)) &&
+    height > BOX_SIZE * nodes.length;
   // While the user steps through a write, mark only that write's entries. Otherwise mark those of all typed writes.
   const followed = followedCopies(state).map(({ entry }) => entry);
   const marked = followed.length > 0 || isGuided(state) ? followed : ownEntries(state.events);

@@ -20,6 +20,7 @@ import { usePanel } from '../hooks/use-panel.ts';
 import { Spans } from '../ink-workarounds/spans.tsx';
 import { windowStart } from '../layout/window-start.ts';
 import { span } from '../pictures/rows.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { selectedMessage, shownMessages } from '../state/lists/message-list.ts';
 import type { State } from '../state/state.ts';
 import type { StyleName } from '../theme/theme.ts';
@@ -82,8 +83,9 @@ function MessageRow({
   );
 }
 
-function emptyText({ replay, status, messages, link, messageFilter }: State): string {
-  if (replay !== null && !isForeign(status)) return 'a recording contains no messages';
+function emptyText(state: State): string {
+  const { status, messages, link, messageFilter } = state;
+  if (isRecorded(state) && !isForeign(status)) return 'a recording contains no messages';
   if (messages === null) return 'reading …';
   if (messages.problem !== '') return messages.problem;
   // The router records messages only while somebody watches them.

@@ -13,6 +13,7 @@ import { nodeFaults } from '../../src/explain/view/faults.ts';
 import { isForeign, userKeys } from '../../src/explain/view/status-facts.ts';
 import { timerLeft } from '../pictures/node-look.ts';
 import { bar } from '../pictures/sparkline.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { runningMsSince } from '../state/picture.ts';
 import type { State } from '../state/state.ts';
 import type { Glyphs, StyleName } from '../theme/theme.ts';
@@ -170,7 +171,8 @@ const RECORDED: readonly string[] = ['term', 'vote', 'log', 'commit', 'applied',
 const COLUMN_OF_PART: Partial<Record<VisiblePart, string>> = { timers: 'timer', terms: 'term', logs: 'log' };
 
 /** Returns the most important columns that fit in `width`, in the order of the table. Those of the tour's caption come first. */
-export function columnsFor(width: number, { replay, tour, status }: State): readonly Column[] {
+export function columnsFor(width: number, state: State): readonly Column[] {
+  const { tour, status } = state;
   const hasSeveralHosts = (status?.hosts?.length ?? 0) > 1;
   const needed = (tour === null ? [] : (tour.visible ?? ['timers' as const])).map(
     part => COLUMN_OF_PART[part],
@@ -179,8 +181,8 @@ export function columnsFor(width: number, { replay, tour, status }: State): read
   let room = width - NAME_WIDTH;
   const chosen = new Set<Column>();
   for (const column of [...COLUMNS].sort((a, b) => rankOf(a) - rankOf(b))) {
-    const isBasic = RECORDED.includes(column.head) || (replay === null && needed.includes(column.head));
-    if ((replay !== null || tour !== null) && !isBasic) continue;
+    const isBasic = RECORDED.includes(column.head) || (!isRecorded(state) && needed.includes(column.head));
+    if ((isRecorded(state) || tour !== null) && !isBasic) continue;
     if (column.head === 'host' && !hasSeveralHosts) continue;
     if (column.width + 1 > room) break;
     room -= column.width + 1;

@@ -8,12 +8,11 @@ import { printable, wrap } from '../../src/base/display/text.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import { islandsOf } from '../../src/explain/texts/islands.ts';
 import { votingOf } from '../../src/explain/texts/voting.ts';
-import { electionStages } from '../../src/explain/view/election-stages.ts';
 import type { Size } from '../layout/frame-size.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { hasSingleFlights } from '../state/flights.ts';
 import { steppedRecord } from '../state/following.ts';
-import { isGuided, isLesson } from '../state/guided.ts';
-import { isRecorded } from '../state/overview.ts';
+import { isGuided } from '../state/guided.ts';
 import { type ReplayMoment, replayMomentOf } from '../state/replay-moment.ts';
 import type { State } from '../state/state.ts';
 import { Braille, between, type Dot } from './braille.ts';
@@ -23,7 +22,7 @@ import { drawIslandFrame, type IslandFrame, islandFrames } from './island-frames
 import { boxOf, cellOf, pathBetween, startOf } from './label-box.ts';
 import { labelRows, sceneLabelRows } from './node-label.ts';
 import { fitRow, type Row, rowWidth, span, type View } from './rows.ts';
-import { type Group, LABELS, type Places, ringSeats, rowSeats, SCENE_LABELS } from './seating.ts';
+import { LABELS, type Places, ringSeats, rowSeats, SCENE_LABELS } from './seating.ts';
 import { drawFlights, drawFollowers, drawTraffic, type Ring } from './traffic.ts';
 
 /** From this height, the panel always has room for the sentence of a replay. */
@@ -34,6 +33,9 @@ const MAX_REPLAY_SHARE = 0.4;
 /** In the tour, a low panel that is narrower leaves the words to the caption. */
 const MIN_TOUR_TEXT_WIDTH = 70;
 
+/** With more rows, most lines pass behind other nodes. In the tour, whole labels matter more. */
+const MAX_ROWS = 3;
+
 interface Seating {
   readonly places: Places;
   readonly label: Size;
@@ -41,51 +43,39 @@ interface Seating {
   readonly frames: readonly IslandFrame[];
 }
 
-function seatsInRing(group: Group, size: Size, labels: readonly Size[], isReplay: boolean): Seating | null {
+function seatsInRing(
+  nodes: readonly number[],
+  size: Size,
+  labels: readonly Size[],
+  isReplay: boolean,
+): Seating | null {
   const area = { left: 0, top: 0, ...size };
   for (const label of labels) {
-    // Two rows around the leader keep the values in view if the panel is too low for a ring.
+    // Rows keep the values in view if the panel is too low for a ring.
     const isLow = label.height === 2 && size.height < 4 * label.height;
-    const ring = isLow ? null : ringSeats(group, area, label);
+    const ring = isLow ? null : ringSeats(nodes, area, label);
     // The sentence of a replay may take rows from the ring, but not from the labels.
     const mayUseRows = isLow || (isReplay && label.height === 2);
-    const places = ring ?? (mayUseRows ? rowSeats(group, area, label, 2) : null);
+    const places = ring ?? (mayUseRows ? rowSeats(nodes, area, label, MAX_ROWS) : null);
     if (places !== null) return { places, label, frames: [] };
   }
   return null;
 }
 
 function seatsOnIslands(
-  status: ClusterStatus,
   frames: readonly IslandFrame[],
   labels: readonly Size[],
   maxRows: number,
-  centre: number | null,
 ): Seating | null {
-  const leads = (node: number): boolean =>
-    status.nodes[node]?.state === 'up' && status.nodes[node].raft?.role === 'leader';
   for (const label of labels) {
     const seats = frames.map(({ island: { nodes }, inner }) => {
-      const group = {
-        nodes,
-        leader: nodes.find(node => node === centre) ?? nodes.find(leads) ?? null,
-      };
-      const ring = nodes.length > 2 ? ringSeats(group, inner, label) : null;
-      return ring ?? rowSeats(group, inner, label, maxRows);
+      const ring = nodes.length > 2 ? ringSeats(nodes, inner, label) : null;
+      return ring ?? rowSeats(nodes, inner, label, maxRows);
     });
     if (seats.every(places => places !== null))
       return { places: new Map(seats.flatMap(places => [...places])), label, frames };
   }
   return null;
-}
-
-/** Whether a replayed message has passed between two islands. A lesson has then split the network after the replayed events. */
-function crossesIslands({ election }: ReplayMoment, islands: ReturnType<typeof islandsOf>): boolean {
-  const islandOf = (node: number): number => islands.findIndex(({ nodes }) => nodes.includes(node));
-  const stages = election === null ? [] : electionStages(election.record);
-  return stages
-    .flatMap(({ travelling, arrived }) => [...travelling, ...arrived])
-    .some(({ from, to, fate }) => fate === 'arrived' && islandOf(from) !== islandOf(to));
 }
 
 function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | null {
@@ -94,28 +84,12 @@ function seatingOf(state: State, status: ClusterStatus, size: Size): Seating | n
   const islands = isSilent ? [] : islandsOf(status, waitedMs);
   const labels = isGuided(state) ? SCENE_LABELS : LABELS;
   const moment = replayMomentOf(state);
-  const stage = moment?.election?.stage;
-  const nodes = status.nodes
-    .filter(({ node, state }) => state !== 'removed' || stage?.nodes.get(node)?.isUp === true)
-    .map(({ node }) => node)
-    // In a lesson, a node may have joined after this stage.
-    .filter(
-      node => !isLesson(state) || stage === undefined || stage.nodes.size === 0 || stage.nodes.has(node),
-    );
-  // Only a candidate sends to all nodes, so the other stages leave the nodes in their places.
-  const centre = isSilent ? null : stage !== undefined && stage.parts.size > 0 ? stage.focus : status.leader;
-  const inRing = (): Seating | null =>
-    seatsInRing({ nodes, leader: centre }, size, labels, moment !== null && !isGuided(state));
-  if (islands.length <= 1 || (isLesson(state) && moment !== null && crossesIslands(moment, islands)))
-    return inRing();
+  const nodes = status.nodes.filter(({ state }) => state !== 'removed').map(({ node }) => node);
+  const inRing = (): Seating | null => seatsInRing(nodes, size, labels, moment !== null && !isGuided(state));
+  if (islands.length <= 1) return inRing();
   const frames = islandFrames(islands, size);
-  // With more than two rows, the lines of the leader pass behind other nodes. In the tour, whole labels matter more.
-  const maxRows = isGuided(state) ? 3 : 2;
-  return (
-    seatsOnIslands(status, frames, labels, maxRows, centre) ??
-    seatsOnIslands(status, frames, labels, nodes.length, centre) ??
-    inRing()
-  );
+  const maxRows = MAX_ROWS + Number(isGuided(state));
+  return seatsOnIslands(frames, labels, maxRows) ?? seatsOnIslands(frames, labels, nodes.length) ?? inRing();
 }
 
 function ringOf(

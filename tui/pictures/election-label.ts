@@ -1,6 +1,5 @@
 /**
- * The text of one node while the ring replays an election: its role at that moment, and what it has done for the election. Its value is
- * the current one.
+ * The text of one node while the ring replays an election: its role at that moment, and what it has done for the election.
  *
  * @module
  */
@@ -74,10 +73,10 @@ function wordingOf(part: Part, quorum: number, glyphs: Glyphs): Wording {
   }
 }
 
-function lookAt(state: State, node: NodeStatus, { stage }: ElectionMoment): Look {
+function lookAt(node: NodeStatus, { stage }: ElectionMoment): Look {
   const recorded = stage.nodes.get(node.node);
-  if (isLesson(state) ? recorded?.isPaused === true : node.state === 'paused') return lookOf('paused');
-  if (recorded === undefined) return lookOf(node.state === 'up' ? 'unknown' : activityOf(node));
+  if (node.state !== 'up') return lookOf(activityOf(node));
+  if (recorded === undefined) return lookOf('unknown');
   if (!recorded.isUp) return lookOf('down');
   return recorded.isLearner && recorded.role === 'follower' ? LEARNER : lookOf(recorded.role);
 }
@@ -95,7 +94,7 @@ export function electionLabelRows(
   { width, height }: Size,
 ): readonly Row[] {
   const { state, theme } = view;
-  const { glyph, word, style } = lookAt(state, node, moment);
+  const { glyph, word, style } = lookAt(node, moment);
   const recorded = moment.stage.parts.get(node.node);
   const part = recorded?.kind === 'unreached' && node.state !== 'up' ? undefined : recorded;
   const wording = part === undefined ? null : wordingOf(part, moment.stage.quorum, theme.glyphs);

@@ -163,14 +163,18 @@ function headRow(view: View, status: ClusterStatus, columns: readonly number[], 
 /** Describes the selected link, with as many facts as fit completely. */
 export function linkDetail(view: View, status: ClusterStatus, width: number): string {
   const { from, to } = view.state.link;
-  const link = status.links[from * status.nodes.length + to];
+  const at = from * status.nodes.length + to;
+  const link = status.links[at];
   if (link === undefined || from === to) return `n${from}: no link to itself`;
   const { faults, counters } = link;
+  // The counts belong to the fault beside them.
+  const since = (name: 'dropped' | 'sent'): string =>
+    compact(Math.max(0, counters[name] - (view.state.countedFrom[at]?.[name] ?? 0)));
   const parts = [
     `${from}${view.theme.glyphs.arrow}${to} loss ${probability(faults.drop)}`,
     ...linkFaultTexts({ ...faults, drop: 0 }, 'short'),
     // A recording has no message counters.
-    ...(counters.sent === 0 ? [] : [`${compact(counters.dropped)} lost`, `${compact(counters.sent)} sent`]),
+    ...(counters.sent === 0 ? [] : [`${since('dropped')} lost`, `${since('sent')} sent`]),
   ];
   return parts.reduce((text, part) => {
     const longer = `${text}, ${part}`;

@@ -179,7 +179,7 @@ export class LogPicture {
   }
 
   #entry(node: NodeStatus, index: number): Span {
-    const { status, theme, cursor, marked, isSceneCursor } = this.#options;
+    const { status, theme, cursor, isSceneCursor } = this.#options;
     const term = termAt(node, index);
     const { raft } = node;
     const isSelected = cursor?.node === node.node && cursor.index === index;
@@ -188,14 +188,12 @@ export class LogPicture {
       const mark = index <= (raft?.lastIndex ?? 0) ? theme.glyphs.none : ' ';
       return isSelected ? inverse(mark, 'focus') : span(mark, 'dim');
     }
-    const isMarked = marked.some(one => one.index === index && one.term === term);
     const digit = String(term % 10);
     if (isSelected)
       return isSceneCursor && index <= raft.commit ? span(digit, 'focus') : inverse(digit, 'focus');
     const leader = leaderOf(status);
     if (leader !== undefined && leader !== node && contradicts(leader, index, term))
       return inverse(digit, 'bad');
-    if (isMarked) return { text: digit, style: 'accent', inverse: index > raft.commit && theme.level > 0 };
     const style = node.state === 'up' ? (TERM_STYLES[term % TERM_STYLES.length] ?? 'plain') : 'dim';
     return { text: digit, style, inverse: index > raft.commit && theme.level > 0 };
   }

@@ -3,17 +3,18 @@
  *
  * @module
  */
+
+import { textWidth } from '../../src/base/display/clusters.ts';
 import { compact, count } from '../../src/base/display/format.ts';
 import { fit } from '../../src/base/display/text.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
 import { nodeFaults } from '../../src/explain/view/faults.ts';
 import type { Size } from '../layout/frame-size.ts';
-import { playedElection } from '../state/election-replay.ts';
+import { isRecorded } from '../state/cursor.ts';
 import { followedCopies, steppedRecord } from '../state/following.ts';
 import { isGuided, isLesson } from '../state/guided.ts';
-import { isRecorded } from '../state/overview.ts';
-import { type Replicas, type ReplicatedKey, standingOf } from '../state/replicas.ts';
+import { type Replicas, type ReplicatedKey, ringReplicas, standingOf } from '../state/replicas.ts';
 import { activityOf } from '../state/samples.ts';
 import type { State } from '../state/state.ts';
 import { entriesBehind } from './log.ts';
@@ -27,12 +28,14 @@ const MIN_SHOWN_LAG = 3;
 /** While heartbeats arrive, more than this share of an election timer is always left. */
 const HEALTHY_TIMER = 0.7;
 const URGENT_TIMER = 0.34;
-/** A narrower label marks an old value with one character. */
-const MIN_WORDY_WIDTH = 8;
+const TIMER_CELLS = 6;
+const MIN_TIMER_CELLS = 3;
 const MIN_ROLE_WIDTH = 14;
 
 const shownReplicas = (state: State): Replicas | null =>
-  state.present === null ? state.replicas : state.pastReplicas;
+  state.present === null
+    ? ringReplicas(state.replicas, state.tour?.key ?? state.followedKey)
+    : state.pastReplicas;
 
 /**
  * Returns the key whose value the ring shows: that of the scene, the one that the user wrote last, or else the first one. During an
@@ -42,13 +45,10 @@ export function ringKey(state: State): ReplicatedKey | null {
   const { tour } = state;
   const replicas = shownReplicas(state);
   if (replicas === null || steppedRecord(state)?.subject.kind === 'election') return null;
-  // A lesson stops time after the replayed events, so the current value would give their outcome away.
-  if (isLesson(state) && playedElection(state) !== null) return null;
+  // A script runs faster than the screen reads values.
+  if (isLesson(state) && state.cursor?.stage !== undefined) return null;
   if (tour !== null && tour.visible?.includes('values') !== true) return null;
-  const followedKey = tour?.key ?? state.followedKey;
-  return (
-    (followedKey === null ? replicas.keys[0] : replicas.keys.find(({ key }) => key === followedKey)) ?? null
-  );
+  return replicas.keys[0] ?? null;
 }
 
 export function valueSpan({ state, theme }: View, node: number, width: number): Span | null {
@@ -56,13 +56,15 @@ export function valueSpan({ state, theme }: View, node: number, width: number): 
   const replicas = shownReplicas(state);
   if (shown === null || replicas === null) return null;
   const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(replicas, shown, node);
-  const mark = width >= MIN_WORDY_WIDTH ? 'old ' : theme.glyphs.differs;
   const value = shown.values[node];
   // In the tour and in a lesson, a value stands between other words.
   const quote = isGuided(state) && value != null ? '"' : '';
-  const text = (standing === 'differs' ? mark : '') + quote + valueText(value) + quote;
+  const text = quote + valueText(value) + quote;
   const styles = { same: 'good', differs: 'warning', unknown: 'dim' } as const;
-  return span(fit(text, width - 1).trimEnd(), styles[standing]);
+  if (standing !== 'differs') return span(fit(text, width - 1).trimEnd(), styles[standing]);
+  // The mark must not cut off a value that fits without it.
+  const mark = textWidth(`old ${text}`) < width ? 'old ' : theme.glyphs.differs;
+  return span(fit(mark + text, width).trimEnd(), styles[standing]);
 }
 
 /** Says what the node has done with the write that the user follows, in one mark and in words. */
@@ -77,14 +79,18 @@ function progressOf({ state, theme: { glyphs } }: View, node: number): { mark: S
   };
 }
 
-function timerSpan({ state, theme }: View, node: NodeStatus): Span | null {
+function timerSpan({ state, theme }: View, node: NodeStatus, width: number): Span | null {
   const left = isRecorded(state) ? null : timerLeft(node);
   if (left === null) return null;
-  return span(`timer ${bar(left, 6, theme.glyphs)}`, left < URGENT_TIMER ? 'warning' : 'border');
+  const text = `timer ${bar(left, TIMER_CELLS, theme.glyphs)}`;
+  return span(
+    text.length <= width ? text : bar(left, Math.min(width, TIMER_CELLS), theme.glyphs),
+    left < URGENT_TIMER ? 'warning' : 'border',
+  );
 }
 
-/** Says why a node is special, or else shows its election timer if it runs down or time is slow. */
-function conditionSpan({ state, theme }: View, node: NodeStatus, status: ClusterStatus): Span {
+/** Says why a node is special. Returns null if it is not, and so has room for its timer. */
+function conditionSpan({ state }: View, node: NodeStatus, status: ClusterStatus): Span | null {
   if (state.phase.kind === 'silent') return span('');
   const [fault] = nodeFaults(node);
   if (fault !== undefined) return span(fault, 'bad');
@@ -98,8 +104,7 @@ function conditionSpan({ state, theme }: View, node: NodeStatus, status: Cluster
     const missing = Math.max(entriesBehind(node, status), status.commit - (node.raft?.lastIndex ?? 0));
     return span(missing > 0 ? `${compact(missing)} behind` : `${compact(lag)} to apply`, 'warning');
   }
-  const isHealthy = (timerLeft(node) ?? 1) > HEALTHY_TIMER && (status.speed ?? 1) === 1;
-  return (isHealthy ? null : timerSpan({ state, theme }, node)) ?? span('');
+  return null;
 }
 
 /** Returns the longest text for a term that fits; null: none fits. */
@@ -147,7 +152,11 @@ export function labelRows(
     ...(hasRole ? [span(' '), role] : []),
     ...(titleTerm === null ? [] : [span(' '), titleTerm]),
   ];
-  const condition = progress?.words ?? conditionSpan(view, node, status);
+  const special = progress?.words ?? conditionSpan(view, node, status);
+  const isTimerTelling = (timerLeft(node) ?? 1) <= HEALTHY_TIMER || (status.speed ?? 1) !== 1;
+  const timerIn = (cells: number): Span | null =>
+    special === null && isTimerTelling && cells >= MIN_TIMER_CELLS ? timerSpan(view, node, cells) : null;
+  const condition = special ?? timerIn(isTall ? width : width - 1) ?? span('');
   if (isTall) {
     const details = [value, termIn(width), condition]
       .filter(one => one !== null)
@@ -155,10 +164,11 @@ export function labelRows(
       .slice(0, height - 1);
     return [title, ...details.map(one => fitRow([one], width))];
   }
-  const isConditionTelling =
-    condition.text !== '' && condition.style !== 'border' && condition.text.length <= width;
+  const isConditionTelling = condition.text !== '' && condition.text.length <= width;
   const second = value ?? (isPlain && isConditionTelling ? condition : role);
-  return [title, fitRow([second], width)].slice(0, height);
+  // The value has taken the row of the timer.
+  const timer = value === null ? null : timerIn(width - rowWidth(title) - 1);
+  return [timer === null ? title : [...title, span(' '), timer], fitRow([second], width)].slice(0, height);
 }
 
 function partSpan(view: View, node: NodeStatus, part: VisiblePart, width: number): Span | null {
@@ -173,7 +183,7 @@ function partSpan(view: View, node: NodeStatus, part: VisiblePart, width: number
       if (raft.vote === null || node.state !== 'up') return null;
       return span(`voted for ${raft.vote === node.node ? 'itself' : `n${raft.vote}`}`, 'candidate');
     case 'timers':
-      return timerSpan(view, node);
+      return timerSpan(view, node, Number.POSITIVE_INFINITY);
     case 'values':
       return valueSpan(view, node.node, width);
     case 'lengths':

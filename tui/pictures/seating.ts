@@ -1,5 +1,6 @@
 /**
- * Finds places for the labels of nodes in a rectangle: in a ring, or in rows above and below the leader if a ring has too little room.
+ * Finds places for the labels of nodes in a rectangle: in a ring, or in rows if a ring has too little room. The places do not depend on the
+ * roles, so an election moves no node.
  *
  * @module
  */
@@ -38,14 +39,6 @@ export const SCENE_LABELS: readonly Size[] = [
 const WIDE_RING = 48;
 /** Maximum ratio of the ring's width to its height. */
 const MAX_OVAL = 2.6;
-/** In a ring of this many nodes, the leader stands in the middle, because its lines would otherwise cross the other nodes. */
-const MIN_NODES_AROUND_LEADER = 6;
-
-export interface Group {
-  readonly nodes: readonly number[];
-  /** The node from which most lines start; null: there is none. */
-  readonly leader: number | null;
-}
 
 /** Returns the positions of the nodes, the first one at the top. @param canvas size in dots @param label room for a node's text, in cells */
 function placesOf(members: readonly number[], canvas: Size, label: Size): Places {
@@ -77,31 +70,23 @@ const movedInto = ({ left, top }: Area, places: Places): Places =>
   new Map([...places].map(([node, { x, y }]) => [node, { x: x + 2 * left, y: y + 4 * top }]));
 
 /** Returns null if the labels do not fit. */
-export function ringSeats({ nodes, leader }: Group, area: Area, label: Size): Places | null {
-  if (area.height < 4 * label.height || area.width <= Math.min(WIDE_RING, 3 * label.width)) return null;
-  const dots = { width: 2 * area.width, height: 4 * area.height };
-  const seats = placesOf(nodes, dots, label);
-  if (!isApart(seats, label)) return null;
-  const middle = { x: dots.width / 2, y: 2 + (dots.height - 4 * label.height) / 2 };
-  const aroundLeader = new Map([...seats].map(([node, place]) => [node, node === leader ? middle : place]));
-  const isCentred = nodes.length >= MIN_NODES_AROUND_LEADER && isApart(aroundLeader, label);
-  return movedInto(area, isCentred ? aroundLeader : seats);
+export function ringSeats(nodes: readonly number[], area: Area, label: Size): Places | null {
+  // A triangle has only two rows of labels.
+  const minHeight = (nodes.length <= 3 ? 3 : 4) * label.height;
+  if (area.height < minHeight || area.width <= Math.min(WIDE_RING, 3 * label.width)) return null;
+  const seats = placesOf(nodes, { width: 2 * area.width, height: 4 * area.height }, label);
+  return isApart(seats, label) ? movedInto(area, seats) : null;
 }
 
-/** Returns null if the labels do not fit. @param maxRows maximum number of rows besides that of the leader */
-export function rowSeats({ nodes, leader }: Group, area: Area, label: Size, maxRows: number): Places | null {
+/** Returns null if the labels do not fit. */
+export function rowSeats(nodes: readonly number[], area: Area, label: Size, maxRows: number): Places | null {
   const perRow = Math.floor(area.width / label.width);
   if (perRow === 0) return null;
-  const others = nodes.filter(node => node !== leader);
-  const rowCount = Math.max(Math.min(2, others.length), Math.ceil(others.length / perRow));
+  const rowCount = Math.max(Math.min(2, nodes.length), Math.ceil(nodes.length / perRow));
   if (rowCount > maxRows) return null;
   const rows = Array.from({ length: rowCount }, (_, row) =>
-    others.slice(
-      Math.ceil((row * others.length) / rowCount),
-      Math.ceil(((row + 1) * others.length) / rowCount),
-    ),
+    nodes.slice(Math.ceil((row * nodes.length) / rowCount), Math.ceil(((row + 1) * nodes.length) / rowCount)),
   );
-  if (leader !== null) rows.splice(Math.ceil(rowCount / 2), 0, [leader]);
   const spare = area.height - rows.length * label.height;
   if (spare < 0) return null;
   const topOf = (row: number): number =>

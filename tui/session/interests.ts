@@ -3,12 +3,11 @@
  *
  * @module
  */
-import { isForeign } from '../../src/explain/view/status-facts.ts';
+import { isForeign, standsStill } from '../../src/explain/view/status-facts.ts';
 import type { WantedFates } from '../activities/fate-watch.ts';
 import type { FollowInterest } from '../activities/follow-watch.ts';
 import type { WatchedKeys } from '../activities/store-watch.ts';
 import { isShown } from '../layout/screen-layout.ts';
-import { isStopped } from '../state/following.ts';
 import { isGuided } from '../state/guided.ts';
 import { selectedKey } from '../state/lists/key-list.ts';
 import { hasOverviewRoom, isOverview } from '../state/overview.ts';
@@ -38,22 +37,23 @@ export function watchedKeysOf(state: State): WatchedKeys | null {
 }
 
 export function followInterestOf(state: State): FollowInterest {
-  const { status, phase, tour, write, following } = state;
+  const { write, following } = state;
+  const { status, phase, tour } = state.present ?? state;
   if (status === null || phase.kind !== 'running' || tour !== null || isForeign(status)) return 'none';
   const isExpected = write !== null || following?.record?.isOver === false;
-  if (isStopped(state) || isExpected) return 'eager';
+  if (standsStill(status) || isExpected) return 'eager';
   return isOverview(state) || following === null ? 'ready' : 'none';
 }
 
 /** While time is slow or stands still, the ring shows an election as it happens. The tour and a lesson record their own elections. */
 export const replaysElections = (state: State): boolean =>
-  hasOverviewRoom(state) && !isGuided(state) && (state.status?.speed ?? 1) === 1;
+  hasOverviewRoom(state) && !isGuided(state) && ((state.present ?? state).status?.speed ?? 1) === 1;
 
 export function wantedFatesOf(state: State): WantedFates | null {
-  const { live, events } = state.present ?? state;
+  const { status, events } = state.present ?? state;
   const ids = openFateIds(events);
   const isWaiting = state.jobs.some(({ isKeyCommand }) => isKeyCommand === true);
-  if (live.status === null || isForeign(live.status) || (ids.length === 0 && !isWaiting)) return null;
-  const members = live.status.nodes.filter(({ state }) => state !== 'removed');
+  if (status === null || isForeign(status) || (ids.length === 0 && !isWaiting)) return null;
+  const members = status.nodes.filter(({ state }) => state !== 'removed');
   return { ids, nodes: [...new Map(members.map(({ host, node }) => [host, node])).values()] };
 }

@@ -7,19 +7,24 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Bug } from '../../src/base/text/bug.ts';
+import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
 import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
 import { NewBugs } from '../../src/contract/status/new-bugs.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { decisiveStage } from '../../src/explain/view/election-stages.ts';
 import { isForeign, isServing } from '../../src/explain/view/status-facts.ts';
 import { Activities } from '../activities/activities.ts';
 import { watchElection } from '../activities/election-watch.ts';
 import type { Poll } from '../activities/poll.ts';
 import { CaptionTrace } from '../activities/replay/caption-trace.ts';
+import type { LivePast } from '../activities/timeline/live-past.ts';
 import { isShown } from '../layout/screen-layout.ts';
+import { isLookingBack } from '../state/cursor.ts';
 import { expectedTime, willStandStill } from '../state/expected-speed.ts';
 import { hasSingleFlights } from '../state/flights.ts';
 import { type GuestFacts, type Home, homeOf, withGuest } from '../state/guest.ts';
 import { openMessages, watchedLink } from '../state/lists/message-list.ts';
+import { hasOverviewRoom } from '../state/overview.ts';
 import type { SessionEvent } from '../state/session-event.ts';
 import type { Activities as ActivityViews } from '../state/state.ts';
 import type { Cause, StateStore } from '../state/store.ts';
@@ -41,6 +46,7 @@ const LAST_STATUS_MS = 1_000;
 export interface LiveClusterContext {
   readonly options: Pick<SessionOptions, 'access' | 'traceFile' | 'isProven'>;
   readonly store: StateStore;
+  readonly past: Pick<LivePast, 'addElection' | 'replay' | 'endReplay'>;
   readonly happen: (sessionEvent: SessionEvent, cause: Cause) => void;
   /** Runs a command so that it appears in the events. */
   readonly execute: (line: string, sender?: Sender) => Promise<CommandResult>;
@@ -115,6 +121,7 @@ export class LiveCluster {
       watchedLink: () => watchedLink(store.state),
       open: link => store.set(openMessages(store.state, link), 'input'),
       show: changed => this.#show(changed),
+      replay: record => this.#replay(record, hasOverviewRoom(store.state)),
       toast: toast => happen({ kind: 'toast', toast }, 'input'),
     });
   }
@@ -146,7 +153,10 @@ export class LiveCluster {
   beforeFault(): void {
     this.#election?.stop();
     if (!replaysElections(this.#context.store.state)) return;
-    this.#election = watchElection({ handle: this.shown, show: changed => this.#show(changed) });
+    this.#election = watchElection({
+      handle: this.shown,
+      replay: record => this.#replay(record, replaysElections(this.#context.store.state)),
+    });
   }
 
   /** Reads the status of the cluster on the screen. Returns null if that fails, or if the screen has got a newer status meanwhile. */
@@ -155,7 +165,7 @@ export class LiveCluster {
     const status = await handle.status().catch(() => null);
     if (status === null || handle !== this.shown) return null;
     const { state } = this.#context.store;
-    const newest = (state.present ?? state).live.status;
+    const newest = (state.present ?? state).status;
     if (newest !== null && newest.atMs > status.atMs) return null;
     this.#readAtMs = status.atMs;
     if (this.#guest === null) this.#paceLoad(status);
@@ -234,7 +244,24 @@ export class LiveCluster {
       this.#guest = { ...this.#guest, home: { ...this.#guest.home, check: changed.check } };
       return;
     }
+    if (changed.tour !== undefined) this.#followTour(changed.tour?.election);
     this.#context.happen({ kind: 'activity', changed }, isPolled(changed) ? 'status' : 'input');
+  }
+
+  /** Adds an election to the history. Its slow replay does not disturb a user who is looking back. */
+  #replay(record: RecordedElection, isWanted: boolean, waitsAt?: number): void {
+    const { past, store } = this.#context;
+    past.addElection(record);
+    if (isWanted && !isLookingBack(store.state)) past.replay(waitsAt);
+  }
+
+  /** The tour replays the election of a step, and waits at the deciding vote or refusal. */
+  #followTour(record: RecordedElection | undefined): void {
+    const { past, store } = this.#context;
+    const { state } = store;
+    if (record === (state.present ?? state).tour?.election) return;
+    if (record === undefined) past.endReplay();
+    else this.#replay(record, hasOverviewRoom(state), decisiveStage(record));
   }
 
   /** Shows another cluster. The user's own cluster keeps running. */

@@ -31,6 +31,7 @@ import { planConnect, type SessionSource } from '../start/open-cluster.ts';
 import { watchedLink } from '../state/lists/message-list.ts';
 import type { LocalCommand } from '../state/local-command.ts';
 import { tickGapMs } from '../state/motion.ts';
+import { inPresent } from '../state/past.ts';
 import { send } from '../state/send.ts';
 import type { SessionEvent } from '../state/session-event.ts';
 import { initialState, type Mode, type Phase, type State, type Toast } from '../state/state.ts';
@@ -216,6 +217,7 @@ export class UiSession {
     this.#live = new LiveCluster(handle, {
       options: this.#options,
       store: this.#store,
+      past: this.#past,
       happen: (sessionEvent, cause) => this.#happen(sessionEvent, cause),
       execute: (line, sender) => this.#sendLine(line, sender),
       serving: activities => this.#begin(activities),
@@ -255,7 +257,7 @@ export class UiSession {
   }
 
   #sendLine(line: string, sender?: Sender): Promise<CommandResult> {
-    const { state, effects } = send(this.#store.state, [line], Date.now());
+    const { state, effects } = inPresent(this.#store.state, at => send(at, [line], Date.now()));
     this.#store.set(state, 'input');
     const [effect] = effects;
     if (effect?.kind !== 'execute') {
@@ -449,6 +451,7 @@ export class UiSession {
   async #shutDown(): Promise<readonly string[]> {
     this.#messages?.stop();
     this.#ticker.stop();
+    this.#past.stop();
     clearInterval(this.#detailsTimer);
     const activitiesEnd = this.#commands.stop().then(() => this.#live?.stop());
     const state: State = { ...this.#store.state, ...this.#live?.home };
@@ -458,12 +461,12 @@ export class UiSession {
     this.#terminal.release();
     this.#options.cast?.close();
     await activitiesEnd;
-    // The screen may be frozen, and a cancelled test has just removed its faults.
+    // The screen may show the past, and a cancelled test has just removed its faults.
     const last = state.facts.isAttached ? await this.#live?.lastStatus() : null;
     await this.#cluster?.stop();
     this.#terminal.close();
     return summaryOf(
-      { ...state, status: last ?? (state.present ?? state).live.status },
+      { ...state, status: last ?? (state.present ?? state).status },
       Date.now() - this.#startedAtMs,
     );
   }

@@ -12,7 +12,7 @@ import { replyHeading } from '../../src/cluster/chaos/open-calls.ts';
 import type { CommandResult } from '../../src/cluster/control/handle.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.ts';
-import type { TourView } from '../../src/explain/view/activity-views.ts';
+import type { LiveView, TourView } from '../../src/explain/view/activity-views.ts';
 import { leaderKills } from '../../src/explain/view/status-facts.ts';
 import { ACTIONS } from '../actions/actions.ts';
 import { askIfAttached } from '../actions/attached-keys.ts';
@@ -37,7 +37,6 @@ import { beginText, endWord, typeKey } from '../actions/typed-word.ts';
 import { bindingOf } from '../keys/keys.ts';
 import { windowRoom } from '../layout/screen-layout.ts';
 import { parseTest } from '../prompt/test-command.ts';
-import { isElectionOpen, withElectionEnded } from '../state/election-replay.ts';
 import {
   addClusterEvents,
   addCommand,
@@ -59,17 +58,17 @@ import {
 } from '../state/following.ts';
 import { placeOfSelected } from '../state/lists/clients.ts';
 import { withSelectedKey } from '../state/lists/key-list.ts';
-import { hasOverviewRoom, isOverview } from '../state/overview.ts';
-import { actNow, showPast, showPresent, takeMeanwhile } from '../state/past.ts';
+import { isOverview } from '../state/overview.ts';
+import { actNow, inPresent, showMoment, showPresent } from '../state/past.ts';
 import { isRestarted, nextPicture } from '../state/picture.ts';
 import type { CommandLanguage } from '../state/prompt/command-language.ts';
 import { setLine } from '../state/prompt/line-editor.ts';
-import { withReplayAt } from '../state/replay-moment.ts';
 import type { SessionEvent } from '../state/session-event.ts';
 import type { Activities, Phase, State, Toast } from '../state/state.ts';
 import { andThen, only, type Surroundings, type Transition, withEffect } from '../state/step.ts';
 import { forgetFailed } from '../state/undo.ts';
 import { withFates } from '../state/write-fates.ts';
+import { withWriteAt } from '../state/write-replay.ts';
 import type { TerminalAnswer } from '../terminal/answers.ts';
 import type { KeyPress } from '../terminal/input.ts';
 
@@ -91,30 +90,37 @@ const READING_KEYS: readonly string[] = [
 
 const THROUGH_WINDOWS: readonly string[] = [':', 'P', 'K', 'C'];
 
+const typeInPrompt = (state: State, key: KeyPress, around: Surroundings): Transition =>
+  actNow(state, at => promptKey(at, key, around));
+
 function keyPressed(state: State, key: KeyPress, around: Surroundings): Transition {
   const isOver = state.mode.kind === 'panels' || state.mode.kind === 'text';
   if (isOver && isTypedAhead(state, key))
-    return promptKey({ ...state, mode: { kind: 'prompt' } }, key, around);
+    return typeInPrompt({ ...state, mode: { kind: 'prompt' } }, key, around);
   switch (state.mode.kind) {
     case 'prompt': {
-      const typed = promptKey(state, key, around);
+      const typed = typeInPrompt(state, key, around);
       return state.mode.isPrefilled ? askIfAttached(state, typed) : typed;
     }
     case 'reverse-search':
-      return reverseSearchKey(state, key, around);
-    case 'filter':
-      return filterKey(state, state.mode.line, key);
+      return actNow(state, at => reverseSearchKey(at, key, around));
+    case 'filter': {
+      const { line } = state.mode;
+      return actNow(state, at => filterKey(at, line, key));
+    }
     case 'text':
       // The reply of a job opens its window at any moment, and must not swallow a control.
       if (!state.mode.fromPrompt && THROUGH_WINDOWS.includes(key.name))
         return keyPressed({ ...state, mode: { kind: 'panels' } }, key, around);
       return state.mode.fromPrompt && !READING_KEYS.includes(key.name)
-        ? promptKey({ ...state, mode: { kind: 'prompt' } }, key, around)
+        ? typeInPrompt({ ...state, mode: { kind: 'prompt' } }, key, around)
         : boundKey(state, key, around);
     case 'calls':
       return callsKey(state, key);
-    case 'menu':
-      return menuKey(state, state.mode.at, key);
+    case 'menu': {
+      const { mode } = state;
+      return actNow(state, at => menuKey(at, mode, key));
+    }
     case 'help':
       return helpKey(state, state.mode, key) ?? boundKey(state, key, around);
     case 'panels':
@@ -143,14 +149,16 @@ function ownKey(state: State, key: KeyPress, around: Surroundings): Transition |
   if (does === undefined) return null;
   if (does === 'none') return only(state);
   const isLine = does.startsWith(':') && does !== ':';
-  return isLine ? runLine(state, does.slice(1), around) : boundKey(state, keyNamed(does), around);
+  return isLine
+    ? actNow(state, at => runLine(at, does.slice(1), around))
+    : boundKey(state, keyNamed(does), around);
 }
 
 function boundKey(state: State, key: KeyPress, around: Surroundings): Transition {
   const binding = bindingOf(key.name, state);
   return binding === null
     ? only(ignoreKey(state, key.name))
-    : ACTIONS[binding.action](state, key.name, around);
+    : actNow(state, at => ACTIONS[binding.action](at, key.name, around));
 }
 
 /** Keys that move within the tour and in time. */
@@ -164,7 +172,7 @@ function leaveTour(state: State, key: KeyPress): State {
 const pressIn =
   (around: Surroundings) =>
   (state: State, key: KeyPress): Transition =>
-    actNow(leaveTour(state, key), at => keyPressed(at, key, around));
+    keyPressed(leaveTour(state, key), key, around);
 
 /** One character directly after a line, also a repeated one, counts as a key and not as the next command. */
 const KEYS_AHEAD = /^(.)\1*$/;
@@ -177,16 +185,15 @@ function afterQuiet(state: State, wasPasted: boolean, language: CommandLanguage)
   if (wasPasted || mode.kind !== 'prompt' || !KEYS_AHEAD.test(line.text)) return only(quiet);
   const press = pressIn({ language, nowMs });
   return [...line.text].reduce(
-    (step, name) => andThen(step, at => typeKey(at, keyNamed(name === ' ' ? 'space' : name), press)),
+    (step, name) =>
+      andThen(step, at => typeKey(at, keyNamed(name === ' ' ? 'space' : name), press, language)),
     only({ ...quiet, mode: { kind: 'panels' }, line: setLine(line, '') }),
   );
 }
 
-/** Applies a new status. If the view is frozen, the screen keeps its picture, but events are still collected. */
 function takeStatus(state: State, status: ClusterStatus): State {
   const isHeardAgain = state.phase.kind === 'starting' || state.phase.kind === 'silent';
   const phase: Phase = isHeardAgain ? { kind: 'running' } : state.phase;
-  const live = nextPicture(state.live, status);
   const events = addClusterEvents(state.events, status, state.tour !== null);
   const { eventScroll } = state;
   const added =
@@ -197,17 +204,19 @@ function takeStatus(state: State, status: ClusterStatus): State {
     state.leadersKilled +
     leaderKills(
       status,
-      state.live.status?.leader ?? null,
-      isRestarted(state.live.status, status) ? 0 : state.events.seen,
+      state.status?.leader ?? null,
+      isRestarted(state.status, status) ? 0 : state.events.seen,
     );
-  const taken: State = { ...state, phase, live, events, leadersKilled, eventScroll: eventScroll + added };
-  if (state.frozen) return taken;
-  const ofThisRun = isRestarted(state.live.status, status)
-    ? { following: null, dismissedRecord: 0, write: null, election: null }
+  const ofThisRun = isRestarted(state.status, status)
+    ? { following: null, dismissedRecord: 0, write: null, lastReplay: null }
     : {};
   const shown = {
-    ...taken,
-    ...live,
+    ...state,
+    ...nextPicture(state, status),
+    phase,
+    events,
+    leadersKilled,
+    eventScroll: eventScroll + added,
     ...ofThisRun,
     node: Math.min(state.node, Math.max(0, status.nodes.length - 1)),
   };
@@ -342,10 +351,9 @@ function placeOfTour(state: State, tour: TourView): Partial<State> {
   return { toast: null, ...entry, ...(isNew ? { focus, zoomed: false } : {}) };
 }
 
-/** Whether a polled result changes nothing on the screen. A frozen view keeps its keys and its record. */
+/** Whether a polled result changes nothing on the screen. */
 function isNoNews(state: State, { store, replicas, following }: Partial<Activities>): boolean {
   if (replicas === undefined && following === undefined) return false;
-  if (state.frozen) return true;
   if (following !== undefined) return isDeepStrictEqual(following, state.following);
   return isDeepStrictEqual([store, replicas], [state.store, state.replicas]);
 }
@@ -358,18 +366,15 @@ function takeFollowing(state: State, following: State['following']): State {
   return isStopped(state) && !isFirst ? withStepLines(taken) : withoutFinishedRecord(taken);
 }
 
+/** A violation freezes the view, and shows its proof. */
+function takeViolation(state: State, check: LiveView): Transition {
+  const title = `Not linearizable: seen after ${count(check.checked, 'operation')}; the view is frozen`;
+  const mode = { kind: 'text', title, lines: check.proof, scroll: 0, fromPrompt: false } as const;
+  return withEffect({ ...showPresent(state), check, mode }, { kind: 'replay', move: 'freeze' });
+}
+
 function takeActivity(state: State, changed: Partial<Activities>): State {
   const { tour } = changed;
-  if (changed.check?.verdict === 'not-linearizable' && state.check?.verdict !== 'not-linearizable') {
-    const { proof, checked } = changed.check;
-    const title = `Not linearizable: seen after ${count(checked, 'operation')}; the view is frozen`;
-    return {
-      ...state,
-      ...changed,
-      frozen: true,
-      mode: { kind: 'text', title, lines: proof, scroll: 0, fromPrompt: false },
-    };
-  }
   // Keep the list unchanged while a message is selected.
   const isOther =
     changed.messages?.link.from !== state.messages?.link.from ||
@@ -397,12 +402,11 @@ const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set([
   'activity',
 ]);
 
-/** Lets a lesson go on that has waited for its replay. A screen that cannot show the replay ends it. */
+/** Lets a lesson go on that has waited for its replay. */
 function afterReplay(state: State): Transition {
-  const { lesson, election, present } = state;
-  if (lesson?.state !== 'replaying' || present !== null) return only(state);
-  if (isElectionOpen(election) && hasOverviewRoom(state)) return only(state);
-  const next: State = { ...withElectionEnded(state), lesson: { ...lesson, state: 'acting' } };
+  const { lesson, cursor } = state;
+  if (lesson?.state !== 'replaying' || cursor !== null) return only(state);
+  const next: State = { ...state, lesson: { ...lesson, state: 'acting' } };
   return withEffect(next, { kind: 'script', move: 'next' });
 }
 
@@ -411,15 +415,18 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
 }
 
 function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
+  const check = sessionEvent.kind === 'activity' ? sessionEvent.changed.check : null;
+  if (check?.verdict === 'not-linearizable' && state.check?.verdict !== check.verdict)
+    return takeViolation(state, check);
   if (state.present !== null && OF_THE_CLUSTER.has(sessionEvent.kind)) {
-    return takeMeanwhile(state, present => takeEvent(present, sessionEvent, language));
+    return inPresent(state, present => takeEvent(present, sessionEvent, language));
   }
   switch (sessionEvent.kind) {
     case 'input': {
       const around: Surroundings = { language, nowMs: sessionEvent.nowMs };
       const { event } = sessionEvent;
       if (event.kind === 'answer') return only(takeBackground(state, event));
-      if (event.kind === 'key') return typeKey(state, event, pressIn(around));
+      if (event.kind === 'key') return typeKey(state, event, pressIn(around), language);
       return actNow(beginText(state), at => pasteText(at, event.text, around));
     }
     case 'typing-paused':
@@ -453,16 +460,12 @@ function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLa
       return only({ ...state, phase: sessionEvent.phase });
     case 'toast':
       return only({ ...state, toast: sessionEvent.toast });
-    case 'replayed': {
-      const { picture, events, tour, lesson = null, replay } = sessionEvent;
-      if (replay.isLive === true) return only(showPast(state, sessionEvent));
-      const phase: Phase = { kind: 'running' };
-      return only({ ...state, ...picture, live: picture, events, tour, lesson, replay, phase });
-    }
+    case 'cursor':
+      return only(showMoment(state, sessionEvent));
     case 'quiet':
       return afterQuiet(state, sessionEvent.wasPasted === true, language);
     case 'tick':
-      return only(withReplayAt({ ...state, nowMs: sessionEvent.nowMs }, sessionEvent.nowMs));
+      return only(withWriteAt({ ...state, nowMs: sessionEvent.nowMs }, sessionEvent.nowMs));
     case 'progress': {
       const { id, progress, takesMs } = sessionEvent;
       return only({
@@ -471,7 +474,7 @@ function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLa
       });
     }
     case 'present':
-      return only(showPresent(state));
+      return only({ ...showPresent(state), lastReplay: sessionEvent.lastReplay ?? null });
     case 'activity':
       return only(takeActivity(state, sessionEvent.changed));
     case 'calls':

@@ -1,14 +1,17 @@
 /**
- * The election that a fault of the user, a lesson or a step of the tour has caused. An election takes milliseconds, so the ring plays
- * its recorded messages again, slowly.
+ * The stage of an election at the cursor. An election takes milliseconds, so its replay gives each stage time to be read.
  *
  * @module
  */
+
 import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
-import { decisiveStage, type ElectionStage, electionStages } from '../../src/explain/view/election-stages.ts';
-import { standsStill } from '../../src/explain/view/status-facts.ts';
-import { isGuided } from './guided.ts';
-import type { ElectionReplay, State } from './state.ts';
+import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { type ElectionStage, electionStages } from '../../src/explain/view/election-stages.ts';
+import { statusAtStage } from '../../src/explain/view/stage-status.ts';
+import type { StageAt } from './cursor.ts';
+import type { EventLine, EventLines } from './event-lines.ts';
+import type { ClusterView } from './picture.ts';
+import type { State } from './state.ts';
 
 const STAGE_MS = 1_200;
 const BRIEF_STAGE_MS = 400;
@@ -17,68 +20,15 @@ const LAST_STAGE_MS = 2_000;
 const LESSON_MS_PER_CHARACTER = 35;
 /** Share of a stage in which its messages travel. */
 const TRAVEL_SHARE = 0.6;
-/** A replay gets no ticks while the ring is hidden. If it is this late, it does not continue. */
-const HIDDEN_LIMIT_MS = 5_000;
 
-export const replayOf = (record: RecordedElection, nowMs: number): ElectionReplay => ({
-  record,
-  at: 0,
-  sinceMs: nowMs,
-  state: 'playing',
-});
+const lengthMs = ({ isBrief }: ElectionStage): number => (isBrief ? BRIEF_STAGE_MS : STAGE_MS);
 
-export type ElectionContext = Pick<State, 'tour'> &
-  Partial<Pick<State, 'election' | 'lesson' | 'status' | 'view' | 'frozen' | 'present'>>;
-
-/** Returns the replay if the ring can show it. While the user slows or stops time, the ring shows the present. */
-export function availableElection(context: ElectionContext): ElectionReplay | null {
-  const { election = null, status, view, frozen, present } = context;
-  if (status == null || view !== 'overview' || frozen === true || present != null) return null;
-  return isGuided(context) || ((status.speed ?? 1) === 1 && !standsStill(status)) ? election : null;
-}
-
-/** Whether a replay has begun and has not ended. */
-export const isElectionOpen = (election: ElectionReplay | null): boolean =>
-  election !== null && election.state !== 'ended';
-
-/** The tour plays only up to the decisive stage. */
-const lastStage = ({ tour }: State, record: RecordedElection): number =>
-  tour === null ? electionStages(record).length - 1 : decisiveStage(record);
-
-const lengthMs = (stage: ElectionStage | undefined): number =>
-  stage?.isBrief === true ? BRIEF_STAGE_MS : STAGE_MS;
-
-/** Moves the replay one stage forward or back. After the last stage, it ends. */
-export function withElectionStep(state: State, step: 1 | -1, nowMs: number): State {
-  const { election } = state;
-  if (election === null) return state;
-  const at = election.state === 'ended' ? election.at : Math.max(0, election.at + step);
-  if (at > lastStage(state, election.record)) return withElectionEnded(state);
-  return { ...state, election: { ...election, at, sinceMs: nowMs } };
-}
-
-export function withElectionEnded(state: State): State {
-  const { election } = state;
-  if (election === null) return state;
-  return { ...state, election: { ...election, at: lastStage(state, election.record), state: 'ended' } };
-}
-
-/** Moves a playing replay to its next stage when the time has come. */
-export function withElectionAt(state: State, nowMs: number): State {
-  const { election } = state;
-  if (election?.state !== 'playing') return state;
-  const { record, at, sinceMs } = election;
+/** Returns how long a playing replay stays at a stage. */
+export function stayMs({ record, at }: StageAt, isLast: boolean, isLesson: boolean): number {
   const stage = electionStages(record)[at];
-  const isRead = state.lesson !== null && stage?.isBrief === false;
-  const lateMs =
-    nowMs -
-    sinceMs -
-    Math.max(
-      at >= lastStage(state, record) ? LAST_STAGE_MS : lengthMs(stage),
-      isRead ? LESSON_MS_PER_CHARACTER * stage.text.length : 0,
-    );
-  if (lateMs < 0) return state;
-  return lateMs > HIDDEN_LIMIT_MS ? withElectionEnded(state) : withElectionStep(state, 1, nowMs);
+  if (stage === undefined) return 0;
+  const readingMs = isLesson && !stage.isBrief ? LESSON_MS_PER_CHARACTER * stage.text.length : 0;
+  return Math.max(isLast ? LAST_STAGE_MS : lengthMs(stage), readingMs);
 }
 
 export interface ElectionMoment {
@@ -88,21 +38,60 @@ export interface ElectionMoment {
   readonly share: number;
 }
 
-export function playedElection(state: State): ElectionMoment | null {
-  const election = availableElection(state);
-  if (election === null || election.state === 'ended') return null;
-  const stage = electionStages(election.record)[election.at];
+export function electionAtCursor({ cursor, nowMs }: State): ElectionMoment | null {
+  if (cursor?.stage === undefined) return null;
+  const { record, at, sinceMs } = cursor.stage;
+  const stage = electionStages(record)[at];
   if (stage === undefined) return null;
-  const share = (state.nowMs - election.sinceMs) / (TRAVEL_SHARE * lengthMs(stage));
-  return { record: election.record, stage, share: Math.max(0, Math.min(1, share)) };
+  const share = sinceMs === 0 ? 1 : (nowMs - sinceMs) / (TRAVEL_SHARE * lengthMs(stage));
+  return { record, stage, share: Math.max(0, Math.min(1, share)) };
 }
 
-/** The tour waits on the decisive stage. The past and a trace show that stage at once. */
-export function electionOfTour(state: State): ElectionMoment | null {
-  const record = state.tour?.election;
-  if (record === undefined) return null;
-  const played = playedElection(state);
-  if (played?.record === record) return played;
-  const stage = electionStages(record)[decisiveStage(record)];
-  return stage === undefined ? null : { record, stage, share: 1 };
+/** Whether a line reports a step of an election that its node has not made yet; null: the line is about something else. */
+function isAhead({ node, detail, campaign }: EventLine, status: ClusterStatus): boolean | null {
+  const { raft = null, inferred } = status.nodes[node ?? -1] ?? {};
+  const { role, term = 0 } = raft ?? inferred ?? {};
+  switch (detail?.code) {
+    case 'campaign':
+      return term < detail.term;
+    case 'vote': {
+      const lacksVotes =
+        role === 'candidate' && (raft?.votesGranted.length ?? 0) < (campaign?.supporters.length ?? 1);
+      return term < detail.term || (term === detail.term && lacksVotes);
+    }
+    case 'leader':
+      return term < detail.term || (term === detail.term && role === 'candidate');
+    case 'step-down':
+      return term < detail.term || (term === detail.term && role === 'leader');
+    default:
+      return null;
+  }
+}
+
+/** Takes from later events what had happened at a stage. The terms decide for the lines of elections, and the time for all others. */
+function eventsAt(events: EventLines, status: ClusterStatus): EventLines {
+  const end = events.lines.findIndex(line => isAhead(line, status) === true);
+  const lines = events.lines.flatMap((line, at): readonly EventLine[] => {
+    if (isAhead(line, status) ?? (line.atMs > status.atMs || (end >= 0 && at > end))) return [];
+    const { reply, fate: _fate, ...sent } = line;
+    const isWaiting = reply !== undefined && line.atMs + Math.floor(reply.elapsedMs) > status.atMs;
+    return [isWaiting ? { ...sent, outcome: null, answer: '' } : line];
+  });
+  return { ...events, lines };
+}
+
+/** Turns a view from about the time of an election into the view at one of its stages. */
+export function viewAtStage(
+  { picture, events }: Pick<ClusterView, 'picture' | 'events'>,
+  { record, at }: StageAt,
+): Pick<ClusterView, 'picture' | 'events'> {
+  const stage = electionStages(record)[at];
+  if (stage === undefined || picture.status === null) return { picture, events };
+  const status = statusAtStage(picture.status, record, stage);
+  const samples = picture.samples.filter(({ atMs }) => atMs + picture.stoppedMs <= status.atMs);
+  const leaderSinceMs = status.leader === picture.status.leader ? picture.leaderSinceMs : status.atMs;
+  return {
+    picture: { ...picture, status, samples, leaderSinceMs, waitingSinceMs: null },
+    events: eventsAt(events, status),
+  };
 }

@@ -38,7 +38,7 @@ const OF_CLIENTS = /^(?:Propose|ReadIndex)/;
 /** Whether the ring of the overview shows single messages. That needs slow time, because the router then sees every message anyway. */
 export function hasSingleFlights(state: State): boolean {
   const speed = state.status?.speed ?? 1;
-  return isOverview(state) && state.replay === null && speed < 1 && (speed > 0 || !isGuided(state));
+  return isOverview(state) && state.cursor === null && speed < 1 && (speed > 0 || !isGuided(state));
 }
 
 /**

@@ -4,7 +4,7 @@
  * @module
  */
 import { standsStill } from '../../src/explain/view/status-facts.ts';
-import { playedElection } from './election-replay.ts';
+import { electionAtCursor } from './election-replay.ts';
 import { isOverview } from './overview.ts';
 import { replayMomentOf } from './replay-moment.ts';
 import type { State } from './state.ts';
@@ -16,10 +16,10 @@ const JOB_GAP_MS = 500;
 
 /** Returns the time between two ticks; null: nothing on the screen moves by itself. */
 export function tickGapMs(state: State): number | null {
-  const { status, phase, frozen, mode, jobs } = state;
-  // The tour and a lesson replay an election while time stands still.
-  const moves = status !== null && (!standsStill(status) || playedElection(state) !== null);
-  const isRunning = moves && phase.kind === 'running' && !frozen && state.replay === null;
+  const { status, phase, cursor, mode, jobs } = state;
+  const moves =
+    cursor === null ? status !== null && !standsStill(status) : (electionAtCursor(state)?.share ?? 1) < 1;
+  const isRunning = moves && phase.kind === 'running';
   const hasRing = isRunning && isOverview(state) && mode.kind !== 'help' && mode.kind !== 'menu';
   if (!hasRing || state.isResting) return jobs.length > 0 ? JOB_GAP_MS : null;
   return (replayMomentOf(state)?.share ?? 1) < 1 ? REPLAY_GAP_MS : TRAFFIC_GAP_MS;

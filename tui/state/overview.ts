@@ -4,7 +4,6 @@
  * @module
  */
 import { isForeign } from '../../src/explain/view/status-facts.ts';
-import { playedElection } from './election-replay.ts';
 import type { State } from './state.ts';
 
 const MIN_COLUMNS = 70;
@@ -13,11 +12,8 @@ const MIN_TOUR_ROWS = 22;
 
 /** Small screens need the tables. So do other programs' nodes, except during the replay of their election. */
 export const isOverview = (state: State): boolean =>
-  hasOverviewRoom(state) && (!isForeign(state.status) || playedElection(state) !== null);
+  hasOverviewRoom(state) && (!isForeign(state.status) || state.cursor?.stage !== undefined);
 
 /** Whether the user has chosen the overview, and the screen is large enough for it. */
 export const hasOverviewRoom = ({ view, tour, columns, rows }: State): boolean =>
   view === 'overview' && columns >= MIN_COLUMNS && rows >= (tour === null ? MIN_ROWS : MIN_TOUR_ROWS);
-
-/** Whether the screen shows a trace, which contains no keys, load or timers. */
-export const isRecorded = ({ replay }: State): boolean => replay !== null && replay.isLive !== true;

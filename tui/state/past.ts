@@ -1,63 +1,73 @@
 /**
- * Shows the past of a cluster that keeps running. Events in the meantime are stored, and are visible when the user
- * returns to the present.
+ * Shows the moment at the cursor. A live cluster keeps running meanwhile. Its events go to the stored present, and are visible when the user
+ * returns.
  *
  * @module
  */
+
+import { isSlowReplay } from './cursor.ts';
+import { viewAtStage } from './election-replay.ts';
 import { pictureOf } from './picture.ts';
 import type { SessionEvent } from './session-event.ts';
 import type { Present, State } from './state.ts';
 import type { Transition } from './step.ts';
 
-type Replayed = Extract<SessionEvent, { readonly kind: 'replayed' }>;
+type Moved = Extract<SessionEvent, { readonly kind: 'cursor' }>;
 
 function presentOf(state: State): Present {
-  const { live, events, tour, lesson, messages, replay, phase } = state;
-  return { ...pictureOf(state), live, events, tour, lesson, messages, replay, phase };
+  const { events, tour, lesson, messages, phase } = state;
+  return { ...pictureOf(state), events, tour, lesson, messages, phase };
 }
 
-/** Shows another moment of the past. */
-export function showPast(
-  state: State,
-  { picture, events, tour, lesson = null, messages, replay, replicas = null }: Replayed,
-): State {
-  const present = state.present ?? presentOf(state);
+/** A slow replay stands below the current caption. */
+const withCurrentCaption = (state: State): State =>
+  isSlowReplay(state) && state.present !== null
+    ? { ...state, tour: state.present.tour, lesson: state.present.lesson }
+    : state;
+
+export function showMoment(state: State, moved: Moved): State {
+  const { tour, lesson = null, messages, cursor, replicas = null } = moved;
+  const { picture, events } = cursor.stage === undefined ? moved : viewAtStage(moved, cursor.stage);
+  const shown: State = { ...state, ...picture, events, tour, lesson, cursor, phase: { kind: 'running' } };
+  if (cursor.isLive !== true) return shown;
   const none = {
     link: state.link,
     messages: [],
     epochMs: 0,
     problem: 'the messages of this link were not recorded at that time',
   };
-  return {
-    ...state,
-    ...picture,
-    events,
-    tour,
-    lesson,
-    pastReplicas: replicas,
-    messages: messages ?? none,
-    replay,
-    phase: { kind: 'running' },
-    present,
-  };
+  const present = state.present ?? presentOf(state);
+  return withCurrentCaption({ ...shown, pastReplicas: replicas, messages: messages ?? none, present });
 }
 
 export function showPresent(state: State): State {
-  return state.present === null ? state : { ...state, ...state.present, present: null };
+  return state.present === null ? state : { ...state, ...state.present, present: null, cursor: null };
 }
 
-/** Applies events of the cluster to the stored present while the past is shown. */
-export function takeMeanwhile(state: State, take: (present: State) => Transition): Transition {
-  const { state: next, effects } = take(showPresent(state));
-  const { focus, zoomed } = state;
-  return { state: { ...next, ...presentOf(state), focus, zoomed, present: presentOf(next) }, effects };
+/** Applies a change to the present, also while the past is shown. */
+export function inPresent(state: State, change: (present: State) => Transition): Transition {
+  if (state.present === null) return change(state);
+  const { state: next, effects } = change(showPresent(state));
+  const { focus, zoomed, cursor, eventScroll } = state;
+  const shown = {
+    ...next,
+    ...presentOf(state),
+    focus,
+    zoomed,
+    cursor,
+    eventScroll,
+    present: presentOf(next),
+  };
+  return { state: withCurrentCaption(shown), effects };
 }
 
-/** Executes a key or command. If it acts on the cluster, the present is shown first, because the action applies to the current state. */
+const actsOnCluster = ({ state, effects }: Transition): boolean =>
+  state.mode.kind === 'confirm' || effects.some(({ kind }) => kind === 'execute' || kind === 'local');
+
+/** Executes a key or a command. If it acts on the cluster, now or at the cursor, the screen returns to the present first. */
 export function actNow(state: State, act: (state: State) => Transition): Transition {
   const step = act(state);
-  const acts =
-    step.state.mode.kind === 'confirm' ||
-    step.effects.some(({ kind }) => kind === 'execute' || kind === 'local');
-  return state.present !== null && acts ? act(showPresent(state)) : step;
+  if (state.present === null) return step;
+  const now = act(showPresent(state));
+  return actsOnCluster(now) || actsOnCluster(step) ? now : step;
 }

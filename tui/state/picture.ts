@@ -1,8 +1,10 @@
-import type { ClusterStatus } from '../../src/contract/status/status.ts';
+import { isPerfect } from '../../src/contract/link-faults.ts';
+import type { ClusterStatus, LinkCounters } from '../../src/contract/status/status.ts';
 import { isRecorded } from '../../src/explain/texts/voting.ts';
 import type { LessonView, TourView } from '../../src/explain/view/activity-views.ts';
 import type { LinkMessages } from '../../src/explain/view/link-messages.ts';
 import { standsStill } from '../../src/explain/view/status-facts.ts';
+import type { StageAt } from './cursor.ts';
 import type { EventLines } from './event-lines.ts';
 import { type LinkRates, nextRates } from './link-rates.ts';
 import type { Replicas } from './replicas.ts';
@@ -16,6 +18,7 @@ export const NO_PICTURE: Picture = {
   waitingSinceMs: null,
   stops: [],
   stoppedMs: 0,
+  countedFrom: {},
 };
 
 /** Whether the two come from different runs of the server. */
@@ -39,7 +42,21 @@ export function nextPicture(before: Picture, status: ClusterStatus): Picture {
     waitingSinceMs: isWaiting(status) ? ((isSameCommit ? before.waitingSinceMs : null) ?? status.atMs) : null,
     stops: stop === null ? before.stops : withStop(before.stops, stop),
     stoppedMs,
+    countedFrom:
+      last?.links.length === status.links.length ? withChangedLinks(before.countedFrom, last, status) : {},
   };
+}
+
+function withChangedLinks(
+  before: Picture['countedFrom'],
+  last: ClusterStatus,
+  { links }: ClusterStatus,
+): Picture['countedFrom'] {
+  const changed = links.flatMap(({ faults, counters }, at) => {
+    const old = last.links[at]?.faults ?? faults;
+    return old.drop === faults.drop && isPerfect(old) === isPerfect(faults) ? [] : [[at, counters] as const];
+  });
+  return changed.length === 0 ? before : { ...before, ...Object.fromEntries(changed) };
 }
 
 /** Whether the leader has uncommitted entries, at a speed at which they should commit at once. */
@@ -71,8 +88,9 @@ export function pictureOf({
   waitingSinceMs,
   stops,
   stoppedMs,
+  countedFrom,
 }: Picture): Picture {
-  return { status, samples, rates, leaderSinceMs, waitingSinceMs, stops, stoppedMs };
+  return { status, samples, rates, leaderSinceMs, waitingSinceMs, stops, stoppedMs, countedFrom };
 }
 
 /** A period in which the cluster's time stood still, in milliseconds since the epoch. */
@@ -94,6 +112,8 @@ export interface Picture {
   readonly stops: readonly Stop[];
   /** Length of all stops together. */
   readonly stoppedMs: number;
+  /** By the position of a link: its counters when its loss last changed, or when its first fault began or its last one ended. */
+  readonly countedFrom: Readonly<Record<number, LinkCounters>>;
 }
 
 /** The state of a cluster at one time, as the screen shows it, without the user's selection. */
@@ -105,7 +125,9 @@ export interface ClusterView {
   readonly events: EventLines;
   readonly tour: TourView | null;
   readonly lesson?: LessonView | null;
-  /** The values on the nodes, during the tour. */
+  /** Set if the view is a stage of an election. Its picture is then the one before that election. */
+  readonly stage?: StageAt;
+  /** The values of the ring's key on the nodes. */
   readonly replicas?: Replicas | null;
   /** Messages of the link that was shown; null: none was shown. */
   readonly messages: LinkMessages | null;

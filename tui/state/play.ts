@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { count } from '../../src/base/text/count.ts';
 import type { LocalCommand } from './local-command.ts';
 
 export interface Play {
@@ -23,4 +25,27 @@ export function commandOf({ name, group }: Play): LocalCommand {
     case 'own':
       return { kind: 'run', path: name, isGuided: true };
   }
+}
+
+/** The line that opens the list of example scripts. */
+export interface Examples {
+  readonly name: '';
+  readonly about: string;
+  readonly group: 'examples';
+}
+
+/** Returns the lines of the menu. The example scripts are one level below. */
+export function menuLines(plays: readonly Play[], isInExamples: boolean): readonly (Play | Examples)[] {
+  const scripts = plays.filter(({ group }) => group === 'script');
+  if (isInExamples) return scripts;
+  const examples: Examples = {
+    name: '',
+    about: `${count(scripts.length, 'example script')} …`,
+    group: 'examples',
+  };
+  return [
+    ...plays.filter(({ group }) => group !== 'script' && group !== 'own'),
+    ...(scripts.length === 0 ? [] : [examples]),
+    ...plays.filter(({ group }) => group === 'own'),
+  ];
 }

@@ -6,15 +6,9 @@
 import type { FollowedMessage } from '../../src/cluster/common/reasons/fact.ts';
 import { electionStages } from '../../src/explain/view/election-stages.ts';
 import { standsStill } from '../../src/explain/view/status-facts.ts';
-import {
-  type ElectionMoment,
-  electionOfTour,
-  isElectionOpen,
-  playedElection,
-  withElectionAt,
-} from './election-replay.ts';
+import { type ElectionMoment, electionAtCursor } from './election-replay.ts';
 import type { State } from './state.ts';
-import { playedWrite, withWriteAt } from './write-replay.ts';
+import { playedWrite } from './write-replay.ts';
 
 export interface ReplayMoment {
   readonly text: string;
@@ -28,8 +22,7 @@ export interface ReplayMoment {
   readonly election: ElectionMoment | null;
 }
 
-function momentOf(election: ElectionMoment | null): ReplayMoment | null {
-  if (election === null) return null;
+function momentOf(election: ElectionMoment): ReplayMoment {
   const { text, travelling, arrived } = election.stage;
   const texts = electionStages(election.record).map(stage => stage.text);
   return { text, texts, travelling, arrived, share: election.share, election };
@@ -37,19 +30,14 @@ function momentOf(election: ElectionMoment | null): ReplayMoment | null {
 
 /** Returns null if nothing is played. */
 export function replayMomentOf(state: State): ReplayMoment | null {
-  const { status, phase, frozen, present, tour } = state;
-  const { text } = state.replay ?? {};
+  const { status, phase, cursor } = state;
+  const election = electionAtCursor(state);
+  if (election !== null) return momentOf(election);
+  const text = cursor?.text;
   if (text !== undefined)
     return { text, texts: [text], travelling: [], arrived: [], share: 1, election: null };
-  if (status === null || phase.kind !== 'running') return null;
-  if (tour?.election !== undefined) return momentOf(electionOfTour(state));
-  const election = momentOf(playedElection(state));
-  if (election !== null) return election;
-  if ((status.speed ?? 1) !== 1 || frozen || present !== null || standsStill(status)) return null;
+  if (status === null || phase.kind !== 'running' || cursor !== null) return null;
+  if ((status.speed ?? 1) !== 1 || standsStill(status)) return null;
   const write = playedWrite(state);
   return write === null ? null : { ...write, texts: [write.text], arrived: [], election: null };
 }
-
-/** The replay of a write waits while an election is played, because the election decides what becomes of the write. */
-export const withReplayAt = (state: State, nowMs: number): State =>
-  isElectionOpen(state.election) ? withElectionAt(state, nowMs) : withWriteAt(state, nowMs);

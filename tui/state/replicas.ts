@@ -50,3 +50,16 @@ export function standingOf(
   if (own === newest) return 'same';
   return own === null || newest === null ? 'differs' : compare(own, newest);
 }
+
+const knownRings = new WeakMap<Replicas, { readonly key: string | null; readonly ring: Replicas }>();
+
+/** Keeps only the key that the ring shows: the followed one, or else the first. The same arguments give the same object. */
+export function ringReplicas(replicas: Replicas | null, key: string | null): Replicas | null {
+  if (replicas === null) return null;
+  const known = knownRings.get(replicas);
+  if (known?.key === key) return known.ring;
+  const keys = key === null ? replicas.keys.slice(0, 1) : replicas.keys.filter(one => one.key === key);
+  const ring = { ...replicas, keys };
+  knownRings.set(replicas, { key, ring });
+  return ring;
+}

@@ -105,7 +105,7 @@ export function sendUndoable(
   if (!lines.some(isFault)) return sent;
   const interruption = state.tour === null ? [] : [{ kind: 'tour', move: 'interrupt' } as const];
   return {
-    state: { ...withoutCommittedWrite(sent.state), election: null },
+    state: { ...withoutCommittedWrite(sent.state), lastReplay: null },
     effects: [...interruption, ...sent.effects],
   };
 }

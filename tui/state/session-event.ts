@@ -13,11 +13,12 @@ import type { LinkMessages } from '../../src/explain/view/link-messages.ts';
 import type { EntryAt } from '../../src/explain/view/selected.ts';
 import type { TerminalAnswer } from '../terminal/answers.ts';
 import type { KeyPress, MouseEvent, Paste } from '../terminal/input.ts';
+import type { Cursor } from './cursor.ts';
 import type { EntryKnowledge } from './entry-content.ts';
 import type { EventLines } from './event-lines.ts';
 import type { Picture } from './picture.ts';
 import type { Pointed } from './pointed.ts';
-import type { Activities, Phase, ReplayPosition, Toast } from './state.ts';
+import type { Activities, Phase, Toast } from './state.ts';
 import type { PolledFates } from './write-fates.ts';
 
 export type SessionEvent =
@@ -66,9 +67,9 @@ export type SessionEvent =
   | { readonly kind: 'entry'; readonly at: EntryAt; readonly knowledge: EntryKnowledge }
   /** The content of a key has arrived. */
   | { readonly kind: 'key'; readonly key: string; readonly lines: readonly string[] }
-  /** Another moment of a recording is shown. */
+  /** The cursor has moved to another moment. */
   | {
-      readonly kind: 'replayed';
+      readonly kind: 'cursor';
       readonly picture: Picture;
       readonly events: EventLines;
       readonly tour: TourView | null;
@@ -76,7 +77,7 @@ export type SessionEvent =
       readonly replicas?: Activities['replicas'];
       /** Null: the messages have been requested. */
       readonly messages: LinkMessages | null;
-      readonly replay: ReplayPosition;
+      readonly cursor: Cursor;
     }
   /** Typed or pasted input has ended. */
   | { readonly kind: 'quiet'; readonly wasPasted?: boolean }
@@ -86,4 +87,4 @@ export type SessionEvent =
   /** A job reports its progress, and the time that it is meant to take. */
   | { readonly kind: 'progress'; readonly id: number; readonly progress: string; readonly takesMs: number }
   /** The present of a live cluster is shown again. */
-  | { readonly kind: 'present' };
+  | { readonly kind: 'present'; readonly lastReplay?: Activities['lastReplay'] };

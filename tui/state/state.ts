@@ -6,7 +6,6 @@
 
 import type { Change } from '../../src/cluster/chaos/language/commands/command-row.ts';
 import type { Followed } from '../../src/cluster/common/actions/followed.ts';
-import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
 import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.ts';
 import type { SeenMessages } from '../../src/cluster/router/message-tap.ts';
 import type { LinkStatus, NodeStatus } from '../../src/contract/status/status.ts';
@@ -14,7 +13,6 @@ import type {
   ClientsView,
   LessonView,
   LiveView,
-  ReplayView,
   ScriptView,
   ShownClient,
   StoreView,
@@ -22,6 +20,7 @@ import type {
 } from '../../src/explain/view/activity-views.ts';
 import type { LinkMessages, MessageFilter } from '../../src/explain/view/link-messages.ts';
 import type { EntryAt, LinkAt } from '../../src/explain/view/selected.ts';
+import type { Cursor } from './cursor.ts';
 import type { EntryKnowledge } from './entry-content.ts';
 import { type EventLine, type EventLines, type EventQuery, NO_EVENTS } from './event-lines.ts';
 import type { Job } from './jobs.ts';
@@ -156,7 +155,7 @@ export type Mode =
       readonly at: number;
     }
   /** The menu of scenes and scripts. */
-  | { readonly kind: 'menu'; readonly at: number }
+  | { readonly kind: 'menu'; readonly at: number; readonly isInExamples?: true }
   /** The help: one page for the focused panel, everything (`isFull`), or the lines that contain all words of the filter. */
   | { readonly kind: 'help'; readonly scroll: number; readonly filter: Line; readonly isFull?: boolean }
   | {
@@ -244,19 +243,14 @@ export interface Activities {
   readonly flights: SeenMessages | null;
   /** The command or election that the cluster follows; null: the cluster has not said that it can follow one. */
   readonly following: Following | null;
-  /** The election that the ring plays again. */
-  readonly election: ElectionReplay | null;
+  /**
+   * Set if `←` leads back into the last slow replay. `ranOutAtMs`: when that replay ended by itself; null: the user has ended it.
+   */
+  readonly lastReplay: { readonly ranOutAtMs: number | null } | null;
   /** The listed keys with their values on each node; null: they have not been read yet. */
   readonly replicas: Replicas | null;
   /** The connected clients; null: they have not been shown yet. */
   readonly clients: ClientsView | null;
-  /** Position in a recording; null: this is a live cluster. */
-  readonly replay: ReplayPosition | null;
-}
-
-export interface ReplayPosition extends ReplayView {
-  /** Playback speed: seconds of the recording per second. */
-  readonly speed: number;
 }
 
 const NO_ACTIVITIES: Activities = {
@@ -269,15 +263,13 @@ const NO_ACTIVITIES: Activities = {
   messages: null,
   flights: null,
   following: null,
-  election: null,
+  lastReplay: null,
   replicas: null,
   clients: null,
-  replay: null,
 };
 
 /** The parts of the state that are replaced while the past is shown. */
-export type Present = Picture &
-  Pick<State, 'live' | 'events' | 'tour' | 'lesson' | 'messages' | 'replay' | 'phase'>;
+export type Present = Picture & Pick<State, 'events' | 'tour' | 'lesson' | 'messages' | 'phase'>;
 
 export interface State extends Picture, Activities {
   readonly facts: SessionFacts;
@@ -289,18 +281,17 @@ export interface State extends Picture, Activities {
   readonly phase: Phase;
   /** Whether the welcome text for new users is shown. */
   readonly welcome: boolean;
-  /** Whether the view is frozen. The shown picture then stays, while `live` is still updated. Otherwise both are the same. */
-  readonly frozen: boolean;
-  readonly live: Picture;
   readonly events: EventLines;
   readonly leadersKilled: number;
+  /** The moment that all panels show; null: they show the present. */
+  readonly cursor: Cursor | null;
   /** The current state of a live cluster while its past is shown; null: the present is shown. */
   readonly present: Present | null;
   /** Whether the tour has ended and no other keys than those of the tour were pressed since. Its keys for going back then still work. */
   readonly isAfterTour: boolean;
   /** Number of lines of a long caption that the user has already read. */
   readonly lessonScroll: number;
-  /** The values at the shown moment of the past. Only the tour records them. */
+  /** The values of the ring's key at the cursor. */
   readonly pastReplicas: Replicas | null;
 
   /** The key that the user wrote last. The ring shows its value on each node. */
@@ -405,10 +396,9 @@ export function initialState({
     welcome,
     ...NO_PICTURE,
     ...NO_ACTIVITIES,
-    frozen: false,
-    live: NO_PICTURE,
     events: NO_EVENTS,
     leadersKilled: 0,
+    cursor: null,
     present: null,
     isAfterTour: false,
     lessonScroll: 0,
@@ -465,15 +455,6 @@ export interface WriteReplay {
   readonly stage: Stage;
   /** Time at which the stage began; milliseconds since the epoch. */
   readonly sinceMs: number;
-}
-
-export interface ElectionReplay {
-  readonly record: RecordedElection;
-  /** Position of the stage, and the time at which it began in milliseconds since the epoch. */
-  readonly at: number;
-  readonly sinceMs: number;
-  /** The ring no longer shows a replay that has ended, but the user can step back into it. */
-  readonly state: 'playing' | 'paused' | 'ended';
 }
 
 export interface Undoable {

@@ -50,6 +50,9 @@ export type ReadEffect = Extract<Effect, { kind: `read-${string}` }>;
 
 export type ReplayMove =
   | 'play'
+  | 'freeze'
+  | 'stage-on'
+  | 'stage-back'
   | 'event-on'
   | 'event-back'
   | 'step-on'

@@ -151,8 +151,8 @@ export class StateStore {
 
   /** Whether a frame needs to move only the messages in the ring, which costs much less than all panels. */
   #canFiguresWait(): boolean {
-    const { write, election, jobs } = this.#state;
-    const isBusy = write !== null || election?.state === 'playing' || jobs.length > 0;
+    const { write, cursor, jobs } = this.#state;
+    const isBusy = write !== null || cursor !== null || jobs.length > 0;
     const isResting = this.#lastShownMs >= this.#attentionEndMs && !isBusy;
     return isResting && this.#lastShownMs - this.#lastFullMs < RESTING_FIGURES_GAP_MS;
   }

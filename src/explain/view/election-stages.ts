@@ -13,6 +13,7 @@ import {
   type RecordedElection,
   type RecordedMessage,
   type Round,
+  type StatusExcerpt,
 } from '../../cluster/common/actions/recorded-election.ts';
 import { voteCount } from '../../cluster/common/history/history.ts';
 import type { Fact } from '../../cluster/common/reasons/fact.ts';
@@ -34,6 +35,8 @@ export interface ElectionStage {
   readonly parts: ReadonlyMap<number, Part>;
   /** The role and the term of each node at this stage. A node that has never reported them is absent. */
   readonly nodes: ReadonlyMap<number, NodeRole>;
+  /** The logs, the links and the calls at this stage. */
+  readonly excerpt: StatusExcerpt | undefined;
   /** The votes that a candidate needs at this stage. */
   readonly quorum: number;
   /** The node that the stage is mainly about. */
@@ -56,6 +59,24 @@ const textOf = (facts: readonly Fact[], { voters, isInferred }: RecordedElection
 const byNode = (nodes: readonly NodeRole[]): Map<number, NodeRole> =>
   new Map(nodes.map(one => [one.node, one]));
 
+/** A node reports at once when it campaigns or votes, and its log does not change in between. So the later reports have the exact logs. */
+function withLogsOf(
+  atWin: StatusExcerpt | undefined,
+  before: StatusExcerpt | undefined,
+): StatusExcerpt | undefined {
+  if (atWin === undefined || before === undefined) return before;
+  const nodes = before.nodes.map(node => {
+    const later = atWin.nodes[node.node]?.raft;
+    if (node.raft === null || later == null) return node;
+    const { firstIndex, lastIndex, lastTerm, commit, applied, tailTerms, olderTerms = [] } = later;
+    return {
+      ...node,
+      raft: { ...node.raft, firstIndex, lastIndex, lastTerm, commit, applied, tailTerms, olderTerms },
+    };
+  });
+  return { ...before, nodes };
+}
+
 /** Collects the stages of one round. */
 class RoundStages {
   readonly stages: ElectionStage[] = [];
@@ -64,15 +85,17 @@ class RoundStages {
   readonly #focus: number;
   readonly #parts = new Map<number, Part>();
   readonly #nodes: Map<number, NodeRole>;
+  #excerpt: StatusExcerpt | undefined;
 
   constructor(
-    { campaigns: round, nodes, voters, otherFailures }: Episode & { kind: 'round' },
+    { campaigns: round, nodes, voters, otherFailures, before }: Episode & { kind: 'round' },
     record: RecordedElection,
   ) {
     this.#round = round;
     // The members may have changed since the round.
     this.#record = voters === null ? record : { ...record, voters, quorum: Math.floor(voters / 2) + 1 };
     this.#nodes = byNode(nodes);
+    this.#excerpt = withLogsOf(round.find(({ hasWon }) => hasWon)?.atWin, before);
     const [best] = round.toSorted((one, other) => other.vote.votes.length - one.vote.votes.length);
     const main = round.find(({ hasWon }) => hasWon) ?? best;
     this.#focus = main?.candidate ?? 0;
@@ -91,14 +114,25 @@ class RoundStages {
     const text = textOf(facts, this.#record);
     const [parts, nodes] = [new Map(this.#parts), new Map(this.#nodes)];
     const { quorum } = this.#record;
-    this.stages.push({ facts, text, travelling, arrived, parts, nodes, quorum, focus: this.#focus, isBrief });
+    this.stages.push({
+      facts,
+      text,
+      travelling,
+      arrived,
+      parts,
+      nodes,
+      excerpt: this.#excerpt,
+      quorum,
+      focus: this.#focus,
+      isBrief,
+    });
   }
 
   /** The stages group the answers by their kind and not by time, so a later stage may bring an older term of a node. */
   #setRole(node: number, role: NodeRole['role'], term: number): void {
     const before = this.#nodes.get(node);
     if (term >= (before?.term ?? 0))
-      this.#nodes.set(node, { node, role, term, isUp: true, isLearner: before?.isLearner === true });
+      this.#nodes.set(node, { isLearner: false, compacted: 0, ...before, node, role, term, isUp: true });
   }
 
   /** Gives voters the roles that they had when they answered. The candidates of the round keep theirs. */
@@ -163,7 +197,7 @@ class RoundStages {
       this.#mark(sendersOf(yeses), { kind: 'voted', candidate });
       this.#setVoters(sendersOf(yeses), vote);
       const facts = [{ kind: 'vote-granted', nodes: sendersOf(yeses), candidate, term }] as const;
-      // The votes of the winner arrive one by one, in stages of their own.
+      // The votes of the winner arrive in stages of their own, the deciding one last.
       if (hasWon) this.#add(facts, { arrived: vote.requests.filter(hasArrived) });
       else {
         this.#count(candidate, 'candidate', vote.votes);
@@ -216,18 +250,21 @@ class RoundStages {
     }
   }
 
-  #win({ candidate, term, vote, announcements, followers }: Campaign): void {
+  #win({ candidate, term, vote, announcements, followers, atWin }: Campaign): void {
     const { quorum } = this.#record;
     const { votes } = vote;
     const counted = votes
       .filter(voter => voter !== candidate)
       .map((from): RecordedMessage => ({ from, to: candidate, purpose: 'yes', fate: 'arrived' }));
-    for (const [at, yes] of counted.slice(0, -1).entries()) {
-      this.#count(candidate, 'candidate', sendersOf(counted.slice(0, at + 1)));
-      const drawn = { travelling: [yes], arrived: counted.slice(0, at), isBrief: at > 0 };
-      this.#add([{ kind: 'votes-travel', node: candidate, quorum }], drawn);
+    const first = counted.slice(0, -1);
+    if (first.length > 0) {
+      const nodes = sendersOf(first);
+      this.#count(candidate, 'candidate', nodes);
+      const tally = { count: voteCount(candidate, nodes), quorum };
+      this.#add([{ kind: 'votes-arrive', nodes, candidate, votes: tally }], { travelling: first });
     }
     this.#count(candidate, 'candidate', votes);
+    this.#excerpt = atWin;
     const travelling = votes.length === 0 ? yesesOf(vote) : counted.slice(-1);
     this.#add([{ kind: 'leads', nodes: [candidate], votes, term }], {
       travelling,
@@ -256,7 +293,10 @@ class RoundStages {
   }
 }
 
-function momentStage({ fact, nodes }: Episode & { kind: 'moment' }, record: RecordedElection): ElectionStage {
+function momentStage(
+  { fact, nodes, before }: Episode & { kind: 'moment' },
+  record: RecordedElection,
+): ElectionStage {
   const [focus = 0] = 'nodes' in fact ? fact.nodes : [];
   const snapshot = (from: number, to: number): readonly RecordedMessage[] => [
     { from, to, purpose: 'snapshot', fate: fact.kind === 'snapshot-sent' ? 'in-flight' : 'arrived' },
@@ -268,6 +308,7 @@ function momentStage({ fact, nodes }: Episode & { kind: 'moment' }, record: Reco
     arrived: fact.kind === 'snapshot-accepted' ? snapshot(fact.leader, focus) : [],
     parts: new Map(),
     nodes: byNode(nodes),
+    excerpt: before,
     quorum: record.quorum,
     focus,
     isBrief: false,

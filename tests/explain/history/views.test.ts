@@ -276,10 +276,10 @@ test('a leader that was paused during the election has no part in it after it ha
   const last = stages.pop();
   assert.match(last?.text ?? '', 'no longer leads');
   const old = last?.focus ?? -1;
-  assert.not.ok(last?.nodes.get(old)?.isPaused);
+  assert.is(last?.excerpt?.nodes[old]?.state, 'up');
   assert.ok(stages.length > 0);
-  for (const { nodes, facts, text } of stages) {
-    assert.ok(nodes.get(old)?.isPaused, text);
+  for (const { excerpt, facts, text } of stages) {
+    assert.is(excerpt?.nodes[old]?.state, 'paused', text);
     assert.not.ok(
       facts.some(fact => 'nodes' in fact && fact.nodes.includes(old)),
       text,

@@ -124,8 +124,8 @@ test('a violation freezes the view and shows the proof; the header keeps saying 
     verdict: 'not-linearizable',
     proof: ['key a', 'get returned an old value'],
   };
-  const { state } = update(running, { kind: 'activity', changed: { check: bad } }, SMALL_LANGUAGE);
-  assert.is(state.frozen, true);
+  const { state, effects } = update(running, { kind: 'activity', changed: { check: bad } }, SMALL_LANGUAGE);
+  assert.equal(effects, [{ kind: 'replay', move: 'freeze' }]);
   const screen = screenLines(state).join('\n');
   assert.match(screen, 'NOT LINEARIZABLE');
   assert.match(screen, 'get returned an old value');

@@ -55,7 +55,7 @@ test('each panel explains what it has selected', () => {
   has(select({ focus: 'log' }, only), 'no running node has it');
   has(select({ focus: 'log', entry: 1284 }, withNode(statusOf(), 0, { raft: null })), 'has not reported');
   const replay = { atMs: 0, endMs: 1, isPlaying: false, speed: 1 };
-  has(select({ focus: 'log', replay: replay as State['replay'] }), 'does not contain the commands');
+  has(select({ focus: 'log', cursor: replay as State['cursor'] }), 'does not contain the commands');
 });
 
 test('every text of the folder has been said', () => {

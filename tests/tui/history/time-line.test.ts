@@ -6,10 +6,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { TourView } from '../../../src/explain/view/activity-views.ts';
-import { Player } from '../../../tui/activities/replay/player.ts';
+import { LivePast } from '../../../tui/activities/timeline/live-past.ts';
 import { listPacker, valuePacker } from '../../../tui/activities/timeline/packing.ts';
-import { Recall } from '../../../tui/activities/timeline/recall.ts';
-import { TimeLine } from '../../../tui/activities/timeline/time-line.ts';
 import { update } from '../../../tui/session/update.ts';
 import type { SessionEvent } from '../../../tui/state/session-event.ts';
 import type { State } from '../../../tui/state/state.ts';
@@ -24,33 +22,27 @@ const test = suite('time line');
 class Program {
   state: State;
   readonly sent: string[] = [];
-  readonly #line = new TimeLine();
-  #player: Player | null = null;
   #nowMs = NOW_MS;
+  readonly #past = new LivePast(
+    next => this.happen(next),
+    () => this.#nowMs,
+  );
 
   constructor(columns = 80, rows = 24) {
     this.state = stateWith([], { columns, rows });
   }
 
   get moments(): number {
-    return this.#line.moments.length;
+    return this.#past.moments.length;
   }
 
   happen(happening: SessionEvent): void {
     const { state, effects } = update(this.state, happening, SMALL_LANGUAGE);
     this.state = state;
-    const { live, events, tour, messages } = state.present ?? state;
-    this.#line.add({ atMs: this.#nowMs, picture: live, events, tour, messages });
-    if (state.present === null) this.#player = null;
+    this.#past.add(state);
     for (const effect of effects) {
       if (effect.kind === 'execute') this.sent.push(effect.line);
-      if (effect.kind !== 'replay') continue;
-      this.#player ??= new Player(
-        new Recall(this.#line),
-        next => this.happen(next),
-        () => this.happen({ kind: 'present' }),
-      );
-      this.#player.move(effect.move);
+      if (effect.kind === 'replay') this.#past.move(effect.move);
     }
   }
 
@@ -119,7 +111,7 @@ test('one step back shows links, roles and events as they were, and one forward 
   );
   program.press(']', 'n', 'n');
   assert.equal([leaderOf(program), lastLine(program)], [4, 'leads in term 8']);
-  assert.is(program.state.replay, null);
+  assert.is(program.state.cursor, null);
 });
 
 test('ten seconds back and on, while the cluster goes on', () => {
@@ -147,11 +139,23 @@ test('what is typed in the past is done now, and seen', () => {
   assert.equal([leaderOf(program), lastLine(program)], [4, 'kill 0']);
 });
 
-test('nothing that acts on a node is done in the past', () => {
+test('a key that acts on a node returns to the present first', () => {
   const program = new Program();
   elected(program);
-  program.press('[', 'x', 'r', 'p', 'i', 't', 's');
-  assert.equal(program.sent, []);
+  program.press('[', 'p', 'x');
+  assert.equal([program.sent, program.state.cursor], [['kill 0'], null]);
+});
+
+test('a frozen view keeps its picture and its events, and the next f shows what has happened meanwhile', () => {
+  const program = new Program();
+  program.status({ term: 7 });
+  program.press('f');
+  program.status({ term: 9, events: eventsOf(['alarm', 1, 'boom']) });
+  const seen = () => [program.state.status?.term, program.state.events.lines.at(-1)?.text];
+  assert.equal(seen(), [7, undefined]);
+  assert.match(screenLines(program.state)[0] ?? '', 'FROZEN 1s ago');
+  program.press('f');
+  assert.equal(seen(), [9, 'boom']);
 });
 
 const SCENE: TourView = {
@@ -190,7 +194,7 @@ test('in the tour a step is one of its captions, at its end; after the tour the 
     ['caption 1', 'seen', 2],
   );
   program.press('n', 'n');
-  assert.equal([program.state.tour?.caption, program.state.replay], ['caption 3', null]);
+  assert.equal([program.state.tour?.caption, program.state.cursor], ['caption 3', null]);
   program.tour(null);
   program.press('p');
   assert.is(program.state.tour?.caption, 'caption 3', 'the tour can be read again');

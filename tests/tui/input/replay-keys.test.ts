@@ -6,7 +6,7 @@ import { User } from '../user.ts';
 
 const REPLAY = { atMs: 500, endMs: 9_000, position: 3, events: 90, isPlaying: false, speed: 1 };
 
-const viewer = (focus: PanelId = 'nodes'): User => new User({}, { replay: REPLAY, view: 'overview', focus });
+const viewer = (focus: PanelId = 'nodes'): User => new User({}, { cursor: REPLAY, view: 'overview', focus });
 
 /** Taps a key without the pause that ends a word, and returns the moves that have happened at once. */
 function tap(user: User, name: string, times = 1): readonly string[] {
@@ -44,7 +44,7 @@ test('in a replay, the arrows still select a link, and E explains a node', () =>
 });
 
 test('in the past of a running cluster, Enter explains a node', () => {
-  const user = new User({}, { replay: { ...REPLAY, isLive: true }, view: 'overview', focus: 'nodes' });
+  const user = new User({}, { cursor: { ...REPLAY, isLive: true }, view: 'overview', focus: 'nodes' });
   assert.match(user.press('enter').screen(), 'Node 0');
 });
 

@@ -6,7 +6,7 @@ import { KEYS } from '../../../tui/keys/keys.ts';
 import { LOCAL_NAMES } from '../../../tui/prompt/local-commands.ts';
 import { REDIS_NAMES } from '../../../tui/state/prompt/redis-lines.ts';
 import { PANELS } from '../../../tui/state/state.ts';
-import { NOW_MS } from '../fixtures.ts';
+import { NOW_MS, statusOf } from '../fixtures.ts';
 import { User } from '../user.ts';
 
 /** Presses the keys in quick succession, and does not pause after the last one. */
@@ -25,7 +25,22 @@ function quickly(user: User, keys: Iterable<string>): User {
 
 test('any text opens the command line in every panel, and changes nothing else', () => {
   const names = [...COMMAND_NAMES, ...LOCAL_NAMES, ...REDIS_NAMES];
-  const others = ['python client.py', 'ls', 'ssh a', 'xr', 'KP', 'jx', 'qy', 'x = 1', 's3', 'I am', 'été'];
+  const others = [
+    'python client.py',
+    'ls',
+    'ssh a',
+    'xr',
+    'KPI 1',
+    'Kil',
+    'KYES *',
+    'jx',
+    'qyit',
+    'ps',
+    'x = 1',
+    's3',
+    'I am',
+    'été',
+  ];
   for (const focus of PANELS) {
     const user = new User({ down: [4], drops: [[0, 1, 0.5]] }, { focus, node: 2 });
     const { state } = user;
@@ -91,6 +106,22 @@ test('a letter to which the settings give a command waits, also if it would move
 
 test('a repeated letter acts once for each press', () => {
   assert.equal(new User().type('ss').sent(), ['snapshot 0', 'snapshot 0']);
+});
+
+test('quick keys that begin no command are keys, unless Enter or more text follows', () => {
+  const user = () => new User().learns({ kind: 'status', status: { ...statusOf(), speed: 1 } });
+  assert.equal(user().type('KP').sent(), ['kill leader', 'speed 0']);
+  assert.equal(user().type('PK').sent(), ['speed 0', 'kill leader']);
+  assert.is(user().type('P.').state.waitingSteps.length, 1);
+  assert.equal(new User().type('qy').effects(), [{ kind: 'quit' }]);
+  assert.equal(
+    quickly(new User(), [...'KP', 'enter'])
+      .pauses()
+      .sent(),
+    ['KP'],
+  );
+  for (const start of ['KE', 'PU', 'HS', 'Ki', 'Ps'])
+    assert.equal(new User().type(start).state.line.text, start);
 });
 
 test('an answer and the colon do not wait', () => {

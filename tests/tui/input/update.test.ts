@@ -158,17 +158,6 @@ test('q quits at once, or asks while commands run or keys would be lost; ctrl-c 
   assert.equal(press(busy, 'ctrl-c', 'ctrl-c').effects, [{ kind: 'quit' }]);
 });
 
-test('frozen, the picture stays while events are collected; thawed, the newest is shown', () => {
-  const frozen = press(running(), 'f').state;
-  const later = statusOf({ term: 9, atMs: NOW_MS + 500, events: eventsOf(['alarm', 1, 'boom']) });
-  const next = update(frozen, { kind: 'status', status: later }, SMALL_LANGUAGE).state;
-  assert.is(next.status?.term, 7);
-  assert.is(next.events.lines.at(-1)?.text, 'boom');
-  assert.is(next.samples.length, 1);
-  assert.is(press(next, 'f').state.status?.term, 9);
-  assert.is(press(next, 'f').state.samples.length, 2);
-});
-
 test('an answer stands beside its command, with its place in the log', () => {
   const { state, effects } = press(running(), 'x');
   const [effect] = effects;

@@ -1,12 +1,16 @@
 /**
- * Plays a recording in the program, and moves within it.
+ * Owns the time cursor. It moves within one recording: a trace, or the past of a live cluster with the stages of its elections.
  *
  * @module
  */
+
+import { decisiveStage, electionStages } from '../../../src/explain/view/election-stages.ts';
+import type { Cursor, StageAt } from '../../state/cursor.ts';
+import { stayMs } from '../../state/election-replay.ts';
 import type { SessionEvent } from '../../state/session-event.ts';
-import type { ReplayPosition } from '../../state/state.ts';
+import type { State } from '../../state/state.ts';
 import type { ReplayMove } from '../../state/step.ts';
-import type { Recorded } from './recorded.ts';
+import type { Direction, Recorded } from './recorded.ts';
 
 const FRAME_MS = 100;
 const MAX_SPEED = 64;
@@ -16,14 +20,27 @@ const MOVES_MS: Readonly<Partial<Record<ReplayMove, number>>> = {
   'far-on': 10_000,
   'far-back': -10_000,
 };
+const STEPS: Readonly<Partial<Record<ReplayMove, Direction>>> = {
+  'stage-on': 1,
+  'stage-back': -1,
+  'step-on': 1,
+  'step-back': -1,
+  'event-on': 1,
+  'event-back': -1,
+};
 
 export class Player {
   readonly #recorded: Recorded;
   readonly #happen: (sessionEvent: SessionEvent) => void;
-  readonly #onEnd: (() => void) | null;
+  readonly #onEnd: ((lastReplay: State['lastReplay']) => void) | null;
   #timer: NodeJS.Timeout | null = null;
   #playedAtMs = 0;
   #speed = 1;
+  #cause: Cursor['cause'];
+  /** The stage at which a slow replay stays instead of ending. */
+  #waitsAt: number | undefined;
+  /** When the cursor came to its stage; 0: it has not come there as a step of the election. */
+  #stageSinceMs = 0;
 
   /**
    * @param onEnd called instead of showing the last moment when the end is reached by moving forward; null: the last
@@ -32,32 +49,38 @@ export class Player {
   constructor(
     recorded: Recorded,
     happen: (sessionEvent: SessionEvent) => void,
-    onEnd: (() => void) | null = null,
+    onEnd: ((lastReplay: State['lastReplay']) => void) | null = null,
   ) {
     this.#recorded = recorded;
     this.#happen = happen;
     this.#onEnd = onEnd;
   }
 
+  get isSlowReplay(): boolean {
+    return this.#cause === 'slow-replay';
+  }
+
+  /** Opens the slow replay of an election at one of its stages. Returns false if the recording lacks that stage. */
+  replay(
+    stage: StageAt,
+    { isPlaying, waitsAt }: { readonly isPlaying: boolean; readonly waitsAt: number | undefined },
+  ): boolean {
+    if (!this.#moveToStage(stage)) return false;
+    this.#cause = 'slow-replay';
+    this.#waitsAt = waitsAt;
+    this.stop();
+    if (isPlaying) this.#start();
+    this.show();
+    return true;
+  }
+
   move(move: ReplayMove): void {
-    const recorded = this.#recorded;
-    const beforeMs = recorded.atMs;
-    const byMs = MOVES_MS[move];
-    if (byMs !== undefined) recorded.moveTo(recorded.atMs + byMs);
+    const direction = STEPS[move];
+    if (move === 'freeze') this.#freeze();
     else if (move === 'play') this.#toggle();
-    else if (move === 'event-on') recorded.step(1);
-    else if (move === 'event-back') recorded.step(-1);
-    else if (move === 'step-on') recorded.stepCaption(1);
-    else if (move === 'step-back') recorded.stepCaption(-1);
-    else if (move === 'begin') recorded.moveTo(0);
-    else if (move === 'end') recorded.moveTo(recorded.endMs);
-    else
-      this.#speed =
-        move === 'faster' ? Math.min(MAX_SPEED, this.#speed * 2) : Math.max(1 / MAX_SPEED, this.#speed / 2);
-    const hasCaption = recorded.tour !== null || recorded.lesson?.isGuided === true;
-    const mayEnd = recorded.atMs > beforeMs || move === 'end' || (hasCaption && move.startsWith('step'));
-    if (recorded.atMs >= recorded.endMs && mayEnd) this.#end();
-    else this.show();
+    else if (move === 'faster' || move === 'slower') this.#changeSpeed(move === 'faster' ? 2 : 1 / 2);
+    else if (direction === undefined) this.#jump(move);
+    else this.#step(move, direction);
   }
 
   moveTo(atMs: number): void {
@@ -67,17 +90,25 @@ export class Player {
 
   show(): void {
     const recorded = this.#recorded;
-    const replay: ReplayPosition = { ...recorded.view(this.#timer !== null), speed: this.#speed };
     const { picture, tour, lesson, messages, replicas = null } = recorded;
+    // The text of the tour speaks of the stage that has decided its election.
+    const decisive = tour?.election && { record: tour.election, at: decisiveStage(tour.election) };
+    const stage = recorded.stage ?? decisive;
+    const cursor: Cursor = {
+      ...recorded.view(this.#timer !== null),
+      speed: this.#speed,
+      ...(stage !== undefined && { stage: { ...stage, sinceMs: this.#stageSinceMs } }),
+      ...(this.#cause !== undefined && { cause: this.#cause }),
+    };
     this.#happen({
-      kind: 'replayed',
+      kind: 'cursor',
       picture,
       tour,
       lesson,
       messages,
       replicas,
       events: recorded.eventLines(),
-      replay,
+      cursor,
     });
   }
 
@@ -86,36 +117,124 @@ export class Player {
     this.#timer = null;
   }
 
-  #end(): void {
-    if (this.#onEnd === null) {
-      this.show();
+  get #hasCaption(): boolean {
+    return this.#recorded.tour !== null || this.#recorded.lesson?.isGuided === true;
+  }
+
+  #freeze(): void {
+    if (this.#cause === 'freeze') {
+      this.#end();
       return;
     }
     this.stop();
-    this.#onEnd();
+    if (this.#onEnd !== null) this.#cause = 'freeze';
+    this.show();
+  }
+
+  #changeSpeed(factor: number): void {
+    this.#speed = Math.min(MAX_SPEED, Math.max(1 / MAX_SPEED, this.#speed * factor));
+    this.show();
+  }
+
+  #jump(move: ReplayMove): void {
+    const recorded = this.#recorded;
+    const byMs = MOVES_MS[move] ?? (move === 'end' ? Number.POSITIVE_INFINITY : Number.NEGATIVE_INFINITY);
+    this.#leaveStages();
+    recorded.moveTo(recorded.atMs + byMs);
+    this.#arrive(byMs > 0);
+  }
+
+  /** Within an election, each step is one stage. Only the steps of a tour or a lesson are captions. */
+  #step(move: ReplayMove, direction: Direction): void {
+    const isByCaption = this.#hasCaption && move.startsWith('step');
+    this.stop();
+    if (!isByCaption && this.#stepStage(direction)) this.show();
+    else if (!isByCaption && this.isSlowReplay && direction === 1) this.#endSlowReplay(null);
+    // Only in a lesson does the arrow leave the first stage, for the previous caption.
+    else if (move === 'stage-back' && this.#recorded.lesson?.isGuided !== true) this.show();
+    else this.#stepInTime(move, direction);
+  }
+
+  #stepInTime(move: ReplayMove, direction: Direction): void {
+    const recorded = this.#recorded;
+    if (this.isSlowReplay && this.#hasCaption) recorded.moveTo(recorded.endMs);
+    this.#leaveStages();
+    if (move.startsWith('event')) recorded.step(direction);
+    else recorded.stepCaption(direction);
+    if (recorded.stage !== undefined) this.#stageSinceMs = Date.now();
+    this.#arrive(direction === 1 || this.#hasCaption);
+  }
+
+  #stepStage(direction: Direction): boolean {
+    const { stage } = this.#recorded;
+    if (stage === undefined || (direction === 1 && stage.at === this.#waitsAt)) return false;
+    return this.#moveToStage({ ...stage, at: stage.at + direction });
+  }
+
+  #moveToStage(stage: StageAt): boolean {
+    const hasMoved = this.#recorded.moveToStage?.(stage) === true;
+    if (hasMoved) this.#stageSinceMs = Date.now();
+    return hasMoved;
+  }
+
+  #leaveStages(): void {
+    this.#cause = undefined;
+    this.#waitsAt = undefined;
+    this.#stageSinceMs = 0;
+  }
+
+  #endSlowReplay(ranOutAtMs: number | null): void {
+    this.stop();
+    if (this.#waitsAt === undefined) this.#end({ ranOutAtMs });
+    else this.show();
+  }
+
+  #arrive(mayEnd: boolean): void {
+    const { atMs, endMs, stage } = this.#recorded;
+    if (mayEnd && atMs >= endMs && stage === undefined) this.#end();
+    else this.show();
+  }
+
+  #end(lastReplay: State['lastReplay'] = null): void {
+    this.stop();
+    if (this.#onEnd === null) this.show();
+    else this.#onEnd(lastReplay);
   }
 
   #toggle(): void {
     const recorded = this.#recorded;
-    if (this.#timer !== null) {
-      this.stop();
-      return;
+    if (this.#timer !== null) this.stop();
+    else {
+      if (this.#onEnd === null && recorded.atMs >= recorded.endMs) recorded.moveTo(0);
+      if (!this.isSlowReplay) this.#cause = undefined;
+      if (recorded.stage !== undefined) this.#stageSinceMs = Date.now();
+      this.#start();
     }
-    if (recorded.atMs >= recorded.endMs) recorded.moveTo(0);
+    this.show();
+  }
+
+  #start(): void {
     this.#playedAtMs = performance.now();
     this.#timer = setInterval(() => this.#play(), FRAME_MS);
   }
 
   #play(): void {
     const recorded = this.#recorded;
-    const nowMs = performance.now();
-    recorded.moveTo(recorded.atMs + (nowMs - this.#playedAtMs) * this.#speed);
-    this.#playedAtMs = nowMs;
-    if (recorded.atMs < recorded.endMs) {
-      this.show();
-      return;
+    const passedMs = performance.now() - this.#playedAtMs;
+    this.#playedAtMs += passedMs;
+    if (recorded.stage !== undefined && this.#stageSinceMs > 0) this.#playStage(recorded.stage);
+    else {
+      recorded.moveTo(recorded.atMs + passedMs * this.#speed);
+      this.#arrive(true);
     }
-    this.stop();
-    this.#end();
+  }
+
+  #playStage(stage: StageAt): void {
+    const isLast = stage.at === (this.#waitsAt ?? electionStages(stage.record).length - 1);
+    const stayedMs = (Date.now() - this.#stageSinceMs) * this.#speed;
+    if (stayedMs < stayMs(stage, isLast, this.#recorded.lesson !== null)) return;
+    if (this.#stepStage(1)) this.show();
+    else if (this.isSlowReplay) this.#endSlowReplay(Date.now());
+    else this.#leaveStages();
   }
 }

@@ -5,6 +5,7 @@
  */
 import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
 import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import type { StageAt } from '../../state/cursor.ts';
 import type { EventLines } from '../../state/event-lines.ts';
 import type { Picture } from '../../state/picture.ts';
 import type { Replicas } from '../../state/replicas.ts';
@@ -20,12 +21,16 @@ export interface Recorded {
   readonly tour: TourView | null;
   readonly lesson: LessonView | null;
   readonly replicas?: Replicas | null;
+  /** Set if this position is a stage of an election. */
+  readonly stage?: StageAt | undefined;
   /** Null: the messages must be requested for each link. */
   readonly messages: LinkMessages | null;
   eventLines(): EventLines;
   view(isPlaying: boolean): ReplayView;
   /** Moves to a time within the recording. */
   moveTo(atMs: number): void;
+  /** Moves to a stage of an election. Returns false if the recording has no such stage. */
+  moveToStage?(stage: StageAt): boolean;
   /** Moves by a number of the smallest steps, forward or back. */
   step(steps: number): void;
   /** Moves to the next or previous line of the events. */

@@ -5,6 +5,7 @@
  */
 import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
 import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import type { StageAt } from '../../state/cursor.ts';
 import { type EventLines, NO_EVENTS } from '../../state/event-lines.ts';
 import { nextRates } from '../../state/link-rates.ts';
 import { type ClusterView, NO_PICTURE, type Picture } from '../../state/picture.ts';
@@ -15,17 +16,21 @@ import type { TimeLine } from './time-line.ts';
 /** Number of earlier moments from which the rates are computed. */
 const RATE_MOMENTS = 20;
 
+const isReported = ({ stage }: ClusterView): boolean => stage === undefined;
+
 const stepOf = (moment: ClusterView | undefined): CaptionedStep | null =>
   moment?.tour ?? (moment?.lesson?.isGuided === true ? moment.lesson : null);
 
 export class Recall implements Recorded {
   readonly #line: TimeLine;
-  #atMs: number;
+  #atMs = 0;
+  /** The stages of an election have the same time, so the time alone does not identify the moment. */
+  #moment: ClusterView | undefined;
 
   /** Starts at the end of the recording. */
   constructor(line: TimeLine) {
     this.#line = line;
-    this.#atMs = this.endMs;
+    this.moveTo(this.endMs);
   }
 
   get atMs(): number {
@@ -39,9 +44,9 @@ export class Recall implements Recorded {
   get picture(): Picture {
     const { moments } = this.#line;
     const at = this.#position;
-    const picture = moments[at]?.picture;
+    const picture = this.#moment?.picture;
     if (picture === undefined) return NO_PICTURE;
-    const before = moments.slice(Math.max(0, at - RATE_MOMENTS), at + 1);
+    const before = moments.slice(Math.max(0, at - RATE_MOMENTS), at + 1).filter(isReported);
     const statuses = before.flatMap(({ picture: { status } }) => (status === null ? [] : [status]));
     const rates = statuses.reduce<Picture['rates']>((rated, status) => nextRates(rated, status), null);
     return { ...picture, rates };
@@ -57,6 +62,10 @@ export class Recall implements Recorded {
 
   get replicas(): Replicas | null {
     return this.#moment?.replicas ?? null;
+  }
+
+  get stage(): StageAt | undefined {
+    return this.#moment?.stage;
   }
 
   get messages(): LinkMessages | null {
@@ -81,24 +90,42 @@ export class Recall implements Recorded {
 
   moveTo(atMs: number): void {
     this.#atMs = Math.min(this.endMs, Math.max(this.#line.moments[0]?.atMs ?? 0, atMs));
+    this.#moment = this.#line.moments.findLast(moment => isReported(moment) && moment.atMs <= this.#atMs);
+  }
+
+  moveToStage({ record, at }: StageAt): boolean {
+    const position = this.#line.moments.findLastIndex(
+      ({ stage }) => stage?.record === record && stage.at === at,
+    );
+    if (position >= 0) this.#moveToPosition(position);
+    return position >= 0;
   }
 
   step(steps: number): void {
     this.#moveToPosition(this.#position + steps);
   }
 
+  /** A stage of an election counts as an event. */
   stepToEvent(direction: Direction): void {
     const { moments } = this.#line;
     const at = this.#position;
-    const lines = moments[at]?.events.nextId ?? 0;
-    const other =
-      direction === -1
-        ? moments.findLastIndex(({ events }, index) => index < at && events.nextId < lines)
-        : moments.findIndex(({ events }, index) => index > at && events.nextId > lines);
-    const next = moments[other]?.events.nextId;
+    const lines = moments.findLast((moment, index) => index <= at && isReported(moment))?.events.nextId ?? 0;
+    const isOther = (moment: ClusterView): boolean => !isReported(moment) || moment.events.nextId !== lines;
+    if (direction === -1) {
+      const earlier = moments.findLastIndex((moment, index) => index < at && isOther(moment));
+      this.#moveToPosition(this.stage === undefined ? earlier : at - 1);
+      return;
+    }
+    let next = moments.findIndex((moment, index) => index > at && isOther(moment));
     // Move to the last moment with this line, because a command has its reply then.
-    if (next === undefined) this.moveTo(direction === -1 ? 0 : this.endMs);
-    else this.#moveToPosition(moments.findLastIndex(({ events }) => events.nextId === next));
+    const hasSameLines = (one?: ClusterView, other?: ClusterView): boolean =>
+      one !== undefined &&
+      other !== undefined &&
+      [one, other].every(isReported) &&
+      one.events.nextId === other.events.nextId;
+    while (hasSameLines(moments[next], moments[next + 1])) next++;
+    if (next < 0) this.moveTo(this.endMs);
+    else this.#moveToPosition(next);
   }
 
   stepCaption(direction: Direction): void {
@@ -124,20 +151,14 @@ export class Recall implements Recorded {
     this.#moveToPosition(end < 0 ? moments.length - 1 : end);
   }
 
-  get #moment(): ClusterView | undefined {
-    return this.#line.moments[this.#position];
-  }
-
-  /** Returns the position of the last moment at or before the current time. It is computed each time, because old moments are dropped. */
+  /** It is computed each time, because old moments are dropped and stages are inserted. */
   get #position(): number {
-    return Math.max(
-      0,
-      this.#line.moments.findLastIndex(({ atMs }) => atMs <= this.#atMs),
-    );
+    return this.#moment === undefined ? 0 : Math.max(0, this.#line.moments.lastIndexOf(this.#moment));
   }
 
   #moveToPosition(position: number): void {
     const { moments } = this.#line;
-    this.#atMs = moments[Math.min(moments.length - 1, Math.max(0, position))]?.atMs ?? this.#atMs;
+    this.#moment = moments[Math.min(moments.length - 1, Math.max(0, position))];
+    this.#atMs = this.#moment?.atMs ?? this.#atMs;
   }
 }

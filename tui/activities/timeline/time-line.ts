@@ -1,10 +1,14 @@
 /**
- * Stores the last minutes of a live cluster, as they were shown.
+ * Stores the last minutes of a live cluster, as they were shown. The stages of an election stand between these moments, at their time.
  *
  * @module
  */
+
+import type { RecordedElection } from '../../../src/cluster/common/actions/recorded-election.ts';
 import type { ClusterStatus } from '../../../src/contract/status/status.ts';
 import type { LessonView } from '../../../src/explain/view/activity-views.ts';
+import { electionStages } from '../../../src/explain/view/election-stages.ts';
+import type { StageAt } from '../../state/cursor.ts';
 import type { EventLine, EventLines } from '../../state/event-lines.ts';
 import type { ClusterView, Picture } from '../../state/picture.ts';
 import type { Replicas } from '../../state/replicas.ts';
@@ -19,12 +23,20 @@ const TRIMMED_TOGETHER = 20;
 const BUSY_MS = 500;
 const QUIET_MS = 1_000;
 const TICK_MS = 0.01;
+/** The lines of the events have arrived this long after an election. */
+const REPORTED_MS = 1_000;
 
 type Packed = Pick<ClusterView, 'messages'> & { readonly picture: Omit<Picture, 'samples'> };
 
+/** A moment with the time of its status, by the cluster's clock. */
+interface Dated extends ClusterView {
+  readonly statusAtMs: number;
+}
+
 /** A stored moment. Each access to its picture or its messages unpacks them. */
-class Moment implements ClusterView {
+class Moment implements Dated {
   readonly atMs: number;
+  readonly statusAtMs: number;
   readonly events: EventLines;
   readonly tour: ClusterView['tour'];
   readonly lesson: LessonView | null;
@@ -33,11 +45,12 @@ class Moment implements ClusterView {
   readonly #samples: () => readonly Sample[];
 
   constructor(
-    { atMs, events, tour, lesson = null, replicas = null }: ClusterView,
+    { atMs, statusAtMs, events, tour, lesson = null, replicas = null }: Dated,
     unpack: () => Packed,
     samples: () => readonly Sample[],
   ) {
     this.atMs = atMs;
+    this.statusAtMs = statusAtMs;
     this.events = events;
     this.tour = tour;
     this.lesson = lesson;
@@ -64,7 +77,10 @@ export class TimeLine {
   readonly #pack = valuePacker<Packed>();
   readonly #packSamples = listPacker<Sample>();
   readonly #packLines = listPacker<EventLine>();
-  #moments: ClusterView[] = [];
+  #moments: Dated[] = [];
+  /** The newest moment that is no stage, and its status as it was given. */
+  #last: Moment | undefined;
+  #status: ClusterStatus | null = null;
   /** The events of the last moment as they were given. */
   #events: EventLines | null = null;
   #mark = '';
@@ -76,10 +92,10 @@ export class TimeLine {
   }
 
   /** Adds the current state. It is stored if there is a notable change, or if enough time has passed since the last stored moment. */
-  add(moment: ClusterView): void {
+  add(moment: ClusterView, isNeeded = false): void {
     const { status } = moment.picture;
     if (status === null) return;
-    const last = this.#moments.at(-1);
+    const last = this.#last;
     const mark = markOf(status);
     const logs = status.nodes.reduce(
       (sum, { raft }) => sum + (raft?.lastIndex ?? 0) + (raft?.commit ?? 0),
@@ -89,12 +105,56 @@ export class TimeLine {
       last?.tour === moment.tour &&
       last.lesson === (moment.lesson ?? null) &&
       last.replicas === (moment.replicas ?? null);
-    const isEventful = mark !== this.#mark || this.#events !== moment.events || !isSameScene;
+    const isEventful =
+      mark !== this.#mark ||
+      this.#events !== moment.events ||
+      !isSameScene ||
+      (isNeeded && status !== this.#status);
     const restMs = logs === this.#logs ? QUIET_MS : BUSY_MS;
     if (last !== undefined && !isEventful && moment.atMs - last.atMs < restMs) return;
+    this.#status = status;
     this.#mark = mark;
     this.#logs = logs;
     this.#keep(moment, status, last);
+  }
+
+  /** Inserts each stage after the last moment whose status is older. */
+  addElection(record: RecordedElection): void {
+    const reported = this.#moments.filter(({ stage }) => stage === undefined);
+    let statusAtMs = Number.NEGATIVE_INFINITY;
+    for (const [at, { excerpt }] of electionStages(record).entries()) {
+      statusAtMs = Math.max(statusAtMs, excerpt?.atMs ?? this.#last?.statusAtMs ?? 0);
+      const isOlder = (moment: Dated): boolean => moment.statusAtMs <= statusAtMs;
+      const before = reported.findLast(isOlder);
+      if (before === undefined) continue;
+      const place = this.#moments.findLastIndex(isOlder) + 1;
+      const nextMs = (this.#moments[place] ?? before).atMs;
+      const atMs = Math.min(nextMs, before.atMs + statusAtMs - before.statusAtMs);
+      this.#moments.splice(place, 0, this.#stageMoment(before, { record, at }, atMs, statusAtMs));
+    }
+  }
+
+  #stageMoment(before: Dated, stage: StageAt, atMs: number, statusAtMs: number): Dated {
+    const { tour, lesson = null, replicas = null } = before;
+    const later = (): Dated | undefined =>
+      this.#moments.findLast(one => one.stage === undefined && one.statusAtMs <= statusAtMs + REPORTED_MS);
+    return {
+      atMs,
+      statusAtMs,
+      stage,
+      tour,
+      lesson,
+      replicas,
+      get picture() {
+        return before.picture;
+      },
+      get messages() {
+        return before.messages;
+      },
+      get events() {
+        return (later() ?? before).events;
+      },
+    };
   }
 
   #keep(moment: ClusterView, status: ClusterStatus, last: ClusterView | undefined): void {
@@ -109,7 +169,12 @@ export class TimeLine {
     // Each moment needs a unique time, because moments are found by their time.
     const atMs = Math.max(moment.atMs, (last?.atMs ?? 0) + TICK_MS);
     const unpack = this.#pack({ picture, messages: moment.messages });
-    this.#moments.push(new Moment({ ...moment, atMs, events }, unpack, this.#packSamples(samples)));
+    this.#last = new Moment(
+      { ...moment, atMs, statusAtMs: status.atMs, events },
+      unpack,
+      this.#packSamples(samples),
+    );
+    this.#moments.push(this.#last);
     // A lecturer may go back to a step after a long talk.
     const oldestMs = moment.tour === null ? atMs - KEPT_MS : 0;
     const isFull =

@@ -37,11 +37,11 @@ export function selectedMessage(state: State): SeenMessage | null {
 }
 
 /** Returns the link whose messages are on the screen, or null if there is none. */
-export function watchedLink({ focus, link, mode, replay, status }: State): LinkAt | null {
+export function watchedLink({ focus, link, mode, cursor, status }: State): LinkAt | null {
   if (focus !== 'messages' || mode.kind === 'help') return null;
   // A recording of raftkv nodes contains no messages.
   if (isForeign(status)) return link;
-  return replay === null && link.from !== link.to ? link : null;
+  return cursor === null && link.from !== link.to ? link : null;
 }
 
 export function openMessages(state: State, link: LinkAt): State {

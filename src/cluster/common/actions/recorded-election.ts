@@ -4,6 +4,8 @@
  *
  * @module
  */
+
+import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { RefusalReason } from '../../../store/raft/types/decision.ts';
 import type { Role } from '../../../store/raft/types/ready.ts';
 import type { Decided, Fact, FollowedMessage, LossCause } from '../reasons/fact.ts';
@@ -21,9 +23,12 @@ export interface NodeRole {
   readonly term: number;
   readonly isUp: boolean;
   readonly isLearner: boolean;
-  /** Only the record of a lesson knows this. */
-  readonly isPaused?: true;
+  /** The log begins after this entry. */
+  readonly compacted: number;
 }
+
+/** The cluster just before a node has reported a step. `links` has only the links with a fault. */
+export type StatusExcerpt = Pick<ClusterStatus, 'atMs' | 'nodes' | 'links' | 'calls'>;
 
 /** One request for votes or pre-votes to all voters. */
 export interface Ballot {
@@ -47,6 +52,8 @@ export interface Campaign {
   /** The leaders that have stepped down during the round: because of the candidate's term, or for a reason of their own. */
   readonly deposed: readonly Decided<'stepped-down'>[];
   readonly hasWon: boolean;
+  /** The cluster when the last vote for the winner arrived. */
+  readonly atWin?: StatusExcerpt | undefined;
   /** The first message of the winner to each node. Empty if the candidate has not won. */
   readonly announcements: readonly RecordedMessage[];
   readonly followers: readonly number[];
@@ -55,8 +62,10 @@ export interface Campaign {
 /** The campaigns of all candidates of one term, or one campaign that has not passed the pre-vote. */
 export type Round = readonly Campaign[];
 
-export type Episode =
-  /** `nodes` are the roles before the round. A failed round also stands for the `otherFailures` since the previous winner. */
+export type Episode = {
+  /** The cluster before the episode. Absent in the records of 0.15.0. */
+  readonly before?: StatusExcerpt | undefined;
+} /** `nodes` are the roles before the round. A failed round also stands for the `otherFailures` since the previous winner. */ & (
   | {
       readonly kind: 'round';
       readonly nodes: readonly NodeRole[];
@@ -66,7 +75,8 @@ export type Episode =
       readonly otherFailures: number;
     }
   /** Something outside a round, such as the transfer of a snapshot. `nodes` are the roles afterwards. */
-  | { readonly kind: 'moment'; readonly nodes: readonly NodeRole[]; readonly fact: Fact };
+  | { readonly kind: 'moment'; readonly nodes: readonly NodeRole[]; readonly fact: Fact }
+);
 
 export interface RecordedElection {
   /** Increases with each recording. */

@@ -14,6 +14,7 @@ import {
   type NodeRole,
   type RecordedMessage,
   type Round,
+  type StatusExcerpt,
 } from '../actions/recorded-election.ts';
 import type { Fact } from '../reasons/fact.ts';
 import { type History, joinFacts } from './history.ts';
@@ -36,6 +37,7 @@ interface Begun {
   /** The roles just before the campaign. */
   readonly nodes: readonly NodeRole[];
   readonly voters: number | null;
+  readonly before: StatusExcerpt | undefined;
   /** Whether the node has left the pre-vote behind. */
   isCandidate: boolean;
   isOver: boolean;
@@ -95,7 +97,6 @@ export class Episodes {
   /** The campaigns of each node, oldest first. */
   readonly #campaigns = new Map<number, Begun[]>();
   #winner: Campaign | undefined;
-  #paused: readonly number[] = [];
 
   constructor(history: History) {
     this.#history = history;
@@ -116,10 +117,6 @@ export class Episodes {
       );
   }
 
-  notePaused(nodes: readonly number[]): void {
-    this.#paused = nodes;
-  }
-
   /** Returns the rounds with a winner, the furthest of the failed rounds between them, and the other moments. */
   list(isHidden: (campaign: Campaign) => boolean): readonly Episode[] {
     const byTerm = new Map<number, Begun[]>();
@@ -134,8 +131,8 @@ export class Episodes {
     const shown = new Map<Begun | undefined, Episode>();
     const show = (round: readonly Begun[], otherFailures: number): void => {
       const campaigns: Round = structuredClone(round.map(({ campaign }) => campaign));
-      const { nodes = [], voters = null } = round[0] ?? {};
-      shown.set(round[0], { kind: 'round', nodes, voters, campaigns, otherFailures });
+      const { nodes = [], voters = null, before } = round[0] ?? {};
+      shown.set(round[0], { kind: 'round', before, nodes, voters, campaigns, otherFailures });
     };
     let failed: Begun[][] = [];
     for (const round of [...rounds, null]) {
@@ -153,9 +150,8 @@ export class Episodes {
   }
 
   /** Passes the report on to the history. Reports and messages must come in the order of time. */
-  take(node: number, report: RaftReport): void {
-    this.#paused = this.#paused.filter(other => other !== node);
-    if (report.kind === 'became') this.#became(node, report);
+  take(node: number, report: RaftReport, before?: StatusExcerpt): void {
+    if (report.kind === 'became') this.#became(node, report, before);
     const facts = this.#history.take(node, report);
     const own = this.#campaigns.get(node)?.at(-1);
     if (report.kind === 'started' && own !== undefined) own.isOver = true;
@@ -164,7 +160,7 @@ export class Episodes {
       ballot.votes = [...new Set([...ballot.votes, ...report.votes])];
     }
     if (report.kind === 'granted' || report.kind === 'vote-refused') this.#answered(node, report);
-    for (const fact of facts) this.#tell(fact);
+    for (const fact of facts) this.#tell(fact, before);
   }
 
   hear({ message, term }: Heard): void {
@@ -192,13 +188,17 @@ export class Episodes {
 
   #roles(): readonly NodeRole[] {
     const { standings, members } = this.#history;
-    return [...standings].map(([node, { role, term, isUp }]) => {
+    return [...standings].map(([node, { role, term, isUp, compacted }]) => {
       const isLearner = members?.learners.includes(node) === true;
-      return { node, role, term, isUp, isLearner, ...(this.#paused.includes(node) && { isPaused: true }) };
+      return { node, role, term, isUp, isLearner, compacted };
     });
   }
 
-  #became(node: number, { role, term }: Extract<RaftReport, { readonly kind: 'became' }>): void {
+  #became(
+    node: number,
+    { role, term }: Extract<RaftReport, { readonly kind: 'became' }>,
+    before: StatusExcerpt | undefined,
+  ): void {
     const earlier = this.#campaigns.get(node) ?? [];
     const running = earlier.at(-1)?.isOver === false ? earlier.at(-1) : undefined;
     if (role === 'candidate' && running?.isCandidate === false && running.campaign.term === term) {
@@ -208,7 +208,7 @@ export class Episodes {
       return;
     }
     if (running !== undefined) running.isOver = true;
-    if (role === 'leader' && running?.campaign.term === term) this.#won(running);
+    if (role === 'leader' && running?.campaign.term === term) this.#won(running, before);
     if (role === 'leader' || role === 'follower') return;
     const isCandidate = role === 'candidate';
     const campaign = {
@@ -222,15 +222,16 @@ export class Episodes {
       followers: [],
     };
     const voters = this.#history.members?.voters.length || null;
-    const begun = { campaign, nodes: this.#roles(), voters, isCandidate, isOver: false };
+    const begun = { campaign, nodes: this.#roles(), voters, before, isCandidate, isOver: false };
     this.#items.push(begun);
     earlier.push(begun);
     this.#campaigns.set(node, earlier);
   }
 
-  #won(begun: Begun): void {
+  #won(begun: Begun, before: StatusExcerpt | undefined): void {
     const { campaign } = begun;
     campaign.hasWon = true;
+    campaign.atWin = before;
     this.#winner = campaign;
     for (const later of this.#items.splice(this.#items.indexOf(begun) + 1)) {
       const fact = 'kind' in later && later.fact.kind === 'stepped-down' ? later.fact : null;
@@ -252,7 +253,7 @@ export class Episodes {
     ballot.voters = [...ballot.voters.filter(({ node }) => node !== voter), ...own];
   }
 
-  #tell(fact: Fact): void {
+  #tell(fact: Fact, before: StatusExcerpt | undefined): void {
     const followed = fact.kind === 'follows' ? this.#newest(fact.leader, fact.term) : undefined;
     if (followed !== undefined && fact.kind === 'follows')
       followed.followers = [...new Set([...followed.followers, ...fact.nodes])];
@@ -263,6 +264,7 @@ export class Episodes {
     if (earlier !== null && fact.kind === 'compacted') this.#items.pop();
     this.#items.push({
       kind: 'moment',
+      before,
       nodes: this.#roles(),
       fact: (earlier && joinFacts(earlier, fact)) ?? fact,
     });

@@ -6,6 +6,9 @@
  *
  * @module
  */
+
+import { isPerfect } from '../../../contract/link-faults.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import { decodeMessage } from '../../../store/node/wire/codec.ts';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
@@ -16,6 +19,7 @@ import {
   type RecordedElection,
   type RecordedMessage,
   type RecordingKind,
+  type StatusExcerpt,
 } from '../../common/actions/recorded-election.ts';
 import { Episodes } from '../../common/history/episodes.ts';
 import { History } from '../../common/history/history.ts';
@@ -64,6 +68,16 @@ function ofElection(episodes: readonly Episode[]): readonly Episode[] {
   return episodes.slice(0, end).filter(one => one.kind === 'round' || one.fact.kind === 'stepped-down');
 }
 
+/** These reports begin no episode, and win no election. */
+const ANSWERS: ReadonlySet<RaftReport['kind']> = new Set(['granted', 'vote-refused', 'counted']);
+
+const excerptOf = ({ atMs, nodes, links, calls = [] }: ClusterStatus): StatusExcerpt => ({
+  atMs,
+  nodes: nodes.map(({ durations: _durations, ...node }) => node),
+  links: links.filter(({ faults }) => !isPerfect(faults)),
+  calls,
+});
+
 export class ElectionRecorder {
   readonly #parts: ElectionRecorderParts;
   readonly #history = new History();
@@ -93,7 +107,10 @@ export class ElectionRecorder {
   report(node: number, report: RaftReport, atMs: number): void {
     this.#hasCandidate ||= report.kind === 'became' && report.role === 'candidate';
     if (this.#stopListening === null) this.#history.take(node, report);
-    else this.#waiting.push({ atMs, add: () => this.#episodes.take(node, report) });
+    else {
+      const before = ANSWERS.has(report.kind) ? undefined : excerptOf(this.#parts.status());
+      this.#waiting.push({ atMs, add: () => this.#episodes.take(node, report, before) });
+    }
   }
 
   /** Call this when a node stops running. */
@@ -167,9 +184,7 @@ export class ElectionRecorder {
 
   /** A lesson may repair its fault before the replay, so the record must keep the times before and after the repair apart. */
   #followLesson(): void {
-    const { passedMs, sharedMs, timeouts, status } = this.#parts;
-    const paused = status().nodes.flatMap(({ node, state }) => (state === 'paused' ? [node] : []));
-    this.#waiting.push({ atMs: sharedMs(), add: () => this.#episodes.notePaused(paused) });
+    const { passedMs, timeouts } = this.#parts;
     const { winner } = this.#episodes;
     if (winner === undefined) return;
     if (this.#won?.winner !== winner) this.#won = { winner, atMs: passedMs() };

@@ -1,0 +1,168 @@
+/**
+ * The status of a cluster at one stage of a recorded election. The stage knows the roles, terms and votes. Its excerpt has the logs and the
+ * faults.
+ *
+ * @module
+ */
+
+import {
+  hasArrived,
+  type NodeRole,
+  type RecordedElection,
+  type StatusExcerpt,
+} from '../../cluster/common/actions/recorded-election.ts';
+import { PERFECT_LINK } from '../../contract/link-faults.ts';
+import type { ClusterStatus, LinkCounters, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
+import type { RaftStatus } from '../../store/node/status/driver-status.ts';
+import type { ElectionStage } from './election-stages.ts';
+
+const NO_COUNTERS: LinkCounters = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
+
+/** Removes the entries from this term on. The nodes report separately, so a log can be newer than its stage. */
+function withoutTerm(raft: RaftStatus, term: number): RaftStatus {
+  const tailTerms = raft.tailTerms.filter(own => own < term);
+  const lastIndex = raft.lastIndex - raft.tailTerms.length + tailTerms.length;
+  if (lastIndex === raft.lastIndex) return raft;
+  const [commit, applied] = [Math.min(raft.commit, lastIndex), Math.min(raft.applied, lastIndex)];
+  return { ...raft, tailTerms, lastIndex, lastTerm: tailTerms.at(-1) ?? 0, commit, applied };
+}
+
+/** A new leader appends an empty entry at once. */
+const withFirstEntry = (raft: RaftStatus): RaftStatus => ({
+  ...raft,
+  tailTerms: [...raft.tailTerms, raft.term],
+  lastIndex: raft.lastIndex + 1,
+  lastTerm: raft.term,
+});
+
+/** Replaces the entries up to `index` with a snapshot. */
+function withSnapshot(raft: RaftStatus, index: number): RaftStatus {
+  if (index < raft.firstIndex) return raft;
+  const { olderTerms: _olderTerms, ...rest } = raft;
+  const lastIndex = Math.max(raft.lastIndex, index);
+  return {
+    ...rest,
+    tailTerms: raft.tailTerms.slice(Math.max(0, raft.tailTerms.length - (lastIndex - index))),
+    firstIndex: index + 1,
+    lastIndex,
+    commit: Math.max(raft.commit, index),
+    applied: Math.max(raft.applied, index),
+    snapshotIndex: Math.max(raft.snapshotIndex, index),
+  };
+}
+
+/** Returns the nodes whose votes or pre-votes a candidate has counted. */
+function votesAt({ parts, travelling, arrived }: ElectionStage, node: number): readonly number[] {
+  const part = parts.get(node);
+  if (part === undefined || !('votes' in part) || part.kind === 'leader') return [];
+  const counted = [...arrived, ...travelling].filter(({ to, purpose }) => to === node && purpose === 'yes');
+  const agreeing = [...parts].filter(
+    ([, other]) => other.kind !== 'refused' && 'candidate' in other && other.candidate === node,
+  );
+  const voters = new Set([
+    node,
+    ...counted.filter(hasArrived).map(({ from }) => from),
+    ...agreeing.map(([voter]) => voter),
+  ]);
+  return [...voters].slice(0, part.votes);
+}
+
+function voteAt({ parts }: ElectionStage, { node, role, term }: NodeRole, raft: RaftStatus): number | null {
+  const part = parts.get(node);
+  if (role === 'candidate' || role === 'leader') return node;
+  if (part?.kind === 'voted') return part.candidate;
+  return term === raft.term ? raft.vote : null;
+}
+
+function raftAt(
+  stage: ElectionStage,
+  standing: NodeRole,
+  reported: RaftStatus,
+  isInferred: boolean,
+): RaftStatus {
+  const { node, role, term, isLearner, compacted } = standing;
+  const isElected = stage.parts.get(node)?.kind === 'leader';
+  const winner = [...stage.nodes.values()].find(other => other.role === 'leader' && other.term === term);
+  const elected = Math.min(
+    ...[...stage.nodes.values()].flatMap(other => (isInRound(stage, other) ? other.term : [])),
+  );
+  const { lacksVote: _lacksVote, ...log } = withSnapshot(
+    withoutTerm(reported, Math.min(term + 1, elected)),
+    compacted,
+  );
+  const isSame = role === reported.role && term === reported.term;
+  const raft: RaftStatus = {
+    ...log,
+    role,
+    term,
+    vote: voteAt(stage, standing, reported),
+    leader:
+      isSame && winner === undefined
+        ? reported.leader
+        : role === 'follower' || role === 'leader'
+          ? (winner?.node ?? null)
+          : null,
+    votesGranted: votesAt(stage, node),
+    ...(isLearner && { lacksVote: true }),
+    ...(!isSame && { electionElapsedMs: 0, progress: [] }),
+  };
+  return isElected && !isInferred ? withFirstEntry(raft) : raft;
+}
+
+/** Whether the node asks for votes in the round of this stage, or has just won them. */
+const isInRound = ({ parts }: ElectionStage, { node }: NodeRole): boolean =>
+  ['candidate', 'leader'].includes(parts.get(node)?.kind ?? '');
+
+function nodeAt(stage: ElectionStage, status: NodeStatus, isInferred: boolean): NodeStatus {
+  const standing = stage.nodes.get(status.node);
+  if (standing?.isUp !== true) return status;
+  const { role, term } = standing;
+  return {
+    ...status,
+    ...(status.raft !== null && { raft: raftAt(stage, standing, status.raft, isInferred) }),
+    ...(status.inferred !== undefined && role !== 'pre-candidate' && { inferred: { role, term } }),
+  };
+}
+
+/** Returns the leader that a majority follows. */
+function leaderAt({ nodes: standings, quorum }: ElectionStage, nodes: readonly NodeStatus[]): number | null {
+  const running = [...standings.values()].filter(({ node }) => nodes[node]?.state === 'up');
+  const hasMajority = ({ term }: NodeRole): boolean =>
+    running.filter(other => other.term === term && !other.role.endsWith('candidate')).length >= quorum;
+  return running.find(one => one.role === 'leader' && hasMajority(one))?.node ?? null;
+}
+
+function linksAt(near: ClusterStatus, { nodes, links }: StatusExcerpt): readonly LinkStatus[] {
+  const faulty = new Map(links.map(link => [`${link.from} ${link.to}`, link]));
+  const countersOf = (from: number, to: number): LinkCounters =>
+    (nodes.length === near.nodes.length ? near.links[from * nodes.length + to]?.counters : null) ??
+    NO_COUNTERS;
+  return nodes.flatMap(({ node: from }) =>
+    nodes.map(
+      ({ node: to }) =>
+        faulty.get(`${from} ${to}`) ?? { from, to, faults: PERFECT_LINK, counters: countersOf(from, to) },
+    ),
+  );
+}
+
+/** @param near a status from about that time. It gives the figures that the record lacks, such as the throughput */
+export function statusAtStage(
+  near: ClusterStatus,
+  record: RecordedElection,
+  stage: ElectionStage,
+): ClusterStatus {
+  const excerpt = stage.excerpt ?? near;
+  const nodes = excerpt.nodes.map(node => nodeAt(stage, node, record.isInferred === true));
+  const members = nodes.filter(({ state }) => state !== 'removed');
+  return {
+    ...near,
+    ...excerpt,
+    ...(near.speed !== undefined && { speed: 1 }),
+    nodes,
+    links: linksAt(near, excerpt),
+    leader: leaderAt(stage, nodes),
+    quorum: stage.quorum,
+    term: Math.max(0, ...members.map(({ raft, inferred }) => (raft ?? inferred)?.term ?? 0)),
+    commit: Math.max(0, ...members.map(({ raft }) => raft?.commit ?? 0)),
+  };
+}
