@@ -32,6 +32,7 @@ const THREADS = [
   'series',
   'script-seed',
   'simulate',
+  'try-draft',
   'undo',
 ];
 const LICENCES = 'LICENCES.txt';

@@ -7,12 +7,12 @@ import { workerData } from 'node:worker_threads';
 import { createInterpreter } from '../src/cluster/chaos/interpreter.ts';
 import type { EtcdClusterData } from '../src/cluster/external/etcd/etcd-cluster-spec.ts';
 import { hostEtcd } from '../src/cluster/external/etcd/host-etcd.ts';
-import { controlPortOpener, workloadOpener } from './later-parts.ts';
+import { controlPortOpener, interpreterOptionsOf } from './later-parts.ts';
 
 const data = workerData as EtcdClusterData;
 
 hostEtcd(
   data,
-  control => createInterpreter(control, { openWorkload: workloadOpener(data.spec.config) }),
+  control => createInterpreter(control, interpreterOptionsOf(data.spec.config)),
   controlPortOpener(data.spec),
 );

@@ -7,7 +7,9 @@
 import { type ClientAccess, clientAccess } from '../src/base/config/client-access.ts';
 import type { ClusterConfig } from '../src/base/config/cluster-config.ts';
 import { writerIn } from '../src/base/config/users.ts';
+import type { InterpreterOptions } from '../src/cluster/chaos/language/execution/execution-context.ts';
 import type { OpenWorkload } from '../src/cluster/chaos/language/workload.ts';
+import { tryDraftInThread } from '../src/cluster/chaos/script/draft-thread.ts';
 import { ControlError } from '../src/cluster/common/rpc/control-error.ts';
 import type { OpenControlPort } from '../src/cluster/control/control-port.ts';
 
@@ -38,3 +40,9 @@ export const controlPortOpener =
   (spec: ControlPortSpec): OpenControlPort =>
   async (admin, say, tls) =>
     (await import('../src/cluster/gateway/control-port.ts')).openControlPort(spec, admin, say, tls);
+
+export const interpreterOptionsOf = (config: ClusterConfig): InterpreterOptions => ({
+  config,
+  openWorkload: workloadOpener(config),
+  tryDraft: tryDraftInThread,
+});

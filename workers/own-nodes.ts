@@ -9,7 +9,7 @@ import type { OpenWorkload } from '../src/cluster/chaos/language/workload.ts';
 import type { ClusterControl } from '../src/cluster/control/cluster-control.ts';
 import { hostOwnNodes, type OwnNodesData } from '../tools/challenge/host-own-nodes.ts';
 import type { ClientPort } from '../tools/challenge/protocol/client-port.ts';
-import { controlPortOpener, workloadOpener } from './later-parts.ts';
+import { controlPortOpener, interpreterOptionsOf, workloadOpener } from './later-parts.ts';
 
 const data = workerData as OwnNodesData;
 
@@ -31,6 +31,10 @@ const openWorkload =
 hostOwnNodes(
   data,
   (control, clients) =>
-    createInterpreter(control, { openWorkload: openWorkload(control, clients), anyMessage: true }),
+    createInterpreter(control, {
+      ...interpreterOptionsOf(data.spec.config),
+      openWorkload: openWorkload(control, clients),
+      anyMessage: true,
+    }),
   controlPortOpener(data.spec),
 );

@@ -16,7 +16,7 @@ import { firstCandidateOf, type RuntimeWorkerData } from '../src/cluster/runtime
 import { KeptNodeThreads } from '../src/cluster/supervisor/kept-node-threads.ts';
 import { launchThreads } from '../src/cluster/supervisor/launch-thread.ts';
 import type { LaunchNode } from '../src/cluster/supervisor/running-node.ts';
-import { controlPortOpener, workloadOpener } from './later-parts.ts';
+import { controlPortOpener, interpreterOptionsOf } from './later-parts.ts';
 
 /** A kept runtime also keeps the threads of its nodes. */
 const keptThreads = isKeptThread() ? new KeptNodeThreads() : null;
@@ -33,7 +33,7 @@ function launcherOf({ spec, progress }: RuntimeWorkerData): LaunchNode {
 serveTasks<RuntimeWorkerData>(data => {
   hostRuntime(
     data,
-    control => createInterpreter(control, { openWorkload: workloadOpener(data.spec.config) }),
+    control => createInterpreter(control, interpreterOptionsOf(data.spec.config)),
     controlPortOpener(data.spec),
     launcherOf(data),
   );

@@ -9,8 +9,8 @@ import * as assert from 'uvu/assert';
 import { loadConfig } from '../../src/base/config/load-config.ts';
 import { type LocatedCluster, runOnControl } from '../../src/cli/remote/connection.ts';
 import { runKeyOperation } from '../../src/cli/remote/key-operation.ts';
-import type { Recording } from '../../src/cluster/chaos/language/execution/execution-context.ts';
 import type { KvAction } from '../../src/cluster/chaos/language/kv-action.ts';
+import type { Recording } from '../../src/cluster/chaos/language/recording.ts';
 import { type Cluster, startCluster } from '../../src/index.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { LASTING_LEADER, PATIENT_REQUESTS, workspace } from '../helpers/serve.ts';
@@ -142,14 +142,17 @@ test('a recording has each operation once', async () => {
   await run(config, 'set b 2', 3);
   await rejects(run(config, 'lpop a'));
   const { script } = (await runOnControl(config, 'record stop')).data as Recording;
-  assert.equal(script.replaceAll(`-${process.pid}`, '').match(/(?<=^at \S+ ).*/gm), [
-    'put a "$x"',
-    'redis rpush jobs 1',
-    'as client start redis blpop jobs 0',
-    'as client select 3',
-    'as client redis set b 2',
-    'try redis lpop a',
-  ]);
+  assert.equal(
+    script.replaceAll(`-${process.pid}`, '').match(/^(?!nodes|config|seed|transfer|wait|expect|#).+/gm),
+    [
+      'put a "$x"',
+      'redis rpush jobs 1',
+      'as client start redis blpop jobs 0',
+      'as client select 3',
+      'as client redis set b 2',
+      'try redis lpop a',
+    ],
+  );
 });
 
 test.run();

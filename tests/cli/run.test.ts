@@ -49,8 +49,8 @@ test('steps, the verdict, files beside the script, a recording', () => {
   assert.match(stdout, /^PASS .*good\.chaos: 9 steps, 2 expectations held, [\d.]+ s, seed 9$/m);
   const recording = readFileSync(join(space.folder, 'again.chaos'), 'utf8');
   assert.match(
-    recording.replace(/^.*try (?:transfer \d|wait until leader)\n/gm, ''),
-    /^nodes 3\nseed 9\nat \d+m?s put k "two words"\nat .* matrix 0 1 1; 1 0 1; 1 1 0\n/,
+    recording.replace(/^(?:try )?(?:transfer|wait|config) .*\n/gm, ''),
+    /^nodes 3\nseed 9\nput k "two words"\nmatrix 0 1 1; 1 0 1; 1 1 0\n/,
   );
   assert.ok(existsSync(join(space.folder, 'again.chaos')));
 });

@@ -7,21 +7,20 @@
 import { loadMatrix } from '../../src/base/config/load-config.ts';
 import { messageOf } from '../../src/base/text/errors.ts';
 import { fromHome } from '../../src/base/text/home-path.ts';
-import { outputFile, writeOutputFile } from '../../src/base/text/output-file.ts';
 import { addSecretOfLogin, addSecretsIn } from '../../src/base/text/secrets.ts';
 import { withFiles } from '../../src/cluster/chaos/local-files.ts';
+import { recordedFiles } from '../../src/cluster/chaos/recorded-files.ts';
 import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.ts';
 import { inCommandLanguage } from '../state/prompt/redis-lines.ts';
 import { mistakeIn } from './mistakes.ts';
 
 export type Execute = (line: string) => Promise<CommandResult>;
 
-/** Runs lines and Redis commands on a cluster. `upload FILE` and `record FILE` use the files of this machine. The returned function never rejects. */
+/** Runs lines and Redis commands on a cluster. `upload`, `record` and `export` use the files of this machine. The returned function never rejects. */
 export function executeWithFiles(handle: ClusterHandle, sender: Sender): Execute {
   const execute = withFiles(line => handle.execute(line, sender), {
     readMatrix: path => loadMatrix(path),
-    writeText: (path, text) => writeOutputFile(fromHome(path), text),
-    checkRecording: path => void outputFile(fromHome(path), 'recording'),
+    ...recordedFiles(fromHome),
   });
   return async typed => {
     addSecretsIn(typed.trim());

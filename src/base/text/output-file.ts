@@ -36,7 +36,6 @@ const KINDS = {
   failure: { name: 'a script of --shrink', beginning: /^# raftkv run / },
   summary: { name: 'a summary', beginning: /^\{[\s\S]*"(ok|seed)":/ },
   junit: { name: 'a JUnit file of raftkv', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv (try|run)"/ },
-  recording: { name: 'a recorded script', beginning: /^nodes \d+\s+seed \d+/ },
   ready: { name: 'a `ready` line', beginning: /^ready: / },
   screen: { name: 'a recorded screen', beginning: /^\{"version":\s*2,/ },
 } as const;
@@ -59,10 +58,11 @@ const START_BYTES = 16 * 1024;
 /**
  * Checks an output file. An existing file is accepted only if it is empty or of the same kind. Pipes and devices are always accepted.
  *
+ * @param kind null: no file is replaced
  * @returns the path
  * @throws TextError if the file cannot be written, or if other data would be lost
  */
-export function outputFile(path: string, kind: OutputKind): string {
+export function outputFile(path: string, kind: OutputKind | null): string {
   if (path === '-') throw refusal(path, 'this command prints its result to standard output: name a file');
   const there = statusOf(path);
   if (there === null) {
@@ -72,9 +72,16 @@ export function outputFile(path: string, kind: OutputKind): string {
   if (there.isDirectory()) throw refusal(path, 'expected the name of a file to write, found a folder');
   checkWritable(path, path);
   if (!there.isFile() || there.size === 0) return path;
+  if (kind === null) throw refusal(path, 'this file is there already: it would be lost');
   const { name, beginning } = KINDS[kind];
   if (beginning.test(startOf(path))) return path;
   throw refusal(path, `this file is there already and is not ${name}: it would be lost`);
+}
+
+/** Whether writing to this path would replace data. */
+export function hasContent(path: string): boolean {
+  const there = statusOf(path);
+  return there?.isFile() === true && there.size > 0;
 }
 
 /** Only the owner may read a file that can contain values of a real store, or grades. Other files follow the umask, because people publish them. */

@@ -43,6 +43,7 @@ export function linesBeforeLast(
 function linesOf(step: ScriptStep, path: string, chance: 'resolved' | 'kept'): readonly ReplayedLine[] {
   const { action, command, elapsedMs, result } = step;
   switch (action.kind) {
+    case 'export':
     case 'record':
     case 'record-stop':
       return [];

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { SIMULATED_FIELDS } from '../../base/config/with-settings.ts';
 import { RefusedOption } from '../../base/console/cli-error.ts';
 import { messageOf } from '../../base/text/errors.ts';
 import { etcdVersion } from '../../cluster/external/etcd/etcd-program.ts';
@@ -20,7 +21,7 @@ import {
 } from '../../harness/series/parameters.ts';
 import type { SeriesPlan } from '../../harness/series/series.ts';
 import { DEFAULT_TIMEOUT_MS, SERIES, type TestKind } from '../../harness/test-kinds.ts';
-import { IGNORED_KEYS, SIMULATED_FIELDS } from '../../sim/cluster/series-model.ts';
+import { IGNORED_KEYS } from '../../sim/cluster/series-model.ts';
 import { faultMixOf } from '../fault-flags.ts';
 import { cellsOfFlags, type TestFlags, workloadsIn } from '../test-flags.ts';
 import { type SeriesScript, withScript } from './series-script.ts';

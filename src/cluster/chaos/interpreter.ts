@@ -32,7 +32,7 @@ import {
   type CommandAnswer,
   ExecutionContext,
   type InterpreterOptions,
-  type Recording,
+  type SessionTools,
 } from './language/execution/execution-context.ts';
 import { NotLogged, VacantRole } from './language/execution/resolve-nodes.ts';
 import { SenderEnd, SenderGone } from './language/execution/sender-end.ts';
@@ -40,6 +40,8 @@ import type { Caller, SessionClients } from './language/execution/session-client
 import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.ts';
 import { helpOf, helpText } from './language/help.ts';
 import { damagesLinks, parse, wordsOf } from './language/parse.ts';
+import { quoteText } from './language/quote.ts';
+import type { Recording, TryDraft } from './language/recording.ts';
 import { remarkOn, remarkOnNames } from './language/remark.ts';
 import { CommandSyntaxError } from './language/syntax-error.ts';
 import { LineReport, logKindOf } from './line-report.ts';
@@ -50,11 +52,14 @@ import {
   RECORD_REQUEST,
   splitOwner,
 } from './owner-requests.ts';
-import { Recorder, recordingText } from './script/recorder.ts';
+import { finishRecording } from './script/finish-recording.ts';
+import { type CommandRecord, OWN_SESSION, Recorder, recordingText } from './script/recorder.ts';
 
 export type { InterpreterOptions } from './language/execution/execution-context.ts';
 
 export interface Interpreter {
+  /** The lab adds the Redis commands of its console to the record of its session. */
+  readonly recorder: Pick<Recorder, 'openSession' | 'session' | 'begin'>;
   /** Runs one line. Never rejects: syntax errors and errors of the cluster are returned as results. */
   execute(line: string, sender?: Sender): Promise<CommandResult>;
   /** Stops everything that runs in the background, such as a workload. */
@@ -79,6 +84,27 @@ function originOf(sender: Sender, isRemote: boolean): Origin {
   return { source: sender.source, owner: { kind: isRemote ? 'remote' : 'local', name: sender.owner } };
 }
 
+function sessionOf({ source, owner }: Origin): string | null {
+  if (source !== 'tui') return null;
+  if (owner.kind === 'local') return OWN_SESSION;
+  return isScript(owner) ? null : owner.name;
+}
+
+const recorderTools = (recorder: Recorder, tryDraft: TryDraft | undefined): SessionTools['recorder'] => ({
+  get path() {
+    return recorder.path;
+  },
+  start: (path, context) => recorder.start(path, context),
+  stop(context, caller) {
+    const stopped = recorder.stop();
+    return stopped && finishRecording(stopped.path, stopped.draft, context, caller, tryDraft);
+  },
+  export(path, context, caller) {
+    const draft = caller.session === null ? null : recorder.session(caller.session);
+    return draft && finishRecording(path, draft, context, caller, tryDraft);
+  },
+});
+
 /** A caller that collects what its line reports. */
 interface LineCaller extends Caller {
   readonly origin: Origin;
@@ -87,23 +113,24 @@ interface LineCaller extends Caller {
   readonly notes: string[];
   /** Null: the line is a part of another command. */
   report: LineReport | null;
+  record: CommandRecord | null;
   call: EndedCall | null;
   fate: WriteFate | undefined;
 }
 
 class LineInterpreter implements Interpreter {
   readonly #context: ExecutionContext;
-  readonly #recorder: Recorder;
+  readonly recorder: Recorder;
   /** By the clients of a script's owner. */
   readonly #scripts = new WeakMap<SessionClients, ExecutionContext>();
   /** The connections that wait for a line, by their ticket. */
   readonly #connections = new Map<string, SenderEnd>();
 
   constructor(control: ClusterControl, options: InterpreterOptions) {
-    this.#recorder = new Recorder(() => this.#context);
+    this.recorder = new Recorder(() => this.#context, options.config);
     this.#context = new ExecutionContext(control, options, {
       help: name => (name === null ? helpText() : helpOf(name)),
-      recorder: this.#recorder,
+      recorder: recorderTools(this.recorder, options.tryDraft),
       runUnlogged: async (line, context) => {
         const action = parse(line, { nodes: control.matrix().length });
         return action === null
@@ -113,7 +140,7 @@ class LineInterpreter implements Interpreter {
       log: line => {
         const action = parse(line, { anyMessage: true });
         if (action === null) return;
-        this.#recorder.begin(action)?.(DONE, null);
+        this.recorder.begin(action)?.ended(DONE);
         new LineReport(control, action, 'api').end(DONE);
       },
       execute: async line => {
@@ -140,7 +167,10 @@ class LineInterpreter implements Interpreter {
     const line = remote?.line ?? text;
     const origin = originOf(remote?.sender ?? sender, remote !== null);
     if (line === END_REQUEST) {
-      this.#recorder.clientsEnded(await this.#context.owners.end(origin.owner));
+      if (origin.owner.kind === 'remote') this.recorder.closeSession(origin.owner.name);
+      // In a recorded script, all clients have one owner.
+      for (const name of await this.#context.owners.end(origin.owner))
+        this.recorder.begin(parse(`try clients named ${quoteText(name)} break`) as Action)?.ended(DONE);
       return DONE;
     }
     if (line.startsWith(LIFT_REQUEST)) {
@@ -150,8 +180,8 @@ class LineInterpreter implements Interpreter {
     try {
       if (line.startsWith(RECORD_REQUEST)) {
         const action = parse(line.slice(RECORD_REQUEST.length));
-        if (action !== null) this.#recorder.begin(action)?.(DONE, null);
-        return { kind: 'done', text: '', data: this.#recorder.path !== null };
+        if (action !== null) this.recorder.begin(action)?.ended(DONE);
+        return { kind: 'done', text: '', data: this.recorder.path !== null };
       }
       const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
       caller.ends.push(...ends);
@@ -175,6 +205,7 @@ class LineInterpreter implements Interpreter {
     const caller: LineCaller = {
       origin,
       isClientOld,
+      session: sessionOf(origin),
       role: isClient ? 'client' : 'operator',
       clients,
       isScript: isScript(origin.owner),
@@ -183,11 +214,13 @@ class LineInterpreter implements Interpreter {
       notes: [],
       typedLine: origin.source === 'tui' ? line.slice(0, TYPED_LINE_LENGTH) : undefined,
       report: null,
+      record: null,
       call: null,
       fate: undefined,
       note: text => caller.notes.push(text),
       onSend: call => caller.report?.send(call) ?? null,
       onCall: (call, fate) => {
+        caller.record?.called(call);
         caller.call = call;
         caller.fate = fate;
       },
@@ -221,14 +254,15 @@ class LineInterpreter implements Interpreter {
     if (onNames !== null) caller.note(onNames);
     const isOwnUi = source === 'tui' && owner.kind === 'local';
     const meant = isOwnUi && !caller.isScript ? withAllClocks(action) : action;
-    const record = this.#recorder.begin(meant);
+    if (caller.session !== null) this.recorder.openSession(caller.session);
+    caller.record = this.recorder.begin(meant);
     const isOverGateway = owner.kind !== 'local';
     const report = new LineReport(control, action, isOverGateway ? 'gateway' : source);
     caller.report = report;
     report.start(caller.role);
     const result = withRemarks(await this.#withLease(meant, caller), remarkOn(line), caller.notes);
     if (rowOf(withoutTry(action)).group === 'nodes') this.#context.leases.forgetRepaired();
-    record?.(result, caller.call);
+    caller.record?.ended(result);
     report.end(result);
     if (action.kind === 'record-stop' && result.kind === 'done' && isOverGateway)
       return { ...result, text: recordingText(result.data as Recording) };

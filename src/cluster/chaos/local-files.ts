@@ -1,27 +1,27 @@
 /**
- * The commands that need local files. `upload FILE` becomes an inline matrix, and the script from `record stop` is written to a file.
+ * The commands that need local files. `upload FILE` becomes an inline matrix, and the script from `record stop` or `export` is written to a file.
  *
  * @module
  */
 
 import { sizeProblem } from '../../base/config/matrix-file.ts';
-import { count } from '../../base/text/count.ts';
 import { codeOf, messageOf } from '../../base/text/errors.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
 import type { CommandResult } from '../control/handle.ts';
 import type { ParseContext } from './language/argument-reader.ts';
 import type { Action } from './language/command-table.ts';
-import type { Recording } from './language/execution/execution-context.ts';
 import { parse } from './language/parse.ts';
 import { print } from './language/print.ts';
+import { type Recording, writtenText } from './language/recording.ts';
 import { CommandSyntaxError } from './language/syntax-error.ts';
 
 export interface LocalFiles {
   /** Reads and checks a matrix file. @throws an error that names the problem and its position */
   readonly readMatrix: (path: string) => readonly (readonly number[])[];
-  readonly writeText: (path: string, text: string) => void;
-  /** Called before a recording begins. @throws an error if the file cannot be written, or if other data would be lost */
-  readonly checkRecording: (path: string) => void;
+  /** @throws an error if the file cannot be written, or is there already */
+  readonly checkNew: (path: string) => void;
+  /** Writes a script that only its owner can read, and replaces no file. Returns the name that it has got. */
+  readonly writeNew: (path: string, text: string) => string;
 }
 
 export type Execute = (line: string) => Promise<CommandResult>;
@@ -33,12 +33,12 @@ export const withFiles =
     const action = parseQuietly(line);
     const inner = action?.kind === 'try' ? action.action : action;
     if (action === null || inner === null) return execute(line);
-    if (inner.kind === 'record-stop') return writeRecording(await execute(line), files);
-    if (inner.kind !== 'upload' && inner.kind !== 'record') return execute(line);
+    if (inner.kind === 'record-stop') return saved(await execute(line), files);
+    if (inner.kind !== 'upload' && inner.kind !== 'record' && inner.kind !== 'export') return execute(line);
     try {
-      if (inner.kind === 'record') {
-        files.checkRecording(inner.path);
-        return await execute(line);
+      if (inner.kind !== 'upload') {
+        files.checkNew(inner.path);
+        return saved(await execute(line), files, inner.path);
       }
       const matrix: Action = { kind: 'matrix', rows: files.readMatrix(inner.path) };
       const result = await execute(print(action.kind === 'try' ? { kind: 'try', action: matrix } : matrix));
@@ -66,16 +66,17 @@ export const parseQuietly = (line: string, context: ParseContext = {}): Action |
   }
 };
 
-const writeRecording = (result: CommandResult, files: LocalFiles): CommandResult => {
+/** @param path replaces the path in the reply, which a remote cluster has chosen */
+function saved(result: CommandResult, files: LocalFiles, path?: string): CommandResult {
   if (result.kind !== 'done' || result.data === undefined) return result;
-  const { path, script, lines } = result.data as Recording;
+  const recording = result.data as Recording;
   try {
-    files.writeText(path, script);
-    return { ...result, text: `${count(lines, 'line')} written to ${path}` };
+    const name = files.writeNew(path ?? recording.path, recording.script);
+    return { ...result, text: writtenText(recording, name) };
   } catch (error) {
     return failed(error);
   }
-};
+}
 
 export const failed = (error: unknown): CommandResult => {
   const code = codeOf(error) ?? 'file';

@@ -3,33 +3,11 @@
  *
  * @module
  */
-import type { ClusterConfig } from '../../base/config/cluster-config.ts';
 
 /** Time of a message between two nodes without a delay. */
 export const LINK_MS = 0.2;
 /** Time that a delayed message takes beyond its delay: it passes the router's thread, whose timers count whole milliseconds. */
 export const ROUTER_MS = 1.2;
-
-/** The fields of a config that a simulated cluster obeys. */
-export const SIMULATED_FIELDS: ReadonlySet<string> = new Set([
-  'heartbeatMs',
-  'electionTimeoutMinMs',
-  'electionTimeoutMaxMs',
-  'rpcTimeoutMs',
-  'snapshotEntries',
-  'messageBytes',
-  'reads',
-  'maxKeyBytes',
-  'maxValueBytes',
-  'maxScriptSteps',
-  'maxScriptMb',
-  'maxClients',
-  'dataLimitMb',
-  'afterDiskError',
-  'maxLevel',
-  'followerWrites',
-  'clusterEnabled',
-] satisfies (keyof ClusterConfig)[]);
 
 export const IGNORED_KEYS = 'the keys for addresses, ports, passwords, TLS and idle cores';
 

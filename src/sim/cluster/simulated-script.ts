@@ -4,12 +4,12 @@
  * @module
  */
 import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.ts';
+import { SIMULATED_FIELDS } from '../../base/config/with-settings.ts';
 import type { ScriptCluster, ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
 import type { ViolationKind } from '../checks/violation.ts';
 import type { Machine } from '../machine/machine.ts';
-import { SIMULATED_FIELDS } from './series-model.ts';
 
 /** A verdict that replaces the script's own, and its reason. */
 export interface Overruling {

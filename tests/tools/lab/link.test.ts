@@ -1,9 +1,7 @@
 /** Tests that a link can contain a complete run, and that the error for a damaged link names the problem. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseScript } from '../../../src/cluster/chaos/script/script.ts';
 import { drawPlan } from '../../../src/sim/plan/draw-plan.ts';
-import { asScript, whyNoScript } from '../../../tools/lab/experiment/as-script.ts';
 import { codeOf, LinkError, momentOf } from '../../../tools/lab/experiment/link.ts';
 import { experimentOf } from './sessions.ts';
 
@@ -76,31 +74,11 @@ test('a link that was cut, made up or is too much says so', async () => {
   assert.match(await refusal(await packed({ v: 1, s: 1, n: 5, t: 0, c: 'x'.repeat(3_000_000) })), /too much/);
 });
 
-test('a run becomes a script that can be read again', () => {
-  const script = asScript(experimentOf({ nodes: 3, seed: 4, acts: ACTS }));
-  const { nodes, seed, statements } = parseScript(script);
-  assert.is(nodes, 3);
-  assert.is(seed, 4);
-  assert.is(statements.length, 3, 'the seed and both acts');
-  assert.match(script, 'at 2.4s try put');
-});
-
 test('a link keeps its exact time, and says which version made it', async () => {
   const origin = { version: '1.2.3', fingerprint: '5044f18c-794-12-ok' };
   const moment = { experiment: experimentOf(), atMs: 1_171.662_200_000_3, origin };
   assert.equal(await momentOf(await codeOf(moment)), moment);
   assert.match(await refusal(await packed({ v: 1, s: 1, n: 5, t: 0, o: 7 })), /which version/);
-});
-
-test('a script keeps plain Redis commands, and is refused if it would leave something out', () => {
-  const actsOf = (...lines: readonly string[]) => lines.map((line, at) => ({ atMs: 1_000 + at, line }));
-  const plain = experimentOf({ acts: actsOf('SET price 5', 'n2> get price', 'INCR sold') });
-  assert.is(whyNoScript(plain), null);
-  assert.match(asScript(plain), /try put price 5\n.*try via 2 get price\n.*try incr sold/);
-  assert.is(parseScript(asScript(plain)).statements.length, 4);
-  for (const line of ['LPUSH jobs a', 'SET price 5 EX 1', 'drop message 12'])
-    assert.match(whyNoScript(experimentOf({ acts: actsOf(line) })) ?? '', line);
-  assert.match(whyNoScript(experimentOf({ rule: 'ack-before-sync' })) ?? '', /cannot turn off a rule/);
 });
 
 test('a link to a story keeps its name, and a link to a directed scene of an earlier version keeps its plan', async () => {

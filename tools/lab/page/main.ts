@@ -14,7 +14,7 @@ import { GUIDE } from './dialogs/guide.ts';
 import { openHistoryCheck } from './dialogs/history-check.ts';
 import { openRuleMenu, showOtherRules } from './dialogs/rule-menu.ts';
 import { openSceneMenu, showMistakes, showScenes } from './dialogs/scene-menu.ts';
-import { share, shareSolution } from './dialogs/share.ts';
+import { share, shareSolution, showScript } from './dialogs/share.ts';
 import { FaultButtons } from './fault-buttons.ts';
 import { listenToKeys } from './keys.ts';
 import { Opener, VERSION } from './opener.ts';
@@ -65,6 +65,7 @@ function onAnswer(answer: StageReply): void {
     exerciseCard.show(answer.experiment, answer.frame);
     if (answer.isNew) faultButtons.showSize(answer.frame.view.places);
   } else if (answer.kind === 'completed') commands.offer(answer.line, answer.completion);
+  else if (answer.kind === 'script') showScript(answer.shared);
   else if (answer.kind === 'script-read') {
     showMistakes(answer.mistakes);
     // The seed is the default of `raftkv run --simulated`.
@@ -101,6 +102,7 @@ async function shareMoment(): Promise<void> {
   }
   const origin = { version: VERSION, fingerprint: frame.fingerprint };
   await share({ experiment, atMs: frame.view.atMs, origin });
+  control.ask({ kind: 'script' });
 }
 
 function draw(nowMs: number): void {

@@ -16,6 +16,7 @@ const ASIDE: ReadonlySet<Request['kind']> = new Set([
   'explain-node',
   'complete',
   'read-script',
+  'script',
   'mutants',
   'scenes',
 ] as const);

@@ -14,6 +14,7 @@ import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';
 import type { Machine } from '../../../src/sim/machine/machine.ts';
 import type { CallLog } from './logs/call-log.ts';
 import type { RedisLine } from './redis-line.ts';
+import type { ConsoleRecord } from './session-script.ts';
 import type { TypedCalls } from './verdict/typed-calls.ts';
 
 type Settle = (result: CommandResult, reply: ClientReply | null) => void;
@@ -42,11 +43,19 @@ export class RedisConsole {
   readonly #report: (text: string) => void;
   readonly #calls: CallLog;
   readonly #typed: TypedCalls;
+  readonly #script: ConsoleRecord;
   readonly #lines = new Map<number, Line>();
 
   /** @param report called with messages that the server sends without a request */
-  constructor(machine: Machine, calls: CallLog, typed: TypedCalls, report: (text: string) => void) {
+  constructor(
+    machine: Machine,
+    calls: CallLog,
+    typed: TypedCalls,
+    script: ConsoleRecord,
+    report: (text: string) => void,
+  ) {
     this.#typed = typed;
+    this.#script = script;
     this.#calls = calls;
     this.#machine = machine;
     this.#report = report;
@@ -72,7 +81,9 @@ export class RedisConsole {
     return new Promise(resolve => {
       const record = this.#calls.begin(target.index, words);
       const judge = this.#typed.begin(target.index, words);
+      const toScript = this.#script.begin(target.index, words, node === null);
       line.waiting.push((result, reply) => {
+        toScript(result, reply);
         judge(reply);
         record(result, reply);
         resolve(result);

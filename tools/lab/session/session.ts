@@ -7,6 +7,7 @@
  */
 
 import { createInterpreter, type Interpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import { OWN_SESSION } from '../../../src/cluster/chaos/script/recorder.ts';
 import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
 import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
 import type { CommandResult } from '../../../src/cluster/control/handle.ts';
@@ -39,6 +40,7 @@ import { redisLineOf } from './redis-line.ts';
 import { mustBeRead, playScene, type Scene, type SceneCard, sceneOf } from './scene-play.ts';
 import { readScriptText } from './script-file.ts';
 import { playScript, type ScriptEnd } from './script-play.ts';
+import { ConsoleRecord, type SharedScript, sharedScript } from './session-script.ts';
 import { SimulatedWorkload } from './simulated-workload.ts';
 import { Director } from './story/director.ts';
 import { factsOf } from './story/facts.ts';
@@ -144,8 +146,12 @@ export class LabSession {
     this.#checker = new LiveChecker(time.now);
     this.#typed = new TypedCalls(this.#checker, time.now, !isPlanned && !isScripted);
     this.calls = new CallLog(time.now);
-    this.#console = new RedisConsole(machine, this.calls, this.#typed, message =>
-      this.control.note({ code: 'unrequested-reply', message }),
+    this.#console = new RedisConsole(
+      machine,
+      this.calls,
+      this.#typed,
+      new ConsoleRecord(() => this.#interpreter.recorder),
+      message => this.control.note({ code: 'unrequested-reply', message }),
     );
     this.load = new LoadLog(machine, this.#checker, this.entries);
     simulation.load.listener = this.load;
@@ -163,6 +169,7 @@ export class LabSession {
       now: time.now,
       sleep: time.sleep,
       openWorkload: async () => workload,
+      config: machine.runtime.spec.config,
     });
     this.#runner = new PlanRunner(simulation, () => this.#acts.length === 0);
     const exercise = exerciseOf(experiment);
@@ -174,7 +181,13 @@ export class LabSession {
     if (file !== null) queue.after(0, () => void this.#playScript(file).catch(machine.failWith));
   }
 
+  /** The record begins with the first command, because the cluster has no nodes before its start. */
+  #record(): void {
+    if (this.#experiment.plan === null) this.#interpreter.recorder.openSession(OWN_SESSION);
+  }
+
   #playScene(scene: Scene): void {
+    this.#record();
     void playScene(scene, {
       interpreter: this.#interpreter,
       status: () => this.control.status(),
@@ -198,6 +211,7 @@ export class LabSession {
 
   async #playScript(file: ScriptFile): Promise<void> {
     await this.simulation.started;
+    this.#record();
     const cluster = {
       execute: this.#interpreter.execute.bind(this.#interpreter),
       status: async () => this.control.status(),
@@ -218,6 +232,16 @@ export class LabSession {
   /** The experiment, including all actions up to now. */
   get experiment(): Experiment {
     return { ...this.#experiment, acts: [...this.#acts] };
+  }
+
+  /** Returns the session so far as a script. */
+  script(): Promise<SharedScript> {
+    this.#record();
+    return sharedScript(
+      this.experiment,
+      this.#interpreter.recorder.session(OWN_SESSION),
+      this.verdict.violation !== null,
+    );
   }
 
   /** Whether the plan has reached its end. */
@@ -357,6 +381,7 @@ export class LabSession {
   }
 
   #run(line: string): Promise<CommandResult> {
+    this.#record();
     const redis = redisLineOf(line);
     const dropped = droppedMessage(line);
     if (dropped !== null) return Promise.resolve(this.#drop(dropped));

@@ -25,6 +25,7 @@ import { type Playback, recordPlayback } from './playback.ts';
 import { redisLineOf, redisNames } from './redis-line.ts';
 import { readScriptText } from './script-file.ts';
 import { LabSession } from './session.ts';
+import type { SharedScript } from './session-script.ts';
 import { asMove } from './story/referee.ts';
 
 export type Request =
@@ -51,6 +52,8 @@ export type Request =
   | { readonly kind: 'complete'; readonly line: string }
   /** Looks for mistakes in a script. The open experiment goes on. */
   | { readonly kind: 'read-script'; readonly text: string }
+  /** Asks for the open session as a script. */
+  | { readonly kind: 'script' }
   /** Checks a history that does not belong to the session. */
   | { readonly kind: 'check'; readonly text: string; readonly initial: string | null };
 
@@ -89,6 +92,7 @@ export type StageReply =
       /** False for a fault that has worked, because the picture shows it. */
       readonly isShown: boolean;
     }
+  | { readonly kind: 'script'; readonly shared: SharedScript }
   | { readonly kind: 'script-read'; readonly text: string; readonly mistakes: string | null }
   | { readonly kind: 'film'; readonly chapter: string; readonly on: Playback; readonly off: Playback | null }
   /** Describes the event at which a step stopped. */
@@ -225,6 +229,9 @@ export class Stage {
         this.#post({ kind: 'completed', line, completion: { start, words: [...words, ...more] } });
         return;
       }
+      case 'script':
+        this.#post({ kind: 'script', shared: await this.#open.script() });
+        return;
       case 'read-script':
         this.#post({ kind: 'script-read', text: request.text, mistakes: mistakesIn(request.text) });
         return;

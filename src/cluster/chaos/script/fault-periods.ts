@@ -39,6 +39,7 @@ type WithoutPeriod =
   | 'list-hosts'
   | 'put'
   | 'random-stop'
+  | 'export'
   | 'record'
   | 'record-stop'
   | 'redis'

@@ -1,132 +1,202 @@
 /**
- * Records the commands that run, with their times, as a script.
+ * Records the commands that run, and their replies: after `record`, and during the whole session of each terminal UI.
  *
  * @module
  */
 
+import { type ClusterConfig, DEFAULT_CONFIG } from '../../../base/config/cluster-config.ts';
+import { settingsOf } from '../../../base/config/with-settings.ts';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
 import type { CommandResult, EndedCall } from '../../control/handle.ts';
 import { type Action, isCommandName, rowOf, withoutTry } from '../language/command-table.ts';
-import type { ExecutionContext, Recording } from '../language/execution/execution-context.ts';
-import { quoteBytes, quoteText } from '../language/quote.ts';
+import type { ExecutionContext } from '../language/execution/execution-context.ts';
+import { print } from '../language/print.ts';
+import { quoteBytes } from '../language/quote.ts';
+import type { Draft, Recording } from '../language/recording.ts';
 import { parseQuietly } from '../local-files.ts';
-import { type RanCommand, type TimedLine, timedLines } from './recorded-lines.ts';
+import { draftLines, type RanCommand, type Situation } from './recorded-lines.ts';
+import { callReplyOf } from './recorded-replies.ts';
 
-/** Maximum number of recorded lines. Later commands are dropped, and the script ends with a note about it. */
-const MAX_LINES = 10_000;
+/** Limits of a record. After them, `record` drops further commands, and a session forgets its older half. */
+const MAX_COMMANDS = 10_000;
+const MAX_CHARACTERS = 16 * 1024 * 1024;
+/** Of more sessions, the oldest is forgotten. Its program has usually been killed. */
+const MAX_SESSIONS = 16;
+
+/** The name of the session of the program that runs the cluster. An attached program's session has the name of its owner. */
+export const OWN_SESSION = '';
 
 /** Formats a recording for clients that receive replies as plain text only. */
 export const recordingText = ({ path, script, lines }: Recording): string =>
   `recorded ${lines} lines for ${JSON.stringify(path)}\n${script}`;
 
 interface Take {
-  readonly path: string;
-  readonly startedAt: number;
+  /** The lines that give a new cluster the state of this one at the start. */
   readonly header: readonly string[];
-  /** In the order in which they began. */
-  readonly commands: (RanCommand | TimedLine)[];
-  /** The last term whose leader the script sets. */
-  term: number | null;
-  isCut: boolean;
+  readonly seed: number;
+  readonly start: Situation;
+  readonly hadKeys: boolean;
+  readonly commands: RanCommand[];
+  characters: number;
+  missing: Draft['missing'];
 }
+
+/** Takes the outcome of a recorded command. */
+export interface CommandRecord {
+  called(call: EndedCall): void;
+  ended(result: CommandResult): void;
+}
+
+const fullness = ({ commands, characters }: Take): number =>
+  Math.max(commands.length / MAX_COMMANDS, characters / MAX_CHARACTERS);
 
 export class Recorder {
   readonly #context: () => ExecutionContext;
-  #take: Take | null = null;
+  readonly #config: ClusterConfig | undefined;
+  #recording: { readonly path: string; readonly take: Take } | null = null;
+  /** A session that is half full has a second take, which replaces the first one at the limit. */
+  readonly #sessions = new Map<string, readonly Take[]>();
+  #situations = 0;
 
-  constructor(context: () => ExecutionContext) {
+  /** @param config absent if a script cannot have the settings of this cluster */
+  constructor(context: () => ExecutionContext, config: ClusterConfig | undefined) {
     this.#context = context;
+    this.#config = config;
   }
 
   get path(): string | null {
-    return this.#take?.path ?? null;
+    return this.#recording?.path ?? null;
   }
 
   /** @param context has the seed and the variables with which the script begins */
   start(path: string, context: ExecutionContext): void {
-    const { leader, term } = context.control.status();
-    this.#take = {
-      path,
-      startedAt: context.now(),
-      header: headerOf(context),
-      commands: [],
-      term: leader === null ? null : term,
-      isCut: false,
+    this.#recording = { path, take: this.#newTake(context) };
+  }
+
+  /** Stops the recording. Returns null if none was running. */
+  stop(): { readonly path: string; readonly draft: Draft } | null {
+    const recording = this.#recording;
+    this.#recording = null;
+    return recording && { path: recording.path, draft: this.#draftOf(recording.take) };
+  }
+
+  /** Begins to record a session, unless that has begun already. */
+  openSession(name: string): void {
+    if (this.#sessions.has(name)) return;
+    this.#sessions.set(name, [this.#newTake(this.#context())]);
+    const [oldest = name] = [...this.#sessions.keys()].filter(other => other !== OWN_SESSION);
+    if (this.#sessions.size > MAX_SESSIONS) this.#sessions.delete(oldest);
+  }
+
+  closeSession(name: string): void {
+    this.#sessions.delete(name);
+  }
+
+  /** Returns the session so far; null: it is not recorded. */
+  session(name: string): Draft | null {
+    const [take] = this.#sessions.get(name) ?? [];
+    return take === undefined ? null : this.#draftOf(take);
+  }
+
+  /** Call this before a command runs. Returns null if the command is not recorded. */
+  begin(action: Action): CommandRecord | null {
+    if ((this.#recording === null && this.#sessions.size === 0) || !isRecorded(action)) return null;
+    const takes = this.#takesWithRoom();
+    const command: RanCommand = { action, start: this.#situation(), end: null, call: null };
+    const count = (text: string): void => {
+      for (const take of takes) take.characters += text.length;
+    };
+    for (const take of takes) take.commands.push(command);
+    count(print(action));
+    return {
+      called: call => {
+        command.call = { ...callReplyOf(call), end: this.#situation() };
+        count(command.call.test ?? '');
+      },
+      ended: result => {
+        // A reply may have megabytes.
+        const kept =
+          rowOf(withoutTry(action)).group === 'KV'
+            ? ({ kind: result.kind, text: '', code: '' } satisfies CommandResult)
+            : result;
+        command.end = { ...this.#situation(), result: kept };
+      },
     };
   }
 
-  /** Call this before a command runs. Returns the function that takes its result, or null if the command is not recorded. */
-  begin(action: Action): ((result: CommandResult, call: EndedCall | null) => void) | null {
-    const take = this.#take;
-    if (take === null || !isRecorded(action)) return null;
-    const { control, now } = this.#context();
-    const atMs = now() - take.startedAt;
-    const { leader, term } = control.status();
-    // In another run, another node may have won the election.
-    if (leader !== null && term !== take.term) {
-      take.term = term;
-      add(take, atMs, 'try wait until leader', `try transfer ${leader}`);
+  #takesWithRoom(): readonly Take[] {
+    for (const [name, takes] of this.#sessions) {
+      const kept = takes.filter(take => fullness(take) < 1);
+      const newest = kept.at(-1);
+      if (newest === undefined || fullness(newest) >= 1 / 2)
+        kept.push({ ...this.#newTake(this.#context()), missing: 'beginning' });
+      this.#sessions.set(name, kept);
     }
-    const command: RanCommand = { action, atMs, end: null };
-    add(take, atMs, command);
-    return (result, call) => {
-      if (withoutTry(action).kind === 'transfer' && result.kind === 'done') take.term = control.status().term;
-      // A reply may have megabytes.
-      const kept =
-        call === null ? result : ({ kind: result.kind, text: '', code: '' } satisfies CommandResult);
-      const isUnknown = call?.outcome === null;
-      command.end = {
-        atMs: now() - take.startedAt,
-        begun: take.commands.length,
-        result: kept,
-        node: call?.node ?? null,
-        isUnknown,
-      };
+    const take = this.#recording?.take;
+    if (take !== undefined && fullness(take) >= 1) take.missing = 'end';
+    return [...(take?.missing === null ? [take] : []), ...[...this.#sessions.values()].flat()];
+  }
+
+  #situation(): Situation {
+    const { control, now } = this.#context();
+    const status = control.status();
+    return {
+      atMs: now(),
+      number: this.#situations++,
+      leader: status.leader,
+      term: status.nodes[status.leader ?? -1]?.raft?.term ?? status.term,
+      speed: status.speed ?? 1,
+      hasFaults: activeFaultsOf(status).size > 0,
+      hasLoss: status.links.some(({ faults: { drop } }) => drop > 0 && drop < 1),
     };
   }
 
-  /** Records that an owner has closed its clients. In the script, all clients have one owner. */
-  clientsEnded(names: readonly string[]): void {
-    const take = this.#take;
-    if (take === null) return;
-    const atMs = this.#context().now() - take.startedAt;
-    add(take, atMs, ...names.map(name => `try clients named ${quoteText(name)} break`));
+  #newTake(context: ExecutionContext): Take {
+    const header = headerOf(context, this.#config);
+    const hadKeys = context.control.status().nodes.some(({ keys }) => keys > 0);
+    return {
+      header,
+      seed: context.seed,
+      start: this.#situation(),
+      hadKeys,
+      commands: [],
+      characters: 0,
+      missing: null,
+    };
   }
 
-  /** Stops the recording and returns it, or null if no recording was running. */
-  stop(): Recording | null {
-    const take = this.#take;
-    if (take === null) return null;
-    this.#take = null;
-    const all = [...take.header, ...timedLines(take.commands, this.#context().chosen)];
-    const isCut = take.isCut || all.length > MAX_LINES;
-    const lines = [...all.slice(0, MAX_LINES), ...(isCut ? [`# cut after ${MAX_LINES} lines`] : [])];
-    return { path: take.path, script: `${lines.join('\n')}\n`, lines: lines.length };
+  #draftOf({ header, seed, start, hadKeys, commands, missing }: Take): Draft {
+    const { chosen } = this.#context();
+    const lines = draftLines({ start, hadKeys, commands, chosen, config: this.#config ?? DEFAULT_CONFIG });
+    return {
+      seed,
+      lines: [...header.map(text => ({ text, role: 'command' }) as const), ...lines],
+      missing,
+      hasChance: commands.some(
+        ({ start, call }) => start.hasLoss || (call?.outcome === 'unknown' && call.mayWrite),
+      ),
+    };
   }
 }
 
-function add(take: Take, atMs: number, ...commands: readonly (RanCommand | string)[]): void {
-  take.isCut ||= take.header.length + take.commands.length + commands.length > MAX_LINES;
-  if (!take.isCut)
-    take.commands.push(...commands.map(one => (typeof one === 'string' ? { atMs, text: one } : one)));
-}
-
-/** Returns the lines that give a new cluster the leader, the faults and the named nodes of this one. */
-function headerOf(context: ExecutionContext): readonly string[] {
+/** Returns the lines that give a new cluster the settings, the leader, the faults and the named nodes of this one. */
+function headerOf(context: ExecutionContext, config: ClusterConfig | undefined): readonly string[] {
   const status = context.control.status();
   const nodes = status.nodes.length;
   const faults = [...activeFaultsOf(status).values()].filter(({ name }) => isCommandName(name));
   const namings = [...context.names].map(name => `let ${name} = ${quoteBytes(context.bytesOf({ name }))}`);
   return [
     `nodes ${nodes}`,
+    ...(config === undefined ? [] : settingsOf(config).map(({ key, value }) => `config ${key} ${value}`)),
     `seed ${context.seed}`,
-    ...(status.leader === null ? [] : [`try transfer ${status.leader}`]),
+    ...(status.leader === null ? [] : [`transfer ${status.leader}`]),
+    ...status.nodes.flatMap(({ node, state }) => (state === 'removed' ? [`remove ${node}`] : [])),
     ...namings.filter(line => /\d$/.test(line) && parseQuietly(line, { nodes }) !== null),
     ...linesOf(faults, nodes),
   ];
 }
 
-/** Commands that only read or wait are not recorded. Waiting is implied, because every line has its time. */
+/** Commands that only read or wait are not recorded. The times of the other commands give the pauses. */
 const isRecorded = (action: Action): boolean => {
   if (action.kind === 'try') return isRecorded(action.action);
   // The recording has the faults of `random` instead of that command.

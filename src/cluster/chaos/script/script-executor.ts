@@ -6,9 +6,9 @@
 import { dirname, resolve } from 'node:path';
 import { loadMatrix } from '../../../base/config/load-config.ts';
 import { fromHome } from '../../../base/text/home-path.ts';
-import { outputFile, writeOutputFile } from '../../../base/text/output-file.ts';
 import type { ClusterHandle, CommandResult, Sender } from '../../control/handle.ts';
 import { withFiles } from '../local-files.ts';
+import { recordedFiles } from '../recorded-files.ts';
 
 /** @param path the script; paths are relative to the current directory if there is none */
 export const scriptExecutor = (
@@ -19,7 +19,6 @@ export const scriptExecutor = (
   const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
   return withFiles(line => cluster.execute(line, sender), {
     readMatrix: name => loadMatrix(placeOf(name)),
-    writeText: (name, text) => writeOutputFile(placeOf(name), text),
-    checkRecording: name => void outputFile(placeOf(name), 'recording'),
+    ...recordedFiles(placeOf),
   });
 };

@@ -2,7 +2,7 @@
 import '../../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Recording } from '../../../../src/cluster/chaos/language/execution/execution-context.ts';
+import type { Recording } from '../../../../src/cluster/chaos/language/recording.ts';
 import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';
 import { activeFaultsOf } from '../../../../src/contract/faults/active-faults.ts';

@@ -3,17 +3,19 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { html } from '../../../../src/explain/page/viewer/elements.ts';
 import type { Chapter } from '../../essay/chapter.ts';
 import type { Exercise } from '../../exercises/exercises.ts';
-import { asScript, whyNoScript } from '../../experiment/as-script.ts';
 import type { Act } from '../../experiment/experiment.ts';
 import { codeOf, type LinkTarget } from '../../experiment/link.ts';
 import { chapterLink, exerciseLink } from '../../experiment/named-link.ts';
+import type { SharedScript } from '../../session/session-script.ts';
 import { setAddress } from '../visits.ts';
 import { Window } from './dialog.ts';
 
 const window = new Window('Share', 'share');
+/** The script arrives after the window has opened. */
+const scriptPart = html('div');
 
 /** Returns the address of this page with another link. */
 const addressOf = (code: string, isEmbedded: boolean): string =>
@@ -51,19 +53,7 @@ export function shareSolution({ name }: Exercise, acts: readonly Act[]): void {
 export async function share(moment: LinkTarget): Promise<void> {
   const code = await codeOf(moment);
   setAddress(code);
-  const refusal = whyNoScript(moment.experiment);
-  const script = [
-    html(
-      'p',
-      {},
-      'As a script, ',
-      html('code', {}, 'raftkv run FILE'),
-      ' plays it on real threads, and ',
-      html('code', {}, '--simulated'),
-      ' in virtual time.',
-    ),
-    copied('Script', asScript(moment.experiment)),
-  ];
+  scriptPart.replaceChildren(html('p', {}, 'The lab is checking the script of this run …'));
   window.show(
     html(
       'p',
@@ -72,9 +62,27 @@ export async function share(moment: LinkTarget): Promise<void> {
     ),
     copied('Link', location.href),
     ...embedding(code, 'A run of a Raft cluster'),
-    ...(refusal === null
-      ? script
-      : [html('p', {}, 'There is no script for this run. ', foreignText(refusal))]),
+    scriptPart,
+  );
+}
+
+export function showScript(shared: SharedScript): void {
+  if ('refusal' in shared) {
+    scriptPart.replaceChildren(html('p', {}, 'There is no script for this run. ', shared.refusal));
+    return;
+  }
+  scriptPart.replaceChildren(
+    html(
+      'p',
+      {},
+      'As a script, ',
+      html('code', {}, 'raftkv run FILE'),
+      ' plays it on real threads, and ',
+      html('code', {}, '--simulated'),
+      ' in virtual time.',
+      shared.summary === undefined ? '' : ` It has ${shared.summary}.`,
+    ),
+    copied('Script', shared.script),
   );
 }
 

@@ -32,6 +32,7 @@ import { resolvePick, withRoles } from '../execution/resolve-nodes.ts';
 import type { Caller } from '../execution/session-clients.ts';
 import { type Measured, printMeasured, readMeasured } from '../measure.ts';
 import { quoteBytes, quoteText, words } from '../quote.ts';
+import { TRIAL_LIMIT_MS } from '../recording.ts';
 import { printReplyOf, readOwner } from '../reply-condition.ts';
 import { type NodePick, printPick, readPick, readPickList, variableIn } from '../selector.ts';
 import { type CommandSpec, command, OTHER } from './command-row.ts';
@@ -387,7 +388,7 @@ export const SESSION_COMMANDS = {
   record: command<RecordAction>({
     group: 'session',
     forms: {
-      FILE: 'Records all commands as a script.',
+      FILE: 'Records all further commands and their replies as a script.',
       stop: 'Ends the recording, and writes the file.',
     },
     examples: ['record session.chaos', 'record stop'],
@@ -400,7 +401,7 @@ export const SESSION_COMMANDS = {
       if (action.kind === 'record-stop') return 'record stop';
       return words('record', action.path === 'stop' ? '"stop"' : quoteText(action.path));
     },
-    run: (action, context) => {
+    run: async (action, context, caller) => {
       const { recorder } = context;
       if (action.kind === 'record') {
         if (recorder.path !== null)
@@ -408,12 +409,31 @@ export const SESSION_COMMANDS = {
         recorder.start(action.path, context);
         return { text: `recording to ${action.path}` };
       }
-      const recording = recorder.stop();
+      const recording = await recorder.stop(context, caller);
       if (recording === null) throw new ControlError('refused', 'nothing is being recorded');
       return { text: `recorded ${count(recording.lines, 'line')}`, data: recording };
     },
     logs: { record: 'command', 'record-stop': 'command' },
     isRecorded: false,
+    takesMs: ({ kind }) => (kind === 'record' ? 0 : TRIAL_LIMIT_MS),
+  }),
+  export: command<{ readonly kind: 'export'; readonly path: string }>({
+    group: 'session',
+    forms: {
+      FILE: 'Writes the session of the terminal UI so far as a script. Its replies become expectations.',
+    },
+    examples: ['export session.chaos'],
+    change: 'nothing',
+    parse: reader => ({ kind: 'export', path: reader.text('a file name') }),
+    print: ({ path }) => words('export', quoteText(path)),
+    run: async ({ path }, context, caller) => {
+      const recording = await context.recorder.export(path, context, caller);
+      if (recording === null)
+        throw new ControlError('refused', 'only the terminal UI keeps its session: use `record FILE` first');
+      return { text: `exported ${count(recording.lines, 'line')}`, data: recording };
+    },
+    logs: { export: null },
+    takesMs: () => TRIAL_LIMIT_MS,
   }),
   help: command<{ readonly kind: 'help'; readonly command: string | null }>({
     group: 'session',

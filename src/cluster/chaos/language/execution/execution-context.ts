@@ -6,17 +6,20 @@
  * @module
  */
 
+import type { ClusterConfig } from '../../../../base/config/cluster-config.ts';
 import { Random } from '../../../../base/random.ts';
 import type { ControlAnswer } from '../../../../contract/faults/controls.ts';
 import { ControlError } from '../../../common/rpc/control-error.ts';
 import type { ClusterControl } from '../../../control/cluster-control.ts';
 import { quoteBytes } from '../quote.ts';
+import type { Recording, TryDraft } from '../recording.ts';
 import type { NodePick, NodeSet } from '../selector.ts';
 import type { Word } from '../word.ts';
 import type { OpenWorkload, WorkloadRunner } from '../workload.ts';
 import { ClientOwners } from './client-owners.ts';
 import { FaultLeases, type RunningRandom } from './fault-leases.ts';
 import { SenderGone } from './sender-end.ts';
+import type { Caller } from './session-clients.ts';
 import { SpeedLeases } from './speed-leases.ts';
 
 /** The answer of a command that succeeded. */
@@ -38,14 +41,10 @@ export interface InterpreterOptions {
   readonly openWorkload?: OpenWorkload;
   /** Set if the nodes define their own message types. The parser then accepts any message name. */
   readonly anyMessage?: boolean;
-}
-
-/** A script of commands with their times. */
-export interface Recording {
-  /** Path of the file. The client that stops the recording writes it. */
-  readonly path: string;
-  readonly script: string;
-  readonly lines: number;
+  /** The settings for a recorded script. */
+  readonly config?: ClusterConfig;
+  /** Simulates a recorded script. If absent, its replies stay comments. */
+  readonly tryDraft?: TryDraft;
 }
 
 /** Functions that the interpreter provides to the commands that control the session. */
@@ -63,7 +62,9 @@ export interface SessionTools {
     readonly path: string | null;
     start(path: string, context: ExecutionContext): void;
     /** Returns null if no recording was running. */
-    stop(): Recording | null;
+    stop(context: ExecutionContext, caller: Caller): Promise<Recording> | null;
+    /** Returns the caller's session so far; null: the caller is no terminal UI. */
+    export(path: string, context: ExecutionContext, caller: Caller): Promise<Recording> | null;
   };
 }
 
@@ -82,7 +83,7 @@ export class ExecutionContext {
   readonly leases: FaultLeases;
   readonly speedLeases: SpeedLeases;
   readonly owners: ClientOwners;
-  /** The nodes that chance has chosen for the selectors of a command, for its recording. */
+  /** The nodes for which the selectors of a command have stood, for its recording. */
   readonly chosen: WeakMap<object, NodePick | NodeSet>;
   /** Whether a `workload` command has started clients. */
   hasWorkload = false;

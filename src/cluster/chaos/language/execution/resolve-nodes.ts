@@ -81,7 +81,11 @@ export function resolvePick(
   const { nodes } = context.control.status();
   if (pick.kind === 'node') return existing(pick.node, nodes);
   if (pick.kind === 'name') return existing(context.valueOf(pick.name), nodes);
-  if (pick.kind === 'leader') return leaderOf(context);
+  if (pick.kind === 'leader') {
+    const node = leaderOf(context);
+    context.chosen.set(pick, { kind: 'node', node });
+    return node;
+  }
   const leading = pick.kind === 'follower' ? leadingNode(context) : null;
   const excluded = [...taken, ...resolvePicks(pick.except ?? [], context)];
   const free = candidatesOf(among, context).filter(

@@ -1,0 +1,85 @@
+/**
+ * Writes the script of a draft. An expectation stays only if it has had the same result in the session and in every simulated run.
+ *
+ * @module
+ */
+
+import { count } from '../../../base/text/count.ts';
+import type { Draft, DraftLine, LineTrial, Recording, Trial } from '../language/recording.ts';
+
+type Outcome = 'command' | 'holds' | 'fails' | 'comment';
+
+interface Written {
+  readonly lines: readonly string[];
+  readonly outcome: Outcome;
+}
+
+const UNTRIED: LineTrial = { failed: 0, undecided: 0 };
+
+const comment = ({ text }: DraftLine, reason: string): Written => ({
+  lines: [`# ${reason}: ${text}`],
+  outcome: 'comment',
+});
+
+/** A violation stays, also if only some runs, or only the session, have shown it. */
+function historyCheck(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
+  if (failed > 0 || line.hasFailed) {
+    const where = `${line.hasFailed ? 'in the session, and ' : ''}in ${failed} of ${count(runs, 'simulated run')}`;
+    return { lines: [`# The next line has failed ${where}.`, line.text], outcome: 'fails' };
+  }
+  if (undecided === 0 && runs > 0) return { lines: [line.text], outcome: 'holds' };
+  return line.isAdded
+    ? { lines: [], outcome: 'command' }
+    : comment(line, runs === 0 ? 'not checked' : 'too few calls decide it');
+}
+
+function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
+  if (line.doubt !== undefined) return comment(line, line.doubt);
+  if (runs === 0)
+    return line.role === 'check'
+      ? { lines: [line.text], outcome: line.hasFailed ? 'fails' : 'holds' }
+      : comment(line, 'not checked');
+  const held = runs - failed - undecided;
+  if (line.hasFailed && failed === runs)
+    return { lines: ['# The next line has failed in the session too.', line.text], outcome: 'fails' };
+  if (!line.hasFailed && held === runs) return { lines: [line.text], outcome: 'holds' };
+  if (held > 0 && held < runs) return comment(line, `depends on chance (held in ${held} of ${runs} runs)`);
+  return comment(
+    line,
+    line.readsOtherKeys ? 'depends on earlier keys, or on another client' : 'depends on timing',
+  );
+}
+
+function written(line: DraftLine, trial: LineTrial, runs: number): Written {
+  if (trial.isInvalid)
+    return {
+      ...comment(line, 'no script can run this line alone'),
+      ...(line.role === 'command' && { outcome: 'command' }),
+    };
+  if (line.role === 'history') return historyCheck(line, trial, runs);
+  if (line.role !== 'command') return expectation(line, trial, runs);
+  const mayFail = trial.failed + trial.undecided > 0 && !line.text.startsWith('try ');
+  return { lines: [`${mayFail ? 'try ' : ''}${line.text}`], outcome: 'command' };
+}
+
+/** @param trial the simulated runs, or why there are none */
+export function recordingOf(path: string, draft: Draft, trial: Trial | string): Recording {
+  const { runs, lines: trials } = typeof trial === 'string' ? { runs: 0, lines: [] } : trial;
+  const all = draft.lines.map((line, at) => written(line, trials[at] ?? UNTRIED, runs));
+  const number = (outcome: Outcome): number => all.filter(one => one.outcome === outcome).length;
+  const limits = [
+    ...(draft.missing === null
+      ? []
+      : [`the ${draft.missing} of the session is gone, because its record has a limit`]),
+    ...(typeof trial === 'string' ? [`not checked in the simulator: ${trial.split('\n')[0]}`] : []),
+  ];
+  const lines = [...all.flatMap(one => one.lines), ...limits.map(limit => `# ${limit}`)];
+  const failing = number('fails') === 0 ? '' : ` (${number('fails')} failing)`;
+  const counts = `${count(number('holds') + number('fails'), 'expectation')}${failing}, ${number('comment')} left as ${number('comment') === 1 ? 'a comment' : 'comments'}`;
+  return {
+    path,
+    script: `${lines.join('\n')}\n`,
+    lines: lines.length,
+    summary: [counts, ...limits].join('; '),
+  };
+}
