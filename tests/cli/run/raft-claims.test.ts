@@ -28,7 +28,7 @@ const CLAIMS: readonly (readonly [string, readonly string[], string])[] = [
     ['$won < elections', 'elections = $once for 50ms'],
     'elections <= $won',
   ],
-  [`delay * * 20ms; ${LOAD}`, ['latency p50 > 30ms', 'latency p10 < 590ms for 300ms'], 'latency p99 < 30ms'],
+  [`delay * * 20ms; ${LOAD}`, ['latency p50 > 30ms', 'latency p10 >= 30ms for 1s'], 'latency p99 < 30ms'],
   ['let a = follower; let b = follower except $a', ['$a != $b', 'node $b is follower'], '$a = $b'],
 ];
 
