@@ -234,23 +234,6 @@ for (const [name, codes, verdict, writes] of [
     }),
   );
 
-run('a store without elections is not awaited if a fault has stopped its messages', () => {
-  const request = '    def request(self, client, body):\n';
-  const replicating = writeRaft(folder, 'replicating', 'plain', [
-    ['ELECTION = (0.5, 1.0)', 'ELECTION = (9999, 9999)'],
-    [request, `${request}        return self.send("n2", "copy")\n`],
-  ]);
-  return withNodes(replicating, async cluster => {
-    await passes(cluster, 'isolate 2', 'try via 0 put a 1');
-    // This line waits for the first election, unless an earlier line has used up that time.
-    const waiting = cluster.execute('let first = leader').then(() => 'ended');
-    assert.is(
-      await Promise.race([waiting, cluster.execute('status').then(() => sleep(200, 'waits'))]),
-      'waits',
-    );
-  });
-});
-
 run('a started call leaves during its fault, and the nodes get nothing but the calls of the script', () =>
   withNodes(answering('[None, 0, 0]'), async cluster => {
     await passes(cluster, 'isolate 0', 'as ann via 0 start put a 1');

@@ -5,7 +5,6 @@
  * @module
  */
 import { activeFaultsOf } from '../../../../contract/faults/active-faults.ts';
-import type { ClusterStatus } from '../../../../contract/status/status.ts';
 import type { ConnectionAnswer } from '../../../common/actions/action.ts';
 import type { ClusterControl } from '../../../control/cluster-control.ts';
 
@@ -23,15 +22,8 @@ const UNREAD = /^CLUSTERDOWN n\d+ did not answer read /;
 /** A second execution of this command changes nothing, unless another write comes between the two. */
 const isPlainWrite = (args: readonly string[]): boolean => args.length === 3 && /^set$/i.test(args[0] ?? '');
 
-/**
- * Whether a fault explains why a store that has shown no election has not answered. A Raft that still waits for its first election sends no
- * message, so a fault elsewhere cannot have stopped it.
- */
-function isExplainedByFault(status: ClusterStatus, node: number | null): boolean {
-  const faults = [...activeFaultsOf(status).values()];
-  const hasSent = status.links.some(({ counters }) => counters.sent > 0);
-  return faults.some(({ target }) => hasSent || target === String(node));
-}
+/** A node passes a command on within this time. A Raft that only then begins its first election has won it before the command times out. */
+const PASSED_ON_MS = 500;
 
 /**
  * Sends a command, and sends it again after the first election if a node has refused or ignored it before. An open call is reported as
@@ -51,14 +43,19 @@ export async function askBeforeElection(
   const isRaft = (): boolean => control.status().leaderSource !== 'unknown';
   const hasFault = (): boolean => activeFaultsOf(control.status()).size > 0;
   if (isRaft() && !isOpen) return (await waitFor(election)) ?? ask();
-  const answer = await ask();
+  let hasSent = false;
+  const look = setTimeout(() => {
+    hasSent = control.status().links.some(({ counters }) => counters.sent > 0);
+  }, PASSED_ON_MS);
+  const answer = await ask().finally(() => clearTimeout(look));
   const { reply, unknown = false } = answer.result ?? {};
   const error = reply?.type === 'error' ? reply.value : '';
   const isRefused = REFUSED.test(error);
   if (isRefused && !isOpen) return (await waitFor(election)) ?? ask(answer);
   const isIgnored =
     !isOpen && answer.node !== null && (UNREAD.test(error) || (unknown && isPlainWrite(args)));
-  const isFinal = isOpen ? hasFault() : !isRaft() && isExplainedByFault(control.status(), answer.node);
+  // Nodes that talk without electing are no Raft. The fault has then stopped the command, and no election will end the wait.
+  const isFinal = hasFault() && (isOpen || (hasSent && !isRaft()));
   if (!(isRefused || isIgnored) || isFinal) return answer;
   return (await waitFor(election)) ?? (isRaft() ? ask(answer) : answer);
 }
