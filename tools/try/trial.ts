@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../src/base/text/errors.ts';
 import { print } from '../../src/cluster/chaos/language/print.ts';
 import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
+import { startsFault } from '../../src/cluster/chaos/script/fault-periods.ts';
 import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.ts';
 import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.ts';
 import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.ts';
@@ -183,8 +184,24 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     scriptReport,
     beganAtMs,
     otherFaults: steps.filter(({ action }) => action.kind !== 'seed').length - set.length,
+    hasLastingFault: steps.some(({ action }) => mayLast(action)),
   };
 }
+
+/** The judge reads the end of a client fault from the fault itself. */
+const INSTANT_FAULTS: readonly ScriptStep['action']['kind'][] = ['clients-fault', 'clients-break', 'restart'];
+/** These lines start no fault, but can take the store away too. */
+const LASTING_CHANGES: readonly ScriptStep['action']['kind'][] = [
+  'hosts',
+  'lease',
+  'redis',
+  'remove',
+  'speed',
+  'step',
+];
+
+const mayLast = (action: ScriptStep['action']): boolean =>
+  LASTING_CHANGES.includes(action.kind) || (startsFault(action) && !INSTANT_FAULTS.includes(action.kind));
 
 const LOOK_EVERY_MS = 250;
 

@@ -301,6 +301,7 @@ export class Gateway {
     this.#isClosed = true;
     this.#services.calls.flush();
     this.#services.pause.close();
+    this.#services.faults.events.outages.replace([]);
     this.#services.idle.setTimeout(0);
     this.#pubsub.close();
     const closed = this.#listener.close();

@@ -59,7 +59,7 @@ export type ExpiryEvent = (typeof EXPIRY_EVENTS)[number];
  * - `break-others`, `silence-others`: all other connections close or go silent, and the call is executed.
  * - `cut-message`: the call is executed, and each other subscriber gets half of its next message before its connection closes.
  * - `outage`: all connections close before the call, and new ones are refused for a moment.
- * - `long-outage`: the same for some seconds, as during a restart or a failover.
+ * - `long-outage`: the same for some seconds and at all nodes, as during a restart or a failover.
  * - `loading`: the connections stay open, and commands get `-LOADING` for a moment.
  * - `noscript`: all connections close before the call, and the script cache is empty, as after a restart.
  * - `readonly`: the open connections lead to a replica from now on.
@@ -165,6 +165,9 @@ export interface ClientFault extends ClientFaultRequest {
 
 export const startsSecondRequest = ({ effect }: ClientFaultRequest): boolean =>
   effect.kind === 'cause' && effect.event === 'second-request';
+
+export const isLongOutage = ({ effect }: ClientFaultRequest): boolean =>
+  effect.kind === 'cause' && effect.event === 'long-outage';
 
 /** Whether a hook inside the client library carries out the fault. */
 export const isInClient = (fault: ClientFaultRequest): boolean =>

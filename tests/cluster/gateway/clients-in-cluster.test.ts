@@ -167,6 +167,21 @@ test(
 );
 
 test(
+  'a long outage that a call at one node starts takes all nodes away, and then ends',
+  inCluster(async ({ cluster, leader, follower, other, connect }) => {
+    const [caller, idle] = [await connect(leader), await connect(follower)];
+    await cluster.execute('clients cause long-outage at next set');
+    await assert.rejects(caller.set('a', 1));
+    await assert.rejects(connect(other));
+    await sleep(SETTLE_MS);
+    assert.equal(idle.status, 'end');
+    await assert.rejects(connect(follower));
+    await sleep(2 * SETTLE_MS);
+    for (const node of [0, 1, 2]) await connect(node);
+  }),
+);
+
+test(
   'a cluster in memory refuses to promise that it saves',
   inCluster(async ({ leader, connect }) => {
     const admin = await connect(leader);

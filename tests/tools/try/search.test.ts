@@ -691,6 +691,19 @@ test('the command that repeats a failure keeps the options that matter, without 
   );
 });
 
+test('only a client that asks for the master gets a dead one, and only if the other nodes can go on', () => {
+  const deadMasters = (first: string, nodes: number): readonly string[] => {
+    const { events } = new Recording().call(0, first).call(1, 'set a 1').call(2, 'get a').call(3, 'del a');
+    const steps = [...new Search(['node'], events, { nodes }).steps.keys()].filter(({ line }) =>
+      line.includes('kill'),
+    );
+    return steps.map(({ before = [], line }) => [...before, line].join('; '));
+  };
+  for (const first of ['sentinel get-master-addr-by-name mymaster', 'CLUSTER SLOTS'])
+    assert.equal(deadMasters(first, 3), ['try transfer 1; clients run "try kill 1" at next get']);
+  assert.equal([deadMasters('cluster info', 3), deadMasters('cluster slots', 2)], [[], []]);
+});
+
 test('a worker gets its outage and its error replies before the lost replies of most writes', () => {
   const recording = new Recording();
   for (const [at, key] of [...'abcdef'].entries()) recording.call(10 * at, `incr ${key}`);

@@ -8,6 +8,7 @@ import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/re
 import { isEmptyReply, isInteger } from '../../../src/contract/calls/recorded-reply.ts';
 import { isSetUp } from '../match-notes.ts';
 import { addressOf, blocks, isPubSub, type ProgramCall } from './calls.ts';
+import { DEAD_MASTER } from './node-lines.ts';
 import { cause, hasResult, planStrike, publishes, type SeenRun, strike } from './plan-faults.ts';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
 import type { Site } from './sites.ts';
@@ -87,6 +88,22 @@ export function planCuts(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): r
   });
 }
 
+const asksForMaster = (event: RecordedEvent): boolean =>
+  event.kind === 'call' &&
+  /^(sentinel |cluster (slots|shards|nodes)$)/i.test(event.args.slice(0, 2).join(' '));
+
+/**
+ * Kills the master of a Sentinel or Cluster client for good. The call in the middle of the run gets the fault, because the connections and
+ * subscriptions are in place by then.
+ */
+export function planDeadMaster(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): readonly PlannedFault[] {
+  const [call, site] = [...sites][sites.size >> 1] ?? [];
+  if (site === undefined || !run.events.some(asksForMaster)) return [];
+  const kill = strike('dead master', RANK.promising, { kind: 'run', line: DEAD_MASTER.line }, call);
+  const steps = planStrike('node', site, kill, { ...run, before: [DEAD_MASTER.before] });
+  return steps.map(step => ({ ...step, aim: 'life dead master', isAlone: true, isDecisive: true }));
+}
+
 export function planConnections(
   run: SeenRun,
   sites: ReadonlyMap<ProgramCall, Site>,
@@ -97,12 +114,15 @@ export function planConnections(
     const client = blocks(call) ? call.main.name : '';
     if (!firsts.has(client) && !isPubSub(call)) firsts.set(client, [call, site]);
   }
+  const failsOver = run.events.some(asksForMaster);
   return [...firsts].reverse().flatMap(([client, [call, site]]) => {
     // The loop of a worker often stops or spins after an error, so a short search must reach these two runs.
     const rank = blocks(call) ? RANK.promising : RANK.usual;
+    const outages = planStrike('outage', site, strike('first', rank, cause('long-outage'), call), run);
     return [
       ...planHandshake(call, site, run, handshake),
-      ...planStrike('outage', site, strike('first', rank, cause('long-outage'), call), run),
+      // A client that fails over has code for this case alone, so even a short search must reach it.
+      ...outages.map(step => (failsOver && blocks(call) ? { ...step, isDecisive: true } : step)),
       ...planStrike('loading', site, strike('first', rank, cause('loading'), call), run),
       ...planStrike('unblock', site, strike('first', rank, UNBLOCKED, blocks(call) ? call : undefined), run),
     ].map(step => ({ ...step, aim: `life ${step.kind} ${client}`, isAlone: true as const }));

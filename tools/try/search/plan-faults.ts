@@ -11,6 +11,7 @@ import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall, sharesKey } from './calls.ts';
 import type { FaultKind } from './fault-kinds.ts';
 import { memoized } from './grouping.ts';
+import { NODE_LINES } from './node-lines.ts';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
 import type { Site } from './sites.ts';
 
@@ -27,8 +28,6 @@ export interface SeenRun {
 
 export const DELAY_MS = 500;
 const DELAY_STEP_MS = 10;
-/** The program is connected to node 0. Each site gets one of these lines, in turn. */
-export const NODE_LINES: readonly string[] = ['try restart 0', 'try transfer follower', 'try restart leader'];
 
 /** Only a test that waits for a message notices its loss, and the record does not show which test does. So this many tests lose it. */
 const MESSAGE_TESTS = 4;

@@ -14,7 +14,13 @@ import { groupBy } from './grouping.ts';
 import { Ledger } from './ledger.ts';
 import { ownCallTest } from './own-calls.ts';
 import { planCallers } from './plan-callers.ts';
-import { planConnections, planCuts, planIdleBreak, planSubscriberBreak } from './plan-connections.ts';
+import {
+  planConnections,
+  planCuts,
+  planDeadMaster,
+  planIdleBreak,
+  planSubscriberBreak,
+} from './plan-connections.ts';
 import { planExpiries } from './plan-expiries.ts';
 import { planAroundRetry, planLateLocks } from './plan-extra-orders.ts';
 import { planFaults, type SeenRun } from './plan-faults.ts';
@@ -72,6 +78,8 @@ export interface SearchOptions {
   readonly isShared?: boolean;
   /** Whether handshakes are left alone, because the clients outlive the runs. */
   readonly keepsHandshakes?: boolean;
+  /** Number of nodes, if the executor revives a dead node after each run. */
+  readonly nodes?: number;
 }
 
 /** A kind of fault loses a rank whenever it has had this many runs, so that it cannot use up the time of the other kinds. */
@@ -85,6 +93,8 @@ const MAX_FURTHER_TRIES = 3;
 /** Number of runs with an order that are kept, because they may lead to such a site. */
 const MAX_LEADS = 12;
 const MAX_COMBINED = 4;
+/** A smaller cluster does not survive a dead node. */
+const NODES_FOR_FAILOVER = 3;
 /** Faults that take over the whole run, so that they cannot be combined. */
 const SOLITARY: readonly FaultKind[] = [...DATA_FAULTS, 'crash'];
 
@@ -148,6 +158,7 @@ export class Search {
     if (options.suite?.unit !== undefined)
       this.#add([...planCallers(run, sites), ...planIdleBreak(run, sites)]);
     else this.#add(planSubscriberBreak(run, sites));
+    if ((options.nodes ?? 1) >= NODES_FOR_FAILOVER) this.#add(planDeadMaster(run, sites));
     const life = planConnections(run, sites, options.suite?.handshake);
     this.#add(life.filter(({ kind }) => kind !== 'connect' || options.keepsHandshakes !== true));
     this.#add(planCuts(run, sites));

@@ -64,6 +64,9 @@ const LONG_FIRST_RUN_MS = 60_000;
 /** After `--search-time`, the check of a failure may go on for this share of that time. */
 const OVERTIME_SHARE = 0.1;
 
+const RECOVERY_NOT_JUDGED =
+  'recovery was not judged, because the script may have left the store unusable: end each fault with `next`, or with a `for` of at most a minute';
+
 export class TrySession {
   readonly #words: readonly string[];
   readonly #flags: TryFlags;
@@ -265,6 +268,7 @@ export class TrySession {
       tests,
       only: flags.test,
       kinds: flags.faults,
+      nodes: this.#environment.nodes.length,
       stores: this.#runners.flatMap(runner => runner.forTests()),
       limitMs: flags.timeLimit === undefined ? undefined : 1000 * flags.timeLimit,
       searchMs: searchMsOf(flags),
@@ -317,6 +321,7 @@ export class TrySession {
           endedAtMs: baseline.beganAtMs + baseline.end.elapsedMs,
           expiringKeysIn,
           isShared: flags.target !== undefined,
+          nodes: this.#environment.nodes.length,
         }),
     );
     if (search === null) return;
@@ -454,7 +459,10 @@ export class TrySession {
         nodes: this.#environment.nodes.length,
         coverage,
         suite: this.#suite?.summary ?? null,
-        notes: this.#skippedLines(this.#broken?.trial ?? this.#last?.trial),
+        notes: [
+          ...this.#skippedLines(this.#broken?.trial ?? this.#last?.trial),
+          ...(this.#judge.hasUnjudgedRecovery ? [RECOVERY_NOT_JUDGED] : []),
+        ],
         calledOff,
         calm,
         elapsedMs: performance.now() - startedAt,

@@ -34,6 +34,8 @@ export interface SuiteOptions {
   /** Only the tests whose names contain this text get faults. */
   readonly only: string | undefined;
   readonly kinds: readonly FaultKind[];
+  /** Number of nodes of each store. */
+  readonly nodes: number;
   /** One for each job. */
   readonly stores: readonly SuiteStore[];
   readonly limitMs: number | undefined;
@@ -383,6 +385,7 @@ export class SuiteSearch {
       suite,
       endedAtMs,
       isShared,
+      nodes: this.#options.nodes,
       isOwn: this.#isOwn,
       expiringKeysIn,
     });

@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientFault, EVENT_MS } from '../../../src/contract/calls/client-fault.ts';
+import { type ClientFault, EVENT_MS, isLongOutage } from '../../../src/contract/calls/client-fault.ts';
 import { holdsIn } from '../hook-notes.ts';
 import { seenCall } from '../hook-report.ts';
 import type { ProgramEnd } from '../program.ts';
@@ -240,9 +240,6 @@ function extraMsFor(faults: readonly ClientFault[]): number {
   const ms = Math.max(0, ...times);
   return ms < MIN_EXTRA_MS ? 0 : ms + BACKOFF_MS;
 }
-
-const isLongOutage = ({ effect }: ClientFault): boolean =>
-  effect.kind === 'cause' && effect.event === 'long-outage';
 
 const firstLine = (text: string): string => text.trim().split('\n')[0] ?? '';
 

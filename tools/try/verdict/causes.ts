@@ -8,7 +8,7 @@ import type { CallEvent, ClientEffect, ClientFault } from '../../../src/contract
 import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
 import { callsIn, callsMatching, type ProgramCall } from '../search/calls.ts';
-import { NODE_LINES } from '../search/plan-faults.ts';
+import { DEAD_MASTER, NODE_LINES } from '../search/node-lines.ts';
 import { callText } from '../search/race.ts';
 
 export interface Cause {
@@ -111,6 +111,11 @@ export function causeOf(effect: ClientEffect): Cause {
           'Other clients, messages and TTLs go on while a reply is on its way: listen before you ask, and make a read and its write atomic',
       };
     case 'run': {
+      if (effect.line === DEAD_MASTER.line)
+        return {
+          text: call => `The master died before ${call}, and stayed dead while another node took over`,
+          advice: 'After a lost connection, ask the other nodes for the master, and subscribe again there',
+        };
       const what = NODE_LINES.includes(effect.line) ? 'A restart or a failover' : `«${effect.line}»`;
       return { text: call => `${what} came before ${call}`, advice: RESTORE_STATE };
     }

@@ -42,6 +42,10 @@ export class Examiner {
     this.#service = new RunningService(runs, hasLongLimit);
   }
 
+  get hasUnjudgedRecovery(): boolean {
+    return this.#service.hasSkippedRun;
+  }
+
   /**
    * Returns whether the program has failed.
    *

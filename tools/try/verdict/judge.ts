@@ -276,6 +276,11 @@ export class Judge {
     return { ...counts, verdict: doubt === null ? 'pass' : 'undecided', doubt };
   }
 
+  /** Whether a script has kept the judge from deciding if the program recovers. */
+  get hasUnjudgedRecovery(): boolean {
+    return this.#examiner.hasUnjudgedRecovery;
+  }
+
   /** Whether no further search may start. */
   get isOver(): boolean {
     return (this.#options.bails === true && this.#list.has('fail')) || this.#options.isOver?.() === true;

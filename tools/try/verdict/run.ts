@@ -84,6 +84,8 @@ export interface ObservedRun {
   readonly beganAtMs: number;
   /** Number of faults that were no client faults, such as the restart of a node by a script. */
   readonly otherFaults?: number;
+  /** Set if one of those faults may have left the store unusable, such as `kill 0`. The others have ended at once. */
+  readonly hasLastingFault?: boolean;
   /** Set if the executor has stopped the run before its time limit. Such a run proves nothing. */
   readonly isPostponed?: boolean;
 }

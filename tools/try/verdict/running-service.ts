@@ -7,10 +7,10 @@
  *
  * @module
  */
-import { EVENT_MS } from '../../../src/contract/calls/client-fault.ts';
+import { EVENT_MS, isLongOutage } from '../../../src/contract/calls/client-fault.ts';
 import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
 import type { NotedTimer } from '../hook-notes.ts';
-import { NODE_LINES } from '../search/plan-faults.ts';
+import { endsByItself } from '../search/node-lines.ts';
 import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.ts';
 import { type Duty, dutiesOf, isPoll, type Lapse, lapsesIn } from './duties.ts';
 import { hasReportedError } from './early-end.ts';
@@ -67,11 +67,12 @@ function faultsEndMsOf({ run, broken, lost, served }: FailedRun): number {
   const backMs = served.find(({ call }) => call.atMs > lastMs)?.call.atMs ?? Infinity;
   const ends = firedFaultsIn(run).map(({ effect, next, forMs, setAtMs }) => {
     if (next === null) return forMs === null || forMs > LONGEST_FAULT_MS ? Infinity : setAtMs + forMs;
-    if (effect.kind === 'run') return NODE_LINES.includes(effect.line) ? lastMs : backMs;
+    if (effect.kind === 'run') return endsByItself(effect.line) ? lastMs : backMs;
     const lastsMs = effect.kind === 'cause' ? (EVENT_MS[effect.event] ?? 0) : 0;
     return lastsMs === 0 ? 0 : firstMs + lastsMs;
   });
-  return Math.max(0, ...ends, (run.otherFaults ?? 0) > 0 ? backMs : 0);
+  const othersEndMs = run.hasLastingFault === true ? backMs : lastMs;
+  return Math.max(0, ...ends, (run.otherFaults ?? 0) > 0 ? othersEndMs : 0);
 }
 
 function findingOf({ record, run }: FailedRun, { example, last, failedCall, sinceMs }: Lapse): Finding {
@@ -184,6 +185,8 @@ function ruleOnWait(
 type Checked = Ruling & Pick<FaultRun, 'run'>;
 
 export class RunningService {
+  /** Whether the store may have stayed unusable in a run, so that the program had no chance to recover. */
+  hasSkippedRun = false;
   readonly #runs: CheckRuns;
   readonly #hasLongLimit: boolean;
   /** The time that the program has needed to recover, for each symptom and its cause. A shorter silence is no reason to wait again. */
@@ -201,6 +204,8 @@ export class RunningService {
     const runs = this.#runs;
     const { run } = faultRun;
     const mayRunOn = run.end.how === 'ended' || runs.hasServer;
+    if (faultRun.schedule === 'script')
+      this.hasSkippedRun ||= faultsEndMsOf(new FailedRun(run, [])) === Infinity;
     const rulingsNow = (): readonly Ruling[] =>
       mayRunOn ? this.#suspectsIn(run).map(({ finding }) => neverRecovered(finding)) : this.#ruleOnExit(run);
     if (rulingsNow().length === 0) return false;
@@ -322,9 +327,7 @@ export class RunningService {
 
 /** A program may treat each error in its own way, and may give up only in a long outage. */
 function causeIdOf(run: ObservedRun, { id, lapse }: Symptom): string {
-  const isLong = firedFaultsIn(run).some(
-    ({ effect }) => effect.kind === 'cause' && effect.event === 'long-outage',
-  );
+  const isLong = firedFaultsIn(run).some(isLongOutage);
   const { call, shape } = lapse?.failedCall ?? {};
   return JSON.stringify([id, isLong, errorCodeOf(call?.reply ?? null), call?.reply ? shape : null]);
 }

@@ -4,7 +4,9 @@
  *
  * @module
  */
+
 import { printDuration } from '../../../src/cluster/chaos/language/argument-reader.ts';
+import { isLongOutage } from '../../../src/contract/calls/client-fault.ts';
 import { type FaultSchedule, scheduleOf } from '../schedule.ts';
 import { callsIn, hasSeveralActors } from '../search/calls.ts';
 import { faultLine } from '../search/planned-fault.ts';
@@ -65,9 +67,7 @@ export function* failsAfterPause(runs: CheckRuns, faultRun: FaultRun): Runs<bool
   const failed = new FailedRun(run, runs.known(faultRun));
   const hasLateReply = longestDelayMs(run) > 0;
   // A program that gives up after seconds stops early, and so makes other calls.
-  const hasLongOutage = firedFaultsIn(run).some(
-    ({ effect }) => effect.kind === 'cause' && effect.event === 'long-outage',
-  );
+  const hasLongOutage = firedFaultsIn(run).some(isLongOutage);
   const differsOnlyInTime = hasUsualOrder(failed) && !hasRivalData(failed);
   if (!differsOnlyInTime && !hasLongOutage) return false;
   // A client that has stopped waiting may have taken the late reply for another.

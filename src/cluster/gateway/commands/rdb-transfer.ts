@@ -100,7 +100,7 @@ export const RDB_TRANSFER_COMMANDS: readonly GatewayCommand[] = [
     role: 'admin',
     summary: 'Sends all data as an RDB file, and closes the connection',
     difference:
-      'Only for `redis-cli --rdb`, `--functions-rdb` and `--cluster backup`. A replica of Redis is refused.',
+      'Only for `redis-cli --rdb`, `redis-cli --functions-rdb` and `redis-cli --cluster backup`. A replica of Redis is refused.',
     order: 'exclusive',
     inTransaction: 'never',
     run: sync,

@@ -23,6 +23,7 @@ import {
   whileLoading,
   withoutScripts,
 } from './imitations.ts';
+import { SharedOutages } from './shared-outages.ts';
 import type { ClientFacts, TargetCommand } from './target.ts';
 
 /** A client connection, as far as these faults act on it. */
@@ -64,6 +65,10 @@ const PACKET_MS = [10, 1000] as const;
 export class CallEvents {
   /** Returns the open connections of the gateway. */
   peers: () => Iterable<Peer> = () => [];
+  readonly outages = new SharedOutages(fault => {
+    this.#outage = { fault, untilMs: performance.now() + (EVENT_MS['long-outage'] ?? 0) };
+    for (const peer of this.#othersThan(null)) peer.breakOff();
+  });
   #awaited: readonly AwaitedCall[] = [];
   readonly #held = new Map<ClientFacts, { readonly call: HeldCall; release(): void }>();
   #silenced: { readonly fault: ClientFault; readonly clients: ReadonlySet<ClientFacts> } | null = null;
@@ -82,6 +87,7 @@ export class CallEvents {
   }
 
   get refusesConnections(): boolean {
+    this.outages.look();
     return this.#outage !== null && performance.now() < this.#outage.untilMs;
   }
 
@@ -159,6 +165,7 @@ export class CallEvents {
       case 'long-outage':
       case 'noscript':
         if (event === 'outage' || event === 'long-outage') this.#outage = period;
+        if (event === 'long-outage') this.outages.skip(fault.id);
         if (event === 'noscript') this.#emptied = { fault, loaded: new Set() };
         for (const other of others) other.breakOff();
         return event === 'break-others' ? 'runs' : 'breaks';
@@ -284,7 +291,7 @@ export class CallEvents {
     return [...this.peers()].find(({ state }) => state === client);
   }
 
-  #othersThan(client: ClientFacts): readonly Peer[] {
+  #othersThan(client: ClientFacts | null): readonly Peer[] {
     return [...this.peers()].filter(({ state }) => state !== client && state.name !== OPERATOR_NAME);
   }
 }

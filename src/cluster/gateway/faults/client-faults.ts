@@ -12,6 +12,7 @@ import {
   type ClientPattern,
   type CommandPattern,
   isInClient,
+  isLongOutage,
   STALE_PREFIX,
 } from '../../../contract/calls/client-fault.ts';
 import { globMatcher } from '../../../store/kv/glob.ts';
@@ -80,6 +81,7 @@ export class ClientFaults {
     );
     this.#onCommands = set.filter(({ fault }) => fault.commands !== null);
     this.events.replace(id => this.has(id), faults.flatMap(awaitedBy));
+    this.events.outages.replace(set.filter(({ fault }) => isLongOutage(fault)));
     this.#forgetSpent();
   }
 
