@@ -62,7 +62,11 @@ function conflictSection(
 export function planLines(plan: UndoPlan): readonly string[] {
   const { searched, commands, functions, unchanged } = plan;
   return [
-    ...(plan.isResumed ? ['An earlier run of this command has not finished. Its selection applies.'] : []),
+    ...(plan.isResumed
+      ? [
+          'An earlier run of this command has not finished, so its selection applies. The run after that selects anew.',
+        ]
+      : []),
     ...(searched === null ? [] : [`searched the history: ${rangesText([searched])}`]),
     `undo ${plainCount(commands.count, 'command')}:`,
     ...commands.items.map(command => `  ${loggedLine(command)}`),
@@ -94,18 +98,16 @@ export function previewLines(plan: UndoPlan, rule: ConflictRule, isOpenEnded: bo
 }
 
 export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRule): readonly string[] {
-  const { restored, deleted, kept, overwritten, left, failure } = result;
+  const { restored, deleted, newConflicts, overwritten, left, failure } = result;
   if (rule === 'refuse' && plan.conflicts.count > 0)
     return ['Nothing was changed, because of the conflicts.', choicesFor(plan.conflicts)];
-  const isNew = kept.count > plan.conflicts.count;
+  const kept = rule === 'overwrite' ? 0 : plan.conflicts.count + newConflicts.count;
   const dropped = `dropped ${plainCount(overwritten.writes, 'later write')}`;
   return [
     `restored ${plainCount(restored, 'key')}, deleted ${plainCount(deleted, 'key')}` +
-      (kept.count > 0 ? `, kept ${plainCount(kept.count, 'newer key')}` : '') +
+      (kept > 0 ? `, kept ${plainCount(kept, 'newer key')}` : '') +
       (rule === 'overwrite' ? `, ${dropped}` : ''),
-    ...(isNew
-      ? conflictSection(kept, keys => `clients have written meanwhile, so the undo has kept ${keys}`)
-      : []),
+    ...conflictSection(newConflicts, keys => `conflict: clients have written to ${keys} during the undo`),
     ...(rule === 'overwrite'
       ? []
       : conflictSection(
@@ -114,7 +116,7 @@ export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRu
         )),
     ...keySection(left, keys => `${keys} left to do${result.isInDoubt ? ', some of which may be done' : ''}`),
     ...(failure !== null || left.count > 0 ? ['Run the same command again to finish.'] : []),
-    ...(isNew && rule === 'refuse'
+    ...(newConflicts.count > 0 && rule === 'refuse'
       ? ['Run the same command with --keep-newer or --overwrite to finish.']
       : []),
     ...(result.isConfirmed || failure !== null
@@ -134,7 +136,9 @@ const conflictsJson = ({ items }: Conflicts) =>
   items.map(item => ({ ...keyJson(item), later: item.later.items }));
 
 export function undoJson(plan: UndoPlan, result: UndoResult | null): object {
-  const later = [plan.conflicts, result?.kept, result?.overwritten].flatMap(each => each?.commands ?? []);
+  const later = [plan.conflicts, result?.newConflicts, result?.overwritten].flatMap(
+    each => each?.commands ?? [],
+  );
   return {
     ...plan,
     commands: plan.commands.items.map(commandJson),
@@ -146,7 +150,7 @@ export function undoJson(plan: UndoPlan, result: UndoResult | null): object {
     laterCommands: [...new Map(later.map(command => [command.place, command])).values()].map(commandJson),
     result: result && {
       ...result,
-      kept: conflictsJson(result.kept),
+      newConflicts: conflictsJson(result.newConflicts),
       overwritten: conflictsJson(result.overwritten),
       droppedWrites: result.overwritten.writes,
       left: result.left.items.map(keyJson),

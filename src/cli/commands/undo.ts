@@ -107,10 +107,10 @@ async function run(places: readonly LogPlace[], flags: UndoFlags): Promise<void>
   if (result !== null && !isComplete(plan, result, onConflict)) process.exitCode = EXIT_FAILED;
 }
 
-const isComplete = ({ functions }: UndoPlan, result: UndoResult, rule: ConflictRule): boolean =>
+const isComplete = ({ functions, conflicts }: UndoPlan, result: UndoResult, rule: ConflictRule): boolean =>
   result.failure === null &&
   result.left.count + functions.length === 0 &&
-  (rule === 'keep' || result.kept.count === 0) &&
+  (rule !== 'refuse' || conflicts.count + result.newConflicts.count === 0) &&
   (rule === 'overwrite' || result.overwritten.count === 0);
 
 function taskOf(places: readonly LogPlace[], flags: UndoFlags): UndoTask {

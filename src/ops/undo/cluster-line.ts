@@ -114,7 +114,7 @@ export class ClusterLine {
 function failureText({ message, replyCode }: ClientError): string {
   const needsLogin = replyCode === 'NOAUTH' || replyCode === 'NOPERM';
   const advice = needsLogin ? '; log in as an admin, with --config, or with --user and --password-file' : '';
-  return message.replace(/^ERR /, '') + advice;
+  return message.replace(/^ERR |\.$/g, '') + advice;
 }
 
 async function pipeline(connection: ClientConnection, commands: readonly CommandWords[]): ReturnType<Ask> {

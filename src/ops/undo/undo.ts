@@ -46,8 +46,8 @@ export interface UndoListener extends RestorationListener {
 export interface UndoResult {
   readonly restored: number;
   readonly deleted: number;
-  /** The keys that keep their later writes. A key lacks its commands if the host has not received them. */
-  readonly kept: Conflicts;
+  /** The keys that clients have written after the plan, and that keep these writes. A key lacks its commands if the host has not received them. */
+  readonly newConflicts: Conflicts;
   /** The keys whose later writes are dropped. Without `overwrite`, a client has deleted them while they were missing. */
   readonly overwritten: Conflicts;
   /** The keys that the run has not reached. */
@@ -155,6 +155,7 @@ async function apply({ task, listener, history, replay, plan, line, catchUp }: R
   const writer = new KeyWriter(line, plan.marker);
   const restoration = new Restoration(replay, writer, onConflict, listener);
   const isRefused = onConflict === 'refuse' && plan.conflicts.count > 0;
+  const known = new Set(restoration.rest().kept);
   let failure: string | null = null;
   let isConfirmed = true;
   const attempt = async (step: () => Promise<void>): Promise<void> => {
@@ -184,7 +185,11 @@ async function apply({ task, listener, history, replay, plan, line, catchUp }: R
   return {
     restored: written.length - deleted,
     deleted,
-    kept: conflictsOf(log, kept, listed),
+    newConflicts: conflictsOf(
+      log,
+      kept.filter(key => !known.has(key)),
+      listed,
+    ),
     overwritten: conflictsOf(log, overwritten, listed),
     left: listedKeys(left, listed),
     failure,

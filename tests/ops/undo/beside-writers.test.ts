@@ -77,8 +77,8 @@ for (const command of ['WATCH', 'EXEC']) {
     const write = before(command, () => store.send('MSET a new c bad junk new'));
     const { result } = await undoThrough(write, { ...selection, apply: 'refuse' });
     assert.deepEqual(await store.ask('MGET a b c d junk'), ['new', 'old', 'bad', 'old', 'new']);
-    assert.equal(keysOf(result?.kept), 'a c junk');
-    assert.deepEqual(result?.kept.commands[0]?.commands?.[0]?.slice(0, 3), ['mset', 'a', 'new']);
+    assert.equal(keysOf(result?.newConflicts), 'a c junk');
+    assert.deepEqual(result?.newConflicts.commands[0]?.commands?.[0]?.slice(0, 3), ['mset', 'a', 'new']);
   });
 }
 
@@ -97,7 +97,7 @@ test('a key that expires after the plan is restored all the same', async () => {
     eventually('the expiry', async () => (await store.ask('EXISTS a')) === 0 || undefined),
   );
   const { result } = await undoThrough(expiry, { ...selection, apply: 'refuse' });
-  assert.deepEqual([await store.send('GET a', 'TTL a'), result?.kept.count], [['old', -1], 0]);
+  assert.deepEqual([await store.send('GET a', 'TTL a'), result?.newConflicts.count], [['old', -1], 0]);
 });
 
 for (const apply of ['refuse', 'overwrite'] as const) {
@@ -115,7 +115,7 @@ for (const apply of ['refuse', 'overwrite'] as const) {
       { ...selection, apply },
     );
     assert.deepEqual(await store.send('LRANGE jobs 0 -1', 'DBSIZE'), [['b', 'c'], 1]);
-    assert.deepEqual([result?.restored, result?.kept.count, result?.failure], [1, 0, null]);
+    assert.deepEqual([result?.restored, result?.newConflicts.count, result?.failure], [1, 0, null]);
   });
 }
 
