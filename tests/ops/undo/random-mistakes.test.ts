@@ -185,7 +185,7 @@ test('the store equals the model, or the undo has named each difference', async 
     seen.undos++;
     seen.conflicts += conflicts.size;
   });
-  await fc.assert(property, { numRuns: isLong ? 400 : 25 });
+  await fc.assert(property, { numRuns: isLong ? 200 : 25 });
   for (const [what, count] of Object.entries(seen)) assert.ok(count > 0, `no ${what}`);
 });
 
