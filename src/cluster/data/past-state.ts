@@ -70,6 +70,9 @@ function replayPast(log: HostLog, level: number, evidence: HashEvidence, options
   const late = skipped.find(({ index }) => index >= end);
   if (late !== undefined)
     throw new NoSuchEntry(`entry ${placeText(late)} cannot be skipped: the backup ends before it`);
+  // This comes before the replay, which another entry may crash.
+  const absent = firstAbsent(log, options.skip ?? []);
+  if (absent !== undefined) throw refusal(`entry ${absent} cannot be skipped`);
   mustExist(log, [...(options.skipCommands ?? []), ...(cut === null ? [] : [cut])]);
   let { machine, node } = stateBefore(log, first, level);
   let commit = machine.lastApplied;
@@ -92,14 +95,23 @@ function replayPast(log: HostLog, level: number, evidence: HashEvidence, options
   if (before === undefined) {
     if (log.wholeNodes.size === 0)
       throw new NoSuchEntry('the log of no node can be read to its end: raftkv inspect names the damage');
-    const beyond = skipped.find(({ index }) => index < 1 || index > machine.lastApplied);
-    if (beyond !== undefined) throw refusal(`entry ${placeText(beyond)} cannot be skipped`);
-    if ((log.snapshots.at(-1)?.index ?? 0) > machine.lastApplied) throw cannotGoBack();
+    const last = Math.max(log.snapshots.at(-1)?.index ?? 0, skipped.at(-1)?.index ?? 0);
+    if (last > machine.lastApplied) throw cannotGoBack();
   } else if (machine.lastApplied !== end - 1 || ('timeMs' in before && !isBefore(machine, before.timeMs))) {
     throw refusal(cannotReach(before));
   }
   const { checkedIndex, affectedKeys } = replay;
   return { node: node ?? 0, machine, commit, checkedIndex, affectedKeys };
+}
+
+/** Returns the lowest of the indexes that the log lacks. */
+function firstAbsent(log: HostLog, indexes: readonly number[]): number | undefined {
+  const absent = new Set(indexes.toSorted((a, b) => a - b));
+  const [first] = absent;
+  if (first === undefined) return undefined;
+  for (const { entry } of log.entries({ index: first - 1, term: 0 }))
+    if (absent.delete(entry.index) && absent.size === 0) break;
+  return absent.values().next().value;
 }
 
 /** False if the time lies before the snapshot with which the replay began, or before the first batch of the cluster. */

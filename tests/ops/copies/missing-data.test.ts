@@ -56,8 +56,8 @@ const INCOMPLETE: Readonly<
     /databases 1, 2, which .*\/5 cannot hold/,
     async () => ['migrate', source.url, `${target.url}/5`],
   ],
-  'migrate --match of several databases into one': [
-    /databases 1, 2, which .*\/5 cannot hold/,
+  'migrate --match of a file that lacks the database of the target': [
+    /has no keys in database 5, only in 0, 1, 2/,
     async () => ['migrate', 'dump.rdb', `${target.url}/5`, '--match', 'k'],
   ],
   'migrate of a database that the target lacks': [
