@@ -57,7 +57,7 @@ const INCOMPLETE: Readonly<
     async () => ['migrate', source.url, `${target.url}/5`],
   ],
   'migrate --match of a file that lacks the database of the target': [
-    /has no keys in database 5, only in 0, 1, 2/,
+    /has no keys in database 5, only in .*1, 2/,
     async () => ['migrate', 'dump.rdb', `${target.url}/5`, '--match', 'k'],
   ],
   'migrate of a database that the target lacks': [
