@@ -115,7 +115,8 @@ test('a fault starts the replay, the next caption waits for it, and no panel giv
     ['nodes 3', 'let old = leader', 'say "n$old dies."', 'kill $old', 'wait until leader', 'say "Elected."'],
     async screen => {
       chooseOwn(screen);
-      const first = await waitsAt(screen, String.raw`n\d dies\.`);
+      await waitsAt(screen, String.raw`n\d dies\.`);
+      const first = await screen.shows(/raftkv .*★ n\d/);
       assert.match(first, `│ n${screen.state.status?.leader} dies.`);
       assert.not.match(first, /Session|Elected|kill/);
       screen.press('enter');

@@ -8,10 +8,12 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clockTime, latency } from '../../src/base/display/format.ts';
 import { textFor } from '../../src/base/text/printable.ts';
-import { needsRunningTime } from '../../src/cluster/chaos/language/command-table.ts';
+import { needsRunningTime, withoutTry } from '../../src/cluster/chaos/language/command-table.ts';
 import { lateReplyTo, replyHeading } from '../../src/cluster/chaos/open-calls.ts';
+import { SESSION_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
 import { noteText } from '../../src/cluster/chaos/script/outcome-text.ts';
 import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
+import { commandsIn } from '../../src/cluster/chaos/script/script.ts';
 import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.ts';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
@@ -175,6 +177,7 @@ async function run(
   void ended.then(() => interruption.abort());
   const isLasting = facts.isAttached && args.script === null;
   let test: string | undefined;
+  let needsRecord = commandsIn(script.statements).some(({ action }) => withoutTry(action).kind === 'export');
   const outcome = runOnCluster(
     handle,
     { path: '', script },
@@ -186,8 +189,11 @@ async function run(
       onBegin: line => {
         test = script.tests.get(line);
       },
-      execute: (line, sender) =>
-        test === undefined ? executeWithFiles(handle, sender)(line) : runTest(test),
+      execute: async (line, sender) => {
+        if (needsRecord) await handle.execute(SESSION_REQUEST, sender);
+        needsRecord = false;
+        return test === undefined ? executeWithFiles(handle, sender)(line) : runTest(test);
+      },
       onReply: reply => {
         // Programs read one object for each line.
         if (!args.json) print(`< ${replyHeading(reply)}\n${reply.text}`);

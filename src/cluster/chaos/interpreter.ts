@@ -50,6 +50,7 @@ import {
   END_REQUEST,
   LIFT_REQUEST,
   RECORD_REQUEST,
+  SESSION_REQUEST,
   splitOwner,
 } from './owner-requests.ts';
 import { finishRecording } from './script/finish-recording.ts';
@@ -85,9 +86,8 @@ function originOf(sender: Sender, isRemote: boolean): Origin {
 }
 
 function sessionOf({ source, owner }: Origin): string | null {
-  if (source !== 'tui') return null;
   if (owner.kind === 'local') return OWN_SESSION;
-  return isScript(owner) ? null : owner.name;
+  return owner.kind !== 'remote' || (source === 'tui' && isScript(owner)) ? null : owner.name;
 }
 
 const recorderTools = (recorder: Recorder, tryDraft: TryDraft | undefined): SessionTools['recorder'] => ({
@@ -173,6 +173,11 @@ class LineInterpreter implements Interpreter {
         this.recorder.begin(parse(`try clients named ${quoteText(name)} break`) as Action)?.ended(DONE);
       return DONE;
     }
+    if (line === SESSION_REQUEST) {
+      const session = sessionOf(origin);
+      if (session !== null) this.recorder.openSession(session);
+      return DONE;
+    }
     if (line.startsWith(LIFT_REQUEST)) {
       this.#context.leases.announceLift(line.slice(LIFT_REQUEST.length));
       return DONE;
@@ -254,7 +259,7 @@ class LineInterpreter implements Interpreter {
     if (onNames !== null) caller.note(onNames);
     const isOwnUi = source === 'tui' && owner.kind === 'local';
     const meant = isOwnUi && !caller.isScript ? withAllClocks(action) : action;
-    if (caller.session !== null) this.recorder.openSession(caller.session);
+    if (source === 'tui' && caller.session !== null) this.recorder.openSession(caller.session);
     caller.record = this.recorder.begin(meant);
     const isOverGateway = owner.kind !== 'local';
     const report = new LineReport(control, action, isOverGateway ? 'gateway' : source);

@@ -28,6 +28,8 @@ export interface Situation {
   readonly number: number;
   readonly leader: number | null;
   readonly term: number;
+  /** The nodes that do not run, or that are cut off from the leader. */
+  readonly outsiders: readonly number[];
   readonly speed: number;
   readonly hasFaults: boolean;
   readonly hasLoss: boolean;
@@ -124,8 +126,10 @@ class Pacer {
     const { leader: old } = this.#reign;
     if (now.leader === null || now.speed === 0 || isSameReign(now, this.#reign)) return [];
     this.#reign = now;
+    // An old leader that is back may win again.
+    const isOldOut = old !== null && now.outsiders.includes(old);
     return [
-      command(old === null || old === now.leader ? 'wait until leader' : `wait until leader is not ${old}`),
+      command(isOldOut ? `wait until leader is not ${old}` : 'wait until leader'),
       command(`transfer ${now.leader}`),
     ];
   }

@@ -7,6 +7,8 @@
 import { type ClusterConfig, DEFAULT_CONFIG } from '../../../base/config/cluster-config.ts';
 import { settingsOf } from '../../../base/config/with-settings.ts';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
+import { isPassable } from '../../../contract/link-faults.ts';
+import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { CommandResult, EndedCall } from '../../control/handle.ts';
 import { type Action, isCommandName, rowOf, withoutTry } from '../language/command-table.ts';
 import type { ExecutionContext } from '../language/execution/execution-context.ts';
@@ -49,6 +51,15 @@ export interface CommandRecord {
 
 const fullness = ({ commands, characters }: Take): number =>
   Math.max(commands.length / MAX_COMMANDS, characters / MAX_CHARACTERS);
+
+function outsidersOf({ nodes, links, leader }: ClusterStatus): readonly number[] {
+  const cut = links.filter(
+    ({ from, to, faults }) => (from === leader || to === leader) && from !== to && !isPassable(faults),
+  );
+  const isCutOff = (node: number): boolean =>
+    node !== leader && cut.some(({ from, to }) => from === node || to === node);
+  return nodes.flatMap(({ node, state }) => (state !== 'up' || isCutOff(node) ? node : []));
+}
 
 export class Recorder {
   readonly #context: () => ExecutionContext;
@@ -145,6 +156,7 @@ export class Recorder {
       number: this.#situations++,
       leader: status.leader,
       term: status.nodes[status.leader ?? -1]?.raft?.term ?? status.term,
+      outsiders: outsidersOf(status),
       speed: status.speed ?? 1,
       hasFaults: activeFaultsOf(status).size > 0,
       hasLoss: status.links.some(({ faults: { drop } }) => drop > 0 && drop < 1),

@@ -30,7 +30,7 @@ export interface Caller {
   readonly isScript: boolean;
   /** A line that goes on injecting faults stops at the first of these. */
   readonly ends: readonly SenderEnd[];
-  /** The session of the terminal UI that has sent the line; null: another program has sent it. */
+  /** The name of the sender's session, which `export` writes; null: the sender can have none. */
   readonly session: string | null;
   /** Whether the owner has used the named client of the line before, perhaps at another server. */
   readonly isClientOld: boolean;
