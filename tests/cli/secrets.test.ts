@@ -391,7 +391,7 @@ for (const [name, runs] of Object.entries(RUNS)) {
 
 test('a recorded script keeps its commands and loses their passwords', () => {
   const lines = readFileSync(join(place.folder, 'recorded.chaos'), 'utf8');
-  assert.match(lines, /put a \S*\*\*\*.*\n.*redis AUTH \*+\n/);
+  assert.match(lines, /put a \S*\*\*\*.*\n(?:wait .*\n)?.*redis AUTH \*+\n/);
   assert.not.match(lines, MARK);
 });
 

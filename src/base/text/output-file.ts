@@ -36,6 +36,7 @@ const KINDS = {
   failure: { name: 'a script of --shrink', beginning: /^# raftkv run / },
   summary: { name: 'a summary', beginning: /^\{[\s\S]*"(ok|seed)":/ },
   junit: { name: 'a JUnit file of raftkv', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv (try|run)"/ },
+  recording: { name: 'a recorded script', beginning: /^nodes \d+\s+(?:config|seed) / },
   ready: { name: 'a `ready` line', beginning: /^ready: / },
   screen: { name: 'a recorded screen', beginning: /^\{"version":\s*2,/ },
 } as const;

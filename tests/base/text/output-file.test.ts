@@ -23,6 +23,7 @@ const SAMPLES: Readonly<Record<OutputKind, string>> = {
   failure: '# raftkv run x --node y\nnodes 3\n',
   summary: '{\n  "script": "x",\n  "ok": true\n}\n',
   junit: '<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="raftkv try" tests="1">\n',
+  recording: 'nodes 3\nseed 7\nput a 1\n',
   screen: '{"version":2,"width":80}\n',
 };
 const KINDS = Object.keys(SAMPLES) as readonly OutputKind[];
@@ -99,11 +100,15 @@ test('a script that records does not write over another file', () => {
   const kept = join(folder, 'kept.csv');
   writeFileSync(kept, 'a,b\n');
   const refused = raftkv('run', script);
-  assert.match(refused.stdout + refused.stderr, /kept\.csv: this file is there already: it would be lost/);
+  assert.match(
+    refused.stdout + refused.stderr,
+    /kept\.csv: this file is there already and is not a recorded script/,
+  );
   assert.is(readFileSync(kept, 'utf8'), 'a,b\n');
   rmSync(kept);
   for (const time of ['first', 'second']) assert.is(raftkv('run', script).code, 0, time);
-  assert.match(readFileSync(kept, 'utf8'), /^nodes 1\nseed \d+\ntry transfer 0\nat .* put a 1\n/);
+  for (const file of [kept, `${kept}-2`])
+    assert.match(readFileSync(file, 'utf8'), /^nodes 1\n[\s\S]*\nput a 1\n/);
 });
 
 test.run();

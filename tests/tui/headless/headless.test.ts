@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -89,6 +89,14 @@ test('--matrix sets the links, and a lossy matrix beside the config is named if 
   } finally {
     rmSync(matrix);
   }
+});
+
+test('--exec exports its session, and replaces no file', async () => {
+  const file = join(folder, 'exported.chaos');
+  const lines = `put a 1; get a; export ${JSON.stringify(file)}; export ${JSON.stringify(file)}`;
+  const { stdout } = await run(['--nodes', '1', '--no-gateway', '--exec', lines]);
+  assert.match(stdout, /2 expectations[\s\S]*is there already/);
+  assert.match(readFileSync(file, 'utf8'), 'get a\nexpect reply is 1\n');
 });
 
 test('--readonly reads, and refuses what changes something', async () => {

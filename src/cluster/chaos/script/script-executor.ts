@@ -19,6 +19,6 @@ export const scriptExecutor = (
   const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
   return withFiles(line => cluster.execute(line, sender), {
     readMatrix: name => loadMatrix(placeOf(name)),
-    ...recordedFiles(placeOf),
+    ...recordedFiles(placeOf, 'recording'),
   });
 };
