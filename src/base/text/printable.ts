@@ -13,6 +13,8 @@ const JOINING_LETTER = `[${'Arab Syrc Mong Deva Beng Guru Gujr Orya Taml Telu Kn
 export const READABLE = [
   String.raw`\u200d(?<=\p{Extended_Pictographic}[\ufe0f\p{Emoji_Modifier}]?.)(?=\p{Extended_Pictographic})`,
   String.raw`[\u200c\u200d](?<=(?=[\p{L}\p{M}])${JOINING_LETTER}.)`,
+  // Persian also joins a suffix to a number.
+  String.raw`\u200c(?<=\p{Nd}.)(?=\p{L})(?=${JOINING_LETTER})`,
   // The flags of England, Scotland and Wales.
   String.raw`\u{1f3f4}\u{e0067}\u{e0062}[\u{e0061}-\u{e007a}]{3}\u{e007f}`,
 ].join('|');

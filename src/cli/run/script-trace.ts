@@ -9,6 +9,8 @@ import { commentsOf } from '../../cluster/chaos/script/comments.ts';
 import type { ScriptContext, ScriptReport } from '../../cluster/chaos/script/run-script.ts';
 import { isLesson, type Script } from '../../cluster/chaos/script/script.ts';
 import { TraceFile } from '../../cluster/common/trace-file.ts';
+import type { Violation } from '../../harness/check.ts';
+import { withFirstNumbers } from '../../harness/history/proof-text.ts';
 
 /** Node number of lines that do not belong to a single node. */
 const CLUSTER = -1;
@@ -16,6 +18,7 @@ const CLUSTER = -1;
 export class ScriptTrace {
   readonly #file: TraceFile;
   readonly #isLesson: boolean;
+  readonly #startedNs = process.hrtime.bigint();
   #conclusion = '';
   readonly listeners: Pick<ScriptContext, 'onCaption' | 'onConclusion'> = {
     onCaption: text => this.#caption(text),
@@ -35,7 +38,13 @@ export class ScriptTrace {
     if (ok) this.#caption(this.#conclusion);
     const held = `${plainCount(expectations, 'expectation')} held`;
     const text = failure === null ? held : `line ${failure.line}: ${failure.command}: ${failure.result.text}`;
-    this.#file.add(CLUSTER, { ev: 'verdict', ok, text });
+    const proof =
+      failure?.result.kind === 'failed' ? (failure.result.proof as Violation | undefined) : undefined;
+    const proven = proof && {
+      text: withFirstNumbers(text, proof),
+      proofClockMs: Number(process.hrtime.bigint() - this.#startedNs) / 1e6,
+    };
+    this.#file.add(CLUSTER, { ev: 'verdict', ok, text, ...proven });
     this.#file.close();
   }
 

@@ -262,7 +262,7 @@ class LineInterpreter implements Interpreter {
     if (source === 'tui' && caller.session !== null) this.recorder.openSession(caller.session);
     caller.record = this.recorder.begin(meant);
     const isOverGateway = owner.kind !== 'local';
-    const report = new LineReport(control, action, isOverGateway ? 'gateway' : source);
+    const report = new LineReport(control, action, isOverGateway ? 'gateway' : source, caller.context);
     caller.report = report;
     report.start(caller.role);
     const result = withRemarks(await this.#withLease(meant, caller), remarkOn(line), caller.notes);

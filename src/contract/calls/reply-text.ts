@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shorten } from '../../base/text/shorten.ts';
 import type { Reply } from '../../store/kv/replies/reply.ts';
 import { MAX_REPLY_CHARACTERS, type RecordedReply, recordedReply } from './recorded-reply.ts';
 
@@ -10,7 +11,7 @@ export const replyText = (reply: Reply): string => recordedReplyText(recordedRep
 
 export function recordedReplyText(reply: RecordedReply): string {
   const text = textOf(reply);
-  return text.length > MAX_REPLY_CHARACTERS ? `${text.slice(0, MAX_REPLY_CHARACTERS)}…` : text;
+  return shorten(text, MAX_REPLY_CHARACTERS);
 }
 
 function textOf(reply: RecordedReply): string {

@@ -30,6 +30,8 @@ export interface CommandDetail {
   /** Beginning of the line, without `try`. */
   readonly line: string;
   readonly isTry: boolean;
+  /** The nodes and other small numbers that the names in the line stood for, by name. Absent if there are none. */
+  readonly numbers?: Readonly<Record<string, number>>;
   /** Why the command failed; null: it succeeded. */
   readonly failure: string | null;
   /** When the command began, since the event reports its end. Absent for checks, for changes of links or speed, and in old traces. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import { embeddedJson, escapeHtml } from '../../harness/report/html.ts';
+import { embeddedJson, escapeHtml, sentenceHtml, wordsHtml } from '../../harness/report/html.ts';
 import { pageAsset } from '../../harness/report/page-asset.ts';
 import { PALETTE_CSS } from '../../harness/report/palette.ts';
 import type { LogLine, Recording, Verdict } from './recording/recording.ts';
@@ -43,11 +43,13 @@ function verdictHtml(verdict: Verdict | null): string {
   if (verdict === null) return '';
   const { ok, text } = verdict;
   const [kind, word] = ok === null ? ['doubt', 'undecided'] : ok ? ['pass', 'pass'] : ['fail', 'fail'];
-  return `<p class="verdict ${kind}"><b>${word}</b> <bdi>${escapeHtml(text)}</bdi></p>`;
+  const [first, ...proof] = text.split('\n').map(line => wordsHtml(line.trim()));
+  const lines = proof.map(line => ` <span>${line}</span>`).join('');
+  return `<p class="verdict ${kind}"><b>${word}</b> ${first}${lines}</p>`;
 }
 
 const introductionHtml = (text = ''): string =>
-  text === '' ? '' : `<p class="introduction"><bdi>${escapeHtml(text)}</bdi></p>`;
+  text === '' ? '' : `<p class="introduction">${sentenceHtml(text)}</p>`;
 
 const SKIP = '<a class="skip" href="#play">To the player</a>';
 const LEFT_OUT = ' · <a href="#left-out">parts are left out</a>';
@@ -87,7 +89,7 @@ const GUIDE = [
   ],
   [
     '★ ◐ ◌ ‖ ✖',
-    'Leader, candidate, pre-candidate, paused, down. A pre-candidate only asks who would vote for it.',
+    'Leader, candidate, pre-candidate, paused, down. A pre-candidate only asks who would vote for it. “2 of 5 votes” counts all voters, and a candidate needs more than half of them.',
   ],
   ['Ring', 'Remaining election timeout, if it was recorded.'],
   [
@@ -106,7 +108,7 @@ const GUIDE = [
   ],
   [
     'Keys',
-    'Enter, → and Page Down go one step on; ← and Page Up go back. In a tour or a lesson, a step leads to the next text, and with Shift to the next event. Space starts and stops, Home and End jump to the beginning and the end, + and - change the speed. ↑ and ↓ move in the list of events.',
+    'Enter, → and Page Down go one step on; ← and Page Up go back. In a tour or a lesson, a step leads to the next text, and with Shift to the next event. Space starts and stops, Home jumps to the beginning or the first text, End to the end, + and - change the speed. ↑ and ↓ move in the list of events.',
   ],
   ['Address', 'It contains the current moment: copy the address to share it.'],
 ] as const;

@@ -97,7 +97,12 @@ export type ClusterFact =
       readonly isLesson: boolean;
     }
   /** The verdict about the recorded events, in `text`. `ok` is null if it could not be decided. */
-  | { readonly kind: 'verdict'; readonly ok: boolean | null }
+  | {
+      readonly kind: 'verdict';
+      readonly ok: boolean | null;
+      /** Set if the text has a proof: the time of this event on the clock of the proof. */
+      readonly proofClockMs?: number;
+    }
   /** Speed of the time between the nodes. */
   | { readonly kind: 'speed'; readonly speed: number };
 
@@ -214,7 +219,11 @@ function clusterFactOf(raw: Raw): ClusterFact | null {
     case 'speed':
       return { kind: ev, speed: numberOf(speed) };
     case 'verdict':
-      return { kind: ev, ok: typeof ok === 'boolean' ? ok : null };
+      return {
+        kind: ev,
+        ok: typeof ok === 'boolean' ? ok : null,
+        ...(typeof raw.proofClockMs === 'number' && { proofClockMs: raw.proofClockMs }),
+      };
     default:
       return null;
   }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { commandText } from '../../cluster/common/events/event-text.ts';
+import { explainedCommandText } from '../../cluster/common/events/event-text.ts';
 import { joinFacts } from '../../cluster/common/history/history.ts';
 import type { Fact } from '../../cluster/common/reasons/fact.ts';
 import { longestDelayMs } from '../../contract/link-faults.ts';
@@ -68,8 +68,9 @@ export class TraceProjector {
     this.#startMs ??= event.atMs;
     const atMs = Math.max(this.#atMs, event.atMs - this.#startMs);
     if (event.cluster?.kind === 'verdict') {
-      const { ok } = event.cluster;
-      if (this.verdict?.ok !== false || ok === false) this.verdict = { ok, text: event.text };
+      const { ok, proofClockMs } = event.cluster;
+      const proof = proofClockMs === undefined ? {} : { proofZeroMs: atMs - proofClockMs };
+      if (this.verdict?.ok !== false || ok === false) this.verdict = { ok, text: event.text, ...proof };
       return;
     }
     if (event.cluster?.kind === 'caption') this.#isInLesson = event.cluster.isLesson;
@@ -158,7 +159,7 @@ export class TraceProjector {
     const isIdle = ['wait-until', 'let', 'seed'].includes(detail.action) && detail.failure === null;
     // In a lesson, these lines would push the events out of sight.
     if (this.#isInLesson && (isIdle || (detail.action === 'expect' && detail.failure === null))) return null;
-    return [isIdle ? 'wait' : reported.kind, -1, commandText(detail)];
+    return [isIdle ? 'wait' : reported.kind, -1, explainedCommandText(detail)];
   }
 
   #message({ node, kind }: TracedEvent, message: TracedMessage, atMs: number): void {
@@ -179,7 +180,7 @@ export class TraceProjector {
       const { kind, text } = factLine(fact, this.#past.voters.length);
       return [kind, -1, text];
     });
-    this.#recorder.add(this.#atMs, status, [...told, ...notes]);
+    this.#recorder.add(this.#atMs, status, [...told, ...notes], this.#sinceMs ?? this.#atMs);
     this.#facts = [];
     this.#sinceMs = null;
   }

@@ -8,6 +8,7 @@
 import { printable } from '../../base/text/printable.ts';
 import { readLines } from '../../base/text/read-lines.ts';
 import { nameOfFile } from '../../base/text/read-text.ts';
+import { beginningOf } from '../../base/text/shorten.ts';
 import type { PlaybackRecorder } from '../page/recorder/recorder.ts';
 import type { LogLine, Verdict } from '../page/recording/recording.ts';
 import { parseLine, runsInOrder, type TracedEvent, TraceError } from './trace-events.ts';
@@ -85,7 +86,11 @@ export async function recordTrace(path: string): Promise<TraceRecording> {
     if (event.kind !== 'log') return;
     if (written.length >= MAX_LOG_LINES) left++;
     else
-      written.push([round(event.atMs - beganMs), event.node, printable(event.text.slice(0, LONGEST_LINE))]);
+      written.push([
+        round(event.atMs - beganMs),
+        event.node,
+        printable(beginningOf(event.text, LONGEST_LINE)),
+      ]);
   });
   const inOrder = runsInOrder();
   let lines = 0;

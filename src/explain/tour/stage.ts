@@ -5,6 +5,7 @@
  */
 
 import { messageOf } from '../../base/text/errors.ts';
+import { shorten } from '../../base/text/shorten.ts';
 import { isFailed, isWon, type RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
 import { undoLines } from '../../cluster/common/actions/undo.ts';
 import type { ClusterHandle, CommandResult } from '../../cluster/control/handle.ts';
@@ -229,7 +230,7 @@ export class Stage {
 const LONGEST_SHOWN = 80;
 
 function shortened(line: string): string {
-  return line.length > LONGEST_SHOWN ? `${line.slice(0, LONGEST_SHOWN)}…` : line;
+  return shorten(line, LONGEST_SHOWN);
 }
 
 /** Returns the leader. @throws SceneFailure if there is none */

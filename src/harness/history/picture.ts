@@ -4,7 +4,9 @@
  *
  * @module
  */
+
 import { printableLine } from '../../base/text/printable.ts';
+import { beginningOf, shorten } from '../../base/text/shorten.ts';
 import { clientText, type Operation, stepOf } from './history.ts';
 
 export interface PictureOptions {
@@ -19,7 +21,7 @@ const MAX_VALUE = 24;
 /** Control characters for text direction are escaped, because they would reorder the text next to them. */
 const short = (value: unknown): string => {
   const text = printableLine(JSON.stringify(value));
-  return text.length <= MAX_VALUE ? text : `${text.slice(0, MAX_VALUE - 1)}…`;
+  return shorten(text, MAX_VALUE, MAX_VALUE - 1);
 };
 
 /** Formats an operation, such as `put "a"`, `get → "b"` or `cas ["a","b"] → false`. */
@@ -71,7 +73,7 @@ export function drawOperations(
   const columns = Math.max(10, width - labelWidth - 2);
   const { intervals, events } = intervalsOf(shown);
   const rows = shown.map((_operation, index) => {
-    const label = (labels[index] ?? '').slice(0, labelWidth).padEnd(labelWidth);
+    const label = beginningOf(labels[index] ?? '', labelWidth).padEnd(labelWidth);
     return `${label}  ${bar(intervals[index] ?? { from: 0, to: 0 }, columns, events)}`;
   });
   const left = operations.length - shown.length;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { beginningOf, endingOf } from '../../base/text/shorten.ts';
 import { clientText, isProbeCall, type Operation, stepOf } from '../history/history.ts';
 import { operationText } from '../history/picture.ts';
 import { wrongSumIn } from './bank.ts';
@@ -46,7 +47,7 @@ const MAX_TEXT = 120;
 function short(value: unknown): string {
   const text = JSON.stringify(value);
   if (text.length <= MAX_TEXT) return text;
-  return `${text.slice(0, MAX_TEXT / 2)}… (${text.length} characters) …${text.slice(-MAX_TEXT / 2)}`;
+  return `${beginningOf(text, MAX_TEXT / 2)}… (${text.length} characters) …${endingOf(text, MAX_TEXT / 2)}`;
 }
 
 /** Formats a time relative to the first operation. Handwritten histories count in single nanoseconds. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { RunMetadata } from '../run-metadata.ts';
-import { escapeHtml, grouped, type Section, sectionHtml, table } from './html.ts';
+import { escapeHtml, grouped, type Section, sectionHtml, sentenceHtml, table, wordsHtml } from './html.ts';
 import { pageAsset } from './page-asset.ts';
 import { PALETTE_CSS } from './palette.ts';
 
@@ -15,6 +15,12 @@ export interface Tile {
   readonly tone?: 'good' | 'bad';
 }
 
+/** Returns the tile of a number with its noun, such as `1 fault` or `3 faults`. */
+export const countTile = (value: number, one: string, many = `${one}s`): Tile => ({
+  name: value === 1 ? one : many,
+  value,
+});
+
 export interface PageFrame {
   readonly title: string;
   readonly ok: boolean;
@@ -22,6 +28,8 @@ export interface PageFrame {
   readonly verdict?: string;
   /** The result in one sentence. */
   readonly lead: string;
+  /** Set if the lead quotes a command, whose words must keep their order. */
+  readonly hasCommand?: boolean;
   /** Describes what was tested, and how. */
   readonly facts: string;
   readonly circumstances?: RunMetadata;
@@ -59,7 +67,7 @@ export function framed(frame: PageFrame): string {
     circumstances === undefined ? '' : `<p class="soft">${escapeHtml(madeText(circumstances))}</p>`;
   const links = sections.map(section => `<a href="#${section.id}">${escapeHtml(section.title)}</a>`);
   const bar = `<div class="bar"><div><b>raftkv</b><nav aria-label="Parts of the report">${links.join('')}</nav><button id="theme" class="screen" type="button">Light / dark</button></div></div>`;
-  const hero = `<header class="hero"><div><h1>${escapeHtml(title)}</h1>${verdictHtml(ok, frame.verdict)}</div><p class="lead">${escapeHtml(lead)}</p><p class="soft">${escapeHtml(facts)}</p>${made}</header>`;
+  const hero = `<header class="hero"><div><h1>${escapeHtml(title)}</h1>${verdictHtml(ok, frame.verdict)}</div><p class="lead">${frame.hasCommand === true ? wordsHtml(lead) : sentenceHtml(lead)}</p><p class="soft">${escapeHtml(facts)}</p>${made}</header>`;
   const main = `<main id="main"><ul class="tiles" aria-label="In short">${tiles.map(tileHtml).join('')}</ul>${sections.map(sectionHtml).join('\n')}</main>`;
   const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,"><title>${escapeHtml(`${title}: ${frame.verdict?.toLowerCase() ?? (ok ? 'pass' : 'fail')}`)}</title><style>${PALETTE_CSS}${pageAsset('report.css')}</style>`;
   return `<!doctype html><html lang="en"><head>${head}</head><body><a class="skip" href="#main">To the report</a>${bar}${hero}${main}<footer>Made by raftkv; everything is in this file.</footer>${data}<script>${pageAsset('report.js')}</script></body></html>\n`;

@@ -3,11 +3,20 @@
  *
  * @module
  */
+import { directionOf, isolateWords } from '../../base/text/direction.ts';
 import { escapeMarkup } from '../../base/text/markup.ts';
 import { printable } from '../../base/text/printable.ts';
 
 /** Escapes text for HTML elements and attributes. Also escapes control characters, such as those that would reorder the text around them. */
 export const escapeHtml = (text: string): string => escapeMarkup(printable(text));
+
+/** Escapes a command or a reply, and keeps its words in their order, whatever their direction. */
+export const wordsHtml = (text: string): string =>
+  isolateWords(printable(text), escapeMarkup, word => `<bdi>${escapeMarkup(word)}</bdi>`).join('');
+
+/** Escapes a sentence that may run from right to left. */
+export const sentenceHtml = (text: string): string =>
+  `<bdi dir="${directionOf(text)}">${escapeHtml(text)}</bdi>`;
 
 /** A section of the page, with an entry in the navigation. */
 export interface Section {
@@ -22,7 +31,7 @@ export const sectionHtml = ({ id, title, body }: Section): string =>
 /** Returns the heading of a chart or table within a section. */
 export const heading = (title: string): string => `<h3>${escapeHtml(title)}</h3>`;
 
-type Cell = string | number | Foldout;
+type Cell = string | number | Foldout | { readonly sentence: string };
 
 /** A cell whose text opens more lines. */
 export interface Foldout {
@@ -37,8 +46,11 @@ const foldoutHtml = ({ text, lines }: Foldout): string =>
 export const grouped = (value: number, decimals = 2): string =>
   value.toLocaleString('en-US', { maximumFractionDigits: decimals });
 
-const cellContent = (cell: Cell): string =>
-  typeof cell === 'object' ? foldoutHtml(cell) : escapeHtml(typeof cell === 'number' ? grouped(cell) : cell);
+function cellContent(cell: Cell): string {
+  if (typeof cell !== 'object') return typeof cell === 'number' ? grouped(cell) : wordsHtml(cell);
+  return 'sentence' in cell ? sentenceHtml(cell.sentence) : foldoutHtml(cell);
+}
+
 const isNumeric = (cell: Cell | undefined): boolean =>
   typeof cell === 'number' || (typeof cell === 'string' && /^-?\d+(\.\d+)?$/.test(cell));
 

@@ -12,6 +12,7 @@ import { isConversation } from '../conversations/recording.ts';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.ts';
 import { CLIENT_STEP, clientText, READS } from '../history/history.ts';
 import { intervalsOf, operationText } from '../history/picture.ts';
+import { withFirstNumbers } from '../history/proof-text.ts';
 import { lengthOf } from '../load/gaps.ts';
 import { isRace } from '../probes/races/check-race.ts';
 import {
@@ -26,8 +27,8 @@ import {
 } from '../summary.ts';
 import type { TestResult } from '../test-run.ts';
 import { timeScale } from './chart.ts';
-import { framed, type Tile } from './frame.ts';
-import { escapeHtml, grouped, type Section, table } from './html.ts';
+import { countTile, framed, type Tile } from './frame.ts';
+import { escapeHtml, grouped, type Section, table, wordsHtml } from './html.ts';
 import { type OverTime, timelineData, timelineSections } from './timeline.ts';
 
 const MAX_ROWS = 200;
@@ -40,20 +41,12 @@ function violationsHtml(violations: readonly Violation[]): string {
   return shown.join('') + (rest > 0 ? `<p>and ${grouped(rest)} more keys</p>` : '');
 }
 
-/** After an unknown outcome, a client continues under a higher number in the history. A page shows the number that it began with. */
-export const withFirstNumbers = (text: string, { operations }: Violation): string =>
-  text.replace(/(?<=\bclient )\d+/g, digits =>
-    operations.some(({ client }) => client === Number(digits))
-      ? String(Number(digits) % CLIENT_STEP)
-      : digits,
-  );
-
 export function violationHtml(violation: Violation): string {
   const { key } = violation;
   const explanation = withFirstNumbers(violation.explanation, violation);
   const operations = violation.operations.map(call => ({ ...call, client: call.client % CLIENT_STEP }));
   if (isConversation({ operations }) || isRace({ operations }))
-    return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${escapeHtml(explanation)}</pre></article>`;
+    return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${wordsHtml(explanation)}</pre></article>`;
   const [summary = ''] = explanation.split('\n', 1);
   const shown = operations.slice(-MAX_ROWS);
   const rows = shown.map(operation => {
@@ -61,7 +54,7 @@ export function violationHtml(violation: Violation): string {
     const ms = (ns: number | null): string => (ns === null ? 'unknown' : (ns / 1e6).toFixed(3));
     return [clientName ?? client, node ?? '-', operationText(operation), ms(callNs), ms(returnNs)];
   });
-  return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><p>${escapeHtml(summary)}</p>${picture(shown)}<details><summary>${grouped(operations.length)} operations</summary>${table(['client', 'node', 'operation', 'called at ms', 'returned at ms'], rows, `Operations of key ${key}`)}</details></article>`;
+  return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><p>${wordsHtml(summary)}</p>${picture(shown)}<details><summary>${grouped(operations.length)} operations</summary>${table(['client', 'node', 'operation', 'called at ms', 'returned at ms'], rows, `Operations of key ${key}`)}</details></article>`;
 }
 
 /** Draws a label and a track for each operation. On a narrow page, the label is above the track. */
@@ -73,7 +66,7 @@ function picture(operations: Violation['operations']): string {
     const isOpen = to === Number.POSITIVE_INFINITY;
     const left = column(from).toFixed(2);
     const width = ((isOpen ? 100 : column(to)) - column(from)).toFixed(2);
-    const text = escapeHtml(`${clientText(operation)}: ${operationText(operation)}`);
+    const text = wordsHtml(`${clientText(operation)}: ${operationText(operation)}`);
     return `<div><span>${text}</span><span class="track"><i class="${isOpen ? 'unknown' : 'ok'}" style="left:min(${left}%, 100% - 5px);width:max(5px, ${width}%)"></i></span></div>`;
   });
   return `<div class="picture" role="img" aria-label="The operations from call to return, in the order of events">${rows.join('')}</div>`;
@@ -137,28 +130,32 @@ function tilesOf(result: TestResult): readonly Tile[] {
   return [
     { name: 'linearizable', value: VERDICTS[check.verdict], tone: isLinearizable ? 'good' : 'bad' },
     {
-      name: `acknowledged writes lost${ofChecked}`,
+      name: `acknowledged ${lost.length === 1 ? 'write' : 'writes'} lost${ofChecked}`,
       value: lost.length,
       tone: lost.length === 0 ? 'good' : 'bad',
     },
     readsTile(reads),
-    { name: 'operations', value: measurements.operations },
+    countTile(measurements.operations, 'operation'),
     {
       name: `acknowledged per second${measurements.speed === undefined ? '' : ', without probes'}`,
       value: callsPerSecond(measurements),
     },
     { name: 'longest gap', value: `${grouped(Math.round(lengthOf(measurements.longestGap)))} ms` },
-    { name: 'faults', value: faults.length },
-    ...(elections === null ? [] : [{ name: 'elections', value: elections }]),
-    { name: 'unknown outcomes', value: measurements.unknown },
+    countTile(faults.length, 'fault'),
+    ...(elections === null ? [] : [countTile(elections, 'election')]),
+    countTile(measurements.unknown, 'unknown outcome'),
   ];
 }
 
 /** If a key has a violation, its other reads may be wrong too. They are counted as doubtful. */
 const readsTile = ({ compared, wrong, doubtful }: ReadCounts): Tile =>
   wrong + doubtful === 0
-    ? { name: 'reads, all correct', value: compared }
-    : { name: `reads proven wrong of ${grouped(compared)}`, value: wrong, tone: 'bad' };
+    ? countTile(compared, 'read, correct', 'reads, all correct')
+    : {
+        name: `${wrong === 1 ? 'read' : 'reads'} proven wrong of ${grouped(compared)}`,
+        value: wrong,
+        tone: 'bad',
+      };
 
 /** Shown only if the test failed. The result itself is at the top of the page. */
 function verdictSection({ ok, reasons, check, lost, guarantees }: TestResult): readonly Section[] {

@@ -5,16 +5,19 @@
  */
 
 import { plainCount } from '../../base/text/count.ts';
+import { directionOf } from '../../base/text/direction.ts';
+import { shorten } from '../../base/text/shorten.ts';
 import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
 import type { Violation } from '../check.ts';
+import { withFirstNumbers } from '../history/proof-text.ts';
 import { lengthOf } from '../load/gaps.ts';
 import type { Measurements } from '../load/measure.ts';
 import type { Timeline } from '../observer.ts';
 import type { RunMetadata } from '../run-metadata.ts';
 import { timeScale } from './chart.ts';
-import { framed, type Tile } from './frame.ts';
-import { escapeHtml, grouped, type Section, table } from './html.ts';
-import { operationsTable, violationHtml, withFirstNumbers } from './page.ts';
+import { countTile, framed, type Tile } from './frame.ts';
+import { escapeHtml, grouped, type Section, sentenceHtml, table, wordsHtml } from './html.ts';
+import { operationsTable, violationHtml } from './page.ts';
 import { timelineData, timelineSections } from './timeline.ts';
 
 /** One command that ran. Times are in milliseconds since the script began. */
@@ -67,6 +70,13 @@ function purposeOf(text: string): string {
   return comment.join(' ').trim();
 }
 
+/** The commands keep the order of their words, and each comment is a sentence. */
+const scriptHtml = (text: string): string =>
+  text
+    .split(/(?<=(?:^|\s)#)([^"\n]*)$/m)
+    .map((part, at) => (at % 2 === 0 || directionOf(part) === 'ltr' ? wordsHtml(part) : sentenceHtml(part)))
+    .join('');
+
 const failureOf = ({ steps }: ScriptResult): ReportedStep | undefined => steps.findLast(({ ok }) => !ok);
 
 /** The page draws the proof, so only the first line of its text remains. */
@@ -81,7 +91,7 @@ function leadOf(result: ScriptResult): string {
   if (result.ok) return purposeOf(result.text) || `All ${result.expectations} expectations held.`;
   if (failure === undefined) return result.notes[0] ?? '';
   const [answer = ''] = answerOf(failure, result).split('\n', 1);
-  const seen = answer.length > MAX_SEEN ? `${answer.slice(0, MAX_SEEN)}…` : answer;
+  const seen = shorten(answer, MAX_SEEN);
   return `Line ${failure.line}, «${failure.command}»: ${seen}`;
 }
 
@@ -93,6 +103,7 @@ export function scriptPage(result: ScriptResult): string {
     ok,
     ...(result.verdict === 'UNDECIDED' && { verdict: result.verdict }),
     lead: leadOf(result),
+    hasCommand: !ok,
     facts: `${plainCount(nodes, 'node')} in ${result.simulated ? 'virtual time' : 'memory'}, seed ${seed}`,
     circumstances: result.circumstances,
     tiles: tilesOf(result),
@@ -104,7 +115,7 @@ export function scriptPage(result: ScriptResult): string {
       ...(measurements === null
         ? []
         : [{ id: 'counters', title: 'Counters', body: operationsTable(measurements) }]),
-      { id: 'script', title: 'Script', body: `<pre>${escapeHtml(result.text)}</pre>` },
+      { id: 'script', title: 'Script', body: `<pre>${scriptHtml(result.text)}</pre>` },
       { id: 'repeat', title: 'How to repeat', body: `<pre>${escapeHtml(result.command)}</pre>` },
     ],
     data: timelineData(over),
@@ -116,19 +127,19 @@ function tilesOf({ ok, steps, expectations, elapsedMs, faults, timeline, measure
     timeline.roles.flat().flatMap(({ role, term }) => (role === 'leader' ? [term] : [])),
   );
   const tiles: Tile[] = [
-    { name: 'expectations held', value: expectations, tone: ok ? 'good' : 'bad' },
-    { name: 'steps', value: steps.length },
+    { ...countTile(expectations, 'expectation held', 'expectations held'), tone: ok ? 'good' : 'bad' },
+    countTile(steps.length, 'step'),
     { name: 'seconds', value: (elapsedMs / 1000).toFixed(1) },
-    { name: 'faults', value: faults.length },
-    { name: 'leaders seen', value: leaders.size },
+    countTile(faults.length, 'fault'),
+    countTile(leaders.size, 'leader seen', 'leaders seen'),
     { name: 'highest term', value: timeline.term },
   ];
   if (measurements === null) return tiles;
   const { operations, unknown, longestGap } = measurements;
   return [
     ...tiles,
-    { name: 'calls of the workload', value: operations },
-    { name: 'unknown outcomes', value: unknown },
+    countTile(operations, 'call of the workload', 'calls of the workload'),
+    countTile(unknown, 'unknown outcome'),
     { name: 'longest gap', value: `${grouped(Math.round(lengthOf(longestGap)))} ms` },
   ];
 }
@@ -139,7 +150,7 @@ function failureSection(result: ScriptResult): readonly Section[] {
   const { line, command, answer } = failure;
   const { proof, explanation } = result;
   const text = (proof === undefined ? [answer, ...explanation] : explanation).join('\n');
-  const body = `<p>Line ${line}: <code>${escapeHtml(command)}</code></p>${proof === undefined ? '' : violationHtml(proof)}<pre>${escapeHtml(text)}</pre>`;
+  const body = `<p>Line ${line}: <code>${wordsHtml(command)}</code></p>${proof === undefined ? '' : violationHtml(proof)}<pre>${wordsHtml(text)}</pre>`;
   return [{ id: 'verdict', title: 'Verdict', body }];
 }
 
@@ -158,7 +169,7 @@ function stepsHtml(result: ScriptResult): string {
     Math.round(step.elapsedMs),
     step.line,
     step.command,
-    answerOf(step, result),
+    /^say\b/i.test(step.command) ? { sentence: step.answer } : answerOf(step, result),
   ]);
   const left = steps.length - shown.length;
   const note = left > 0 ? `<p class="soft">${left} earlier steps are not shown.</p>` : '';
@@ -178,7 +189,7 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
   const rows = links.map(({ result, href }) => {
     const { script, ok, expectations, steps, elapsedMs, text } = result;
     const says = ok ? purposeOf(text) : leadOf(result);
-    return `<tr${ok ? '' : ' class="failed"'}><td>${ok ? '✓' : '✗'}</td><td><a href="${escapeHtml(href.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(script)}</a></td><td class="number">${expectations}</td><td class="number">${steps.length}</td><td class="number">${(elapsedMs / 1000).toFixed(1)}</td><td>${escapeHtml(says)}</td></tr>`;
+    return `<tr${ok ? '' : ' class="failed"'}><td>${ok ? '✓' : '✗'}</td><td><a href="${escapeHtml(href.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(script)}</a></td><td class="number">${expectations}</td><td class="number">${steps.length}</td><td class="number">${(elapsedMs / 1000).toFixed(1)}</td><td>${ok ? sentenceHtml(says) : wordsHtml(says)}</td></tr>`;
   });
   const head = ['', 'script', 'held', 'steps', 's', 'what it shows'].map(
     name => `<th scope="col">${name}</th>`,
@@ -188,15 +199,22 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
     links.reduce((total, { result }) => total + of(result), 0);
   const empty = { scale: timeScale(0, 1), faults: [], timeline: null, measurements: null };
   return framed({
-    title: `${links.length} scripts`,
+    title: plainCount(links.length, 'script'),
     ok: passed === links.length,
-    lead: `${passed} of ${links.length} scripts passed.`,
+    lead: `${passed} of ${plainCount(links.length, 'script')} passed.`,
     facts: 'each against a fresh cluster in memory',
     ...(links[0] === undefined ? {} : { circumstances: links[0].result.circumstances }),
     tiles: [
       { name: 'passed', value: passed, tone: passed === links.length ? 'good' : 'bad' },
-      { name: 'expectations held', value: sum(({ expectations }) => expectations) },
-      { name: 'faults', value: sum(({ faults }) => faults.length) },
+      countTile(
+        sum(({ expectations }) => expectations),
+        'expectation held',
+        'expectations held',
+      ),
+      countTile(
+        sum(({ faults }) => faults.length),
+        'fault',
+      ),
       { name: 'seconds', value: (sum(({ elapsedMs }) => elapsedMs) / 1000).toFixed(1) },
     ],
     sections: [{ id: 'scripts', title: 'Scripts', body }],

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { shorten } from '../../base/text/shorten.ts';
 import { escapeHtml } from './html.ts';
 
 export interface DrawnCall {
@@ -22,7 +23,7 @@ export interface DrawnCall {
 const LONGEST_REPLY = 80;
 
 function replyText({ told, outcome }: DrawnCall): string {
-  if (told !== null) return told.length > LONGEST_REPLY ? `${told.slice(0, LONGEST_REPLY)}…` : told;
+  if (told !== null) return shorten(told, LONGEST_REPLY);
   if (outcome === 'done') return 'executed, but the reply is lost';
   return outcome === 'unknown' ? 'no reply; it may have been executed' : 'not executed, and no reply';
 }

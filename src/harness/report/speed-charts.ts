@@ -90,30 +90,71 @@ export function latencyChart(
 
 const OUTCOMES = ['ok', 'failed', 'unknown'] as const;
 
+interface Bar extends Record<(typeof OUTCOMES)[number], number> {
+  readonly fromMs: number;
+  toMs: number;
+  /** The time in which the clients ran. */
+  measuredMs: number;
+}
+
+/**
+ * Returns a bar for each window. The clients run only in a part of the first window, the last one, and those around a pause. If that part is
+ * too short for a steady rate, the window shares the bar of its neighbour.
+ */
+function barsOf({ windows, windowMs, idle = [], ...run }: Measurements): readonly Bar[] {
+  const bars: Bar[] = [];
+  let previous: Bar | null = null;
+  for (const [index, { ok, failed, unknown }] of windows.entries()) {
+    const fromMs = Math.max(run.fromMs, index * windowMs);
+    const toMs = Math.max(fromMs, Math.min(run.toMs, (index + 1) * windowMs));
+    const pausedMs = idle.reduce(
+      (sum, pause) => sum + Math.max(0, Math.min(toMs, pause.toMs) - Math.max(fromMs, pause.fromMs)),
+      0,
+    );
+    const measuredMs = toMs - fromMs - pausedMs;
+    if (measuredMs <= 0 && ok + failed + unknown === 0) previous = null;
+    else if (previous !== null && Math.min(measuredMs, previous.measuredMs) < windowMs / 4) {
+      previous.ok += ok;
+      previous.failed += failed;
+      previous.unknown += unknown;
+      previous.measuredMs += measuredMs;
+      if (measuredMs > 0) previous.toMs = toMs;
+    } else {
+      previous = { fromMs, toMs, measuredMs, ok, failed, unknown };
+      bars.push(previous);
+    }
+  }
+  return bars;
+}
+
 export function throughputChart(
   measured: Measurements,
   faults: readonly FaultPeriod[],
   scale: TimeScale,
 ): string {
   const height = 150;
-  const { windowMs } = measured;
-  const perSecond = (count: number): number => (count * 1000) / windowMs;
-  const totals = measured.windows.map(({ ok, failed, unknown }) => perSecond(ok + failed + unknown));
+  const windows = barsOf(measured);
+  // Late replies may arrive while no client runs.
+  const perSecond = (count: number, { measuredMs }: Bar): number =>
+    (count * 1000) / (measuredMs > 0 ? measuredMs : measured.windowMs);
+  const totals = windows.map(window => perSecond(window.ok + window.failed + window.unknown, window));
   const highest = Math.max(1, ...totals);
   const y = (rate: number): number => height - (rate / highest) * (height - 10);
-  const bars = measured.windows.map((window, index) => {
-    const x = scale.x(index * windowMs);
-    const width = Math.max(1, scale.x((index + 1) * windowMs) - x - 0.6);
+  const bars = windows.map(window => {
+    const x = scale.x(window.fromMs);
+    const width = Math.max(1, scale.x(window.toMs) - x - 0.6);
     let below = 0;
     const parts = OUTCOMES.map(outcome => {
-      const rate = perSecond(window[outcome]);
+      const rate = perSecond(window[outcome], window);
       const top = y(below + rate);
       const bar = `<rect class="bar ${outcome}" x="${round(x)}" y="${round(top)}" width="${round(width)}" height="${round(y(below) - top)}"/>`;
       below += rate;
       return rate === 0 ? '' : bar;
     });
-    const words = OUTCOMES.map(outcome => `${grouped(Math.round(perSecond(window[outcome])))} ${outcome}`);
-    const title = `${round((index * windowMs) / 1000)} s: ${words.join(', ')} a second`;
+    const words = OUTCOMES.map(
+      outcome => `${grouped(Math.round(perSecond(window[outcome], window)))} ${outcome}`,
+    );
+    const title = `${round(window.fromMs / 1000)} s: ${words.join(', ')} a second`;
     return below === 0 ? '' : `<g><title>${title}</title>${parts.join('')}</g>`;
   });
   const gaps = measured.gaps.map(gap => {

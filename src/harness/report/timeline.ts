@@ -86,15 +86,28 @@ function describeMatrix(rows: MatrixChange['rows']): string {
   return parts.join(', ');
 }
 
+/** Changes that are close together get their milliseconds, and those of the same millisecond get a number. */
+function changeLabels(changes: readonly MatrixChange[]): readonly string[] {
+  const rough = Map.groupBy(changes, ({ atMs }) => seconds(atMs));
+  const seen = new Map<string, number>();
+  return changes.map(({ atMs }) => {
+    const time = rough.get(seconds(atMs))?.length === 1 ? seconds(atMs) : `${(atMs / 1000).toFixed(3)} s`;
+    const number = (seen.get(time) ?? 0) + 1;
+    seen.set(time, number);
+    return number === 1 ? time : `${time} (${number})`;
+  });
+}
+
 /**
  * Shows the connection matrix at each change as a strip of small pictures. A click on a picture selects its time, and the page's script shows that
  * matrix enlarged.
  */
 function matrixHtml(changes: readonly MatrixChange[]): string {
   if (changes.length === 0) return '<p>The matrix was not seen.</p>';
-  const buttons = changes.map(({ atMs, rows }) => {
+  const labels = changeLabels(changes);
+  const buttons = changes.map(({ atMs, rows }, at) => {
     const text = describeMatrix(rows);
-    return `<li><button type="button" class="thumb" data-at="${atMs}" title="${escapeHtml(text)}" aria-label="Matrix from ${seconds(atMs)} on: ${escapeHtml(text)}">${thumbnail(rows)}<span>${seconds(atMs)}</span></button></li>`;
+    return `<li><button type="button" class="thumb" data-at="${atMs}" title="${escapeHtml(text)}" aria-label="Matrix from ${labels[at]} on: ${escapeHtml(text)}">${thumbnail(rows)}<span>${labels[at]}</span></button></li>`;
   });
   return `<div class="now"><div class="large" tabindex="0" role="region" aria-label="Matrix at this moment"><table class="matrix" id="matrix"><caption>From row to column: probability that a message is dropped</caption></table></div><ul class="nodes" id="nodes" aria-label="Nodes at this moment"></ul></div><ol class="strip" tabindex="0" aria-label="The matrix at each change">${buttons.join('')}</ol>`;
 }

@@ -6,7 +6,7 @@
 
 import { plainCount } from '../../base/text/count.ts';
 import type { RunMetadata } from '../run-metadata.ts';
-import { framed } from './frame.ts';
+import { countTile, framed } from './frame.ts';
 import { escapeHtml, type Section, table } from './html.ts';
 import { type DrawnCall, sequenceDiagram } from './sequence-diagram.ts';
 
@@ -96,11 +96,11 @@ export function tryPage(tried: TriedProgram): string {
 function tilesOf({ findings, passedOn, runs, elapsedMs }: TriedProgram) {
   const countOf = (meant: string): number => findings.filter(({ status }) => status === meant).length;
   return [
-    { name: 'failures', value: countOf('fail'), tone: countOf('fail') === 0 ? 'good' : 'bad' },
+    { ...countTile(countOf('fail'), 'failure'), tone: countOf('fail') === 0 ? 'good' : 'bad' },
     { name: 'undecided', value: countOf('undecided') },
     { name: 'accepted', value: countOf('accepted') },
-    { name: 'errors passed on', value: passedOn.length },
-    { name: 'runs', value: runs },
+    countTile(passedOn.length, 'error passed on', 'errors passed on'),
+    countTile(runs, 'run'),
     { name: 'seconds', value: (elapsedMs / 1000).toFixed(1) },
   ] as const;
 }

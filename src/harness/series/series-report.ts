@@ -5,7 +5,7 @@
  */
 
 import { tableJson } from '../experiment-tables.ts';
-import { framed } from '../report/frame.ts';
+import { countTile, framed } from '../report/frame.ts';
 import { escapeHtml, type Section, table } from '../report/html.ts';
 import { failoverPlot } from './failover-plot.ts';
 import { FIGURE_ROWS, FIGURES, type Figure } from './figures.ts';
@@ -221,15 +221,14 @@ export function seriesPage(description: SeriesDescription, result: SeriesResult)
     facts: command,
     circumstances,
     tiles: [
-      { name: 'cells', value: result.cells.length },
-      { name: 'runs', value: finishedRuns(result) },
+      countTile(result.cells.length, 'cell'),
+      countTile(finishedRuns(result), 'run'),
+      countTile(
+        result.cells.flatMap(({ runs }) => runs).reduce((sum, { calls }) => sum + calls, 0),
+        'call',
+      ),
       {
-        name: 'calls',
-        value: result.cells.flatMap(({ runs }) => runs).reduce((sum, { calls }) => sum + calls, 0),
-      },
-      {
-        name: 'runs that did not pass',
-        value: problems.length,
+        ...countTile(problems.length, 'run that did not pass', 'runs that did not pass'),
         tone: problems.length === 0 ? 'good' : 'bad',
       },
     ],

@@ -20,6 +20,13 @@ export interface TrueState {
   readonly last: number | null;
 }
 
+export interface TrueLog {
+  readonly atMs: number;
+  readonly commit: number;
+  /** The terms of the entries after `commit`. */
+  readonly open: readonly (number | undefined)[];
+}
+
 export interface TrueRound {
   readonly atMs: number;
   readonly candidate: number;
@@ -33,8 +40,20 @@ export interface TrueRound {
 
 export const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
+function during<State extends { readonly atMs: number }>(
+  states: readonly State[],
+  fromMs: number,
+  toMs: number,
+): readonly State[] {
+  const first = states.findLastIndex(({ atMs }) => atMs < fromMs);
+  return states.slice(Math.max(0, first)).filter(({ atMs }, at) => at === 0 || atMs <= toMs);
+}
+
 export class Truth {
   readonly states = new Map<number, TrueState[]>();
+  readonly logs = new Map<number, TrueLog[]>();
+  /** The term of each committed entry, by its index. */
+  readonly committed = new Map<number, number>();
   readonly rounds: TrueRound[] = [];
   /** The messages of elections that a core has handled, as `type from to`. */
   readonly handled: string[] = [];
@@ -82,6 +101,7 @@ export class Truth {
     const states = this.states.get(nodeOf(id)) ?? [];
     this.states.set(nodeOf(id), states);
     if (JSON.stringify({ ...states.at(-1), atMs: now.atMs }) !== JSON.stringify(now)) states.push(now);
+    this.#lookAtLog(state);
     const isPreVote = role === 'pre-candidate';
     if (state.campaigns > (this.#rounds.get(state)?.number ?? 0)) {
       const round = { atMs: now.atMs, candidate: nodeOf(id), term: term + Number(isPreVote), isPreVote };
@@ -96,9 +116,33 @@ export class Truth {
 
   /** Returns the states that a node has had between two times, with the one that it had at the first. */
   between(node: number, fromMs: number, toMs: number): readonly TrueState[] {
-    const states = this.states.get(node) ?? [];
-    const first = states.findLastIndex(({ atMs }) => atMs < fromMs);
-    return states.slice(Math.max(0, first)).filter(({ atMs }, at) => at === 0 || atMs <= toMs);
+    return during(this.states.get(node) ?? [], fromMs, toMs);
+  }
+
+  /** Like `between`, for the log. */
+  logsBetween(node: number, fromMs: number, toMs: number): readonly TrueLog[] {
+    return during(this.logs.get(node) ?? [], fromMs, toMs);
+  }
+
+  /** Whether a log has the entry that was committed at this index. */
+  has({ commit, open }: TrueLog, index: number): boolean {
+    return (
+      index <= commit ||
+      (index <= commit + open.length && open[index - commit - 1] === this.committed.get(index))
+    );
+  }
+
+  #lookAtLog({ id, log }: RaftState): void {
+    const logs = this.logs.getOrInsert(nodeOf(id), []);
+    const before = logs.at(-1);
+    const commit = log.committed;
+    for (let index = (before?.commit ?? 0) + 1; index <= commit; index++) {
+      const term = log.term(index);
+      if (term !== undefined) this.committed.set(index, term);
+    }
+    const open = Array.from({ length: log.lastIndex - commit }, (_, at) => log.term(commit + 1 + at));
+    if (before?.commit !== commit || before.open.join() !== open.join())
+      logs.push({ atMs: nowMs(), commit, open });
   }
 
   stop(): void {

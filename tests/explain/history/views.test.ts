@@ -2,6 +2,7 @@
  * Judges the terminal's replay, the replay of a trace, the page and the lab against the own state of the nodes in the simulator. The long form
  * runs every example, and more seeds.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -24,6 +25,7 @@ import { Projector } from '../../../tools/lab/session/lab-view.ts';
 import { EXAMPLES } from '../../examples/run-example.ts';
 import { isLong } from '../../helpers/long-form.ts';
 import { sessionOf } from '../../tools/lab/sessions.ts';
+import { judgeCounts } from './page-counts.ts';
 import { nowMs, type TrueState, Truth } from './truth.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-views-'));
@@ -131,6 +133,7 @@ function judgePage({ truth, events, hasStrayMessages }: Run): void {
     assert.is(moments.find(moments.addressOf(at)), at);
     const view = moments.at(at);
     const atMs = first.atMs + view.atMs;
+    for (const kind of judgeCounts(truth, moments, at, atMs - ROUNDED_MS, atMs + ROUNDED_MS)) seen.add(kind);
     // The page has a step between the deletion of entries and their replacement, which the core does at once.
     const truncating = moments.notesAt(at).find(([, , text]) => text.startsWith('deletes entries'))?.[1];
     for (const { node, role, term, voteCount: votes = 0, first, last } of view.nodes) {
@@ -245,6 +248,12 @@ end
   }
 }
 
+test('a former leader has other entries at the indexes that the majority commits', () => {
+  const text =
+    'nodes 3\nlet old = leader\nisolate $old\nas a via $old start put a lost\nas b via $old start put b lost\nwait until leader is not $old\nwait 1500ms\nvia leader put c kept\nwait 1500ms\n';
+  return judge(scriptOfText('differs', text, { config: LOCAL_CONFIG }), 1);
+});
+
 test('a round keeps its voters if a node joins before the replay', async () => {
   const text = 'nodes 3\ntransfer follower\nadd 3\nexpect node 3 is follower within 1s\nwait 1s\n';
   const { records } = await run(scriptOfText('grows', text, { config: LOCAL_CONFIG }), 1);
@@ -310,7 +319,7 @@ test('the lab', async () => {
   assert.ok(counts.has(2));
 });
 
-test('the runs have had each role, and each kind of stage', () => {
+test('the runs have had each role, each kind of stage, and each kind of count', () => {
   const roles = ['follower', 'pre-candidate', 'candidate', 'leader', 'learner'];
   const stages = [
     'leads',
@@ -321,8 +330,17 @@ test('the runs have had each role, and each kind of stage', () => {
     'compacted',
     'snapshot-accepted',
   ];
+  const counts = [
+    'copies',
+    'differing copy',
+    'end of a log',
+    'commit',
+    'majority',
+    'lost round',
+    'sent entry',
+  ];
   assert.equal(
-    [...roles, ...stages].filter(kind => !seen.has(kind)),
+    [...roles, ...stages, ...counts].filter(kind => !seen.has(kind)),
     [],
   );
 });

@@ -2,21 +2,26 @@
  * Tests the page that plays a recording in a real browser. It must cause no requests or errors, work with mouse, keyboard and touch, and be
  * readable in light and dark mode and on paper.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { programPath } from '../../../src/base/system/entries.ts';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.ts';
 import { replayPage } from '../../../src/explain/page/replay-page.ts';
 import { recordTrace } from '../../../src/explain/replay/trace-recording.ts';
+import { pageOfTrace } from '../../../src/explain/trace-page/trace-page.ts';
 import {
   BACKGROUND,
   FIND_FAINT_TEXT,
   FIND_OBSTACLES,
   FOCUSED,
   type Focused,
+  leftToRight,
   PIXELS_TOO_WIDE,
 } from '../../harness/report/page-probes.ts';
 import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
@@ -107,6 +112,45 @@ async function open(name: string, width = 1_280, colorScheme: 'light' | 'dark' =
   return page;
 }
 
+const exampleOf = (name: string): string =>
+  readFileSync(new URL(`../../../examples/${name}.chaos`, import.meta.url), 'utf8');
+
+/** Runs a script in the simulator, and writes its page. Returns the output. */
+function writeRun(name: string, script: string, ...options: readonly string[]): string {
+  const file = join(folder, `${name}.chaos`);
+  writeFileSync(file, script);
+  const args = ['run', file, '--simulated', '--html', join(folder, `${name}.html`), ...options];
+  const { stdout, stderr } = spawnSync(process.execPath, [programPath('raftkv'), ...args], {
+    encoding: 'utf8',
+  });
+  return stdout + stderr;
+}
+
+interface Step {
+  readonly now: string;
+  readonly messages: readonly string[];
+  readonly labels: readonly string[];
+}
+
+/** Goes through all steps, from event to event. */
+const STEPS = `(() => {
+  const texts = selector => [...document.querySelectorAll(selector)].map(({ textContent }) => textContent);
+  const steps = [];
+  for (let before = null; before !== location.hash; ) {
+    before = location.hash;
+    steps.push({ now: texts('#now')[0], messages: texts('#ring .air title'), labels: texts('#ring .below') });
+    dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', shiftKey: true }));
+  }
+  return steps;
+})()`;
+
+async function stepsOf(name: string): Promise<readonly Step[]> {
+  const page = await open(name);
+  const steps = await page.evaluate<readonly Step[]>(STEPS);
+  await page.close();
+  return steps;
+}
+
 /** The time axis begins after the names of the nodes. */
 const NAMES_PIXELS = 32;
 
@@ -187,6 +231,138 @@ if (!hasBrowser()) {
     // The address names the moment. The page gets `hashchange` after the navigation has ended.
     await other.locator('#caption', { hasText: /^\(b\)/ }).waitFor();
     await other.close();
+    await page.close();
+  });
+
+  test('a node with another entry at the committed index does not count as a copy', async () => {
+    const commits = (await stepsOf('figure-8')).flatMap(
+      ({ now }) => /entry 2 is committed.*/.exec(now) ?? [],
+    );
+    assert.equal(commits, ['entry 2 is committed: 4 of 5 have it']);
+  });
+
+  test('a step shows no message of a later step, and the votes have the total of the majority', async () => {
+    writeRun('pre-vote', exampleOf('why-pre-vote'));
+    const steps = await stepsOf('pre-vote');
+    const won = steps.findLastIndex(({ now }) => now.includes('has the votes of a majority (2 of 3)'));
+    const asked = steps.findLastIndex(({ now }) => now.includes('asks the others for their votes'));
+    assert.not.match(steps[asked]?.messages.join() ?? '', 'RequestVoteReply: yes');
+    assert.match(steps[asked]?.messages.join() ?? '', 'RequestVote:');
+    const messages = steps.map(step => step.messages.join());
+    assert.not.match(messages.slice(asked, won + 1).join(), 'AppendEntries');
+    assert.match(messages[won + 1] ?? '', 'AppendEntries');
+    assert.is(steps[won - 1]?.labels.join(''), '2 of 3 votes');
+    assert.match(steps.map(({ now }) => now).join(), /isolate \$alone \(\$alone = \d\)/);
+  });
+
+  test('each step has a text, also if only a vote was counted or an entry was applied', async () => {
+    const lines = [0, 1, 2].map(node => ({ t: 0, node, ev: 'start' }));
+    const applied = [1, 1, 1].map((index, at) => ({ t: (at + 1) * 2e9, node: 0, ev: 'apply', index }));
+    const silent = [1, 2, 3].map(term => ({ t: term * 2e9 - 1e6, node: 1, ev: 'term', term }));
+    const events = [...lines, { t: 1e9, node: 0, ev: 'append', index: 1, term: 1 }, ...applied, ...silent];
+    const trace = join(folder, 'silent.jsonl');
+    writeFileSync(trace, events.map(event => JSON.stringify(event)).join('\n'));
+    writeFileSync(join(folder, 'silent.html'), (await pageOfTrace(trace, 'Silent', 'a test')).html);
+    writeRun('minority', exampleOf('leader-in-minority'));
+    for (const name of ['silent', 'minority'])
+      assert.equal(
+        (await stepsOf(name)).filter(({ now }) => now === ''),
+        [],
+        name,
+      );
+  });
+
+  test('words that run from right to left keep their order, and no cut splits a character', async () => {
+    const family = '👨‍👩‍👧‍👦';
+    const long = `put long "${family.repeat(40)}"\nget long\nsay "${family.repeat(80)}"`;
+    writeRun(
+      'persian',
+      `nodes 3\n${long}\nput نام 123\nput سیب قرمز\nget سیب\nsay "n0 رهبر ۲۰\u200cام است"\n`,
+    );
+    const page = await open('persian');
+    await page.keyboard.press('End');
+    const lines = [
+      ['#calls li:first-child', 'put', 'نام', '123', 'OK'],
+      ['#calls li:nth-child(2)', 'put', 'سیب', 'قرمز', 'OK'],
+      ['#story .asked:not([hidden])', 'get', 'سیب', '✓', 'قرمز'],
+      ['#caption', 'است', 'رهبر', 'n0'],
+    ] as const;
+    for (const [selector, ...words] of lines)
+      assert.equal(await page.evaluate(leftToRight(selector, words)), words);
+    const story = await textOf(page, 'story');
+    assert.match(story, '۲۰\u200cام');
+    assert.match(story, `${family}…`);
+    assert.not.match(story.replaceAll(family, ''), /\\u|\u200d|\p{Extended_Pictographic}/u);
+    await page.close();
+  });
+
+  test('a proof has the clock of the page, the names of the report, and a line for each call', async () => {
+    const output = writeRun(
+      'stale',
+      'nodes 3\nwait 9s\nisolate follower\nworkload register stale\nwait 2s\nexpect linearizable\n',
+      '--seed',
+      '1',
+    );
+    const page = await open('stale');
+    const calls = await page.locator('.verdict span').allTextContents();
+    assert.is(calls.length, 2);
+    assert.match(output, /client 100000\d/);
+    assert.not.match((await page.textContent('.verdict')) ?? '', /client \d{7}| ms/);
+    const secondsIn = (text: string, pattern: RegExp): number => Number(pattern.exec(text)?.[1]);
+    const inTerminal =
+      secondsIn(output, /called .*? at ([\d.]+) ms/) / 1_000 - secondsIn(output, /([\d.]+) s +line +4/);
+    await page.locator('#story button', { hasText: 'workload register' }).first().click();
+    const start = Number.parseFloat(await page.evaluate<string>('location.hash.slice(1)'));
+    const onPage = secondsIn(calls[0] ?? '', / at ([\d.]+) s/) - start;
+    assert.ok(
+      Math.abs(onPage - inTerminal) < 0.003,
+      `${onPage} s and ${inTerminal} s after the start of the workload`,
+    );
+    await page.close();
+  });
+
+  test('the lesson of figure 8 fails before its first caption if n0 no longer leads', async () => {
+    const script = exampleOf('figure-8').replace('expect leader is 0', 'isolate 0\nwait 1s\n$&');
+    writeRun('deposed', script);
+    const page = await open('deposed');
+    assert.match((await page.textContent('.verdict')) ?? '', /^fail .*expect leader is 0/);
+    assert.not.match(await textOf(page, 'story'), '(a)');
+    await page.close();
+  });
+
+  test('in a lesson, Home goes to the first caption, the list tells nothing ahead, and ← keeps the focus in it', async () => {
+    assert.match(writeRun('lesson', exampleOf('figure-8')), 'PASS');
+    const page = await open('lesson');
+    for (const key of ['End', 'Home']) await page.keyboard.press(key);
+    assert.match(await textOf(page, 'caption'), /^\(a\) n0 leads/);
+    assert.match(await textOf(page, 'state'), 'n0 leads');
+    await page.keyboard.press('ArrowLeft');
+    assert.is(await page.locator('#story .caption:visible').count(), 0);
+    for (const key of ['Home', 'ArrowRight']) await page.keyboard.press(key);
+    await page.focus('#story [aria-current]');
+    await page.keyboard.press('ArrowLeft');
+    assert.match(
+      await page.evaluate<string>('document.activeElement.closest("#story [aria-current]").textContent'),
+      '(a)',
+    );
+    await page.close();
+  });
+
+  test('on a phone, each caption of a lesson has all logs in view, and a step keeps the scroll position', async () => {
+    const page = await open('lesson');
+    await page.setViewportSize({ width: 390, height: 720 });
+    await page.locator('#now', { hasText: 'buttons' }).waitFor();
+    for (let captions = 0; captions < 5; captions++) {
+      await page.click('#on');
+      const box = await page.locator('#logs').boundingBox();
+      assert.ok(box !== null && box.y > 0 && box.y + box.height <= 720, JSON.stringify(box));
+    }
+    const before = await page.evaluate<number>('scrollBy(0, 100), scrollY');
+    const { x = 0, y = 0 } = (await page.locator('#back').boundingBox()) ?? {};
+    await page.evaluate('document.body.style.overflowAnchor = "none"');
+    await page.mouse.click(x + 10, y + 10);
+    assert.match(await textOf(page, 'caption'), /^\(d\)/);
+    assert.is(await page.evaluate('scrollY'), before);
     await page.close();
   });
 

@@ -71,7 +71,7 @@ test('an old trace tells the votes that were cast, and neither counts nor draws 
   const from = moments.before(2_005);
   const told: string[] = [];
   for (let at = moments.stepFrom(from, 1); told.length < 3; at = moments.stepFrom(at, 1)) {
-    const arrows = arrowsOf(moments.at(at - 1), moments.at(at), []);
+    const arrows = arrowsOf(moments, at, []);
     told.push(
       [activityAt(moments, at), ...arrows.map(({ from, to, text }) => `${from}>${to} ${text}`)].join(' | '),
     );
@@ -100,7 +100,7 @@ test('messages that the trace tells are under way, arrive or are lost', async ()
   );
   const arrowsAt = (atMs: number) => {
     const place = moments.before(atMs);
-    const arrows = arrowsOf(moments.at(place - 1), moments.at(place), moments.recording.flights);
+    const arrows = arrowsOf(moments, place);
     return arrows.map(({ from, to, text, isLost, end }) => [
       from,
       to,

@@ -123,3 +123,19 @@ export const SMALL_LABELS = `(() => {
   }
   return found;
 })()`;
+
+/** Returns the words in the order in which the last element of a selector shows them, from left to right. */
+export const leftToRight = (selector: string, words: readonly string[]): string => `(() => {
+  const walker = document.createTreeWalker([...document.querySelectorAll(${JSON.stringify(selector)})].at(-1), NodeFilter.SHOW_TEXT);
+  const lefts = new Map();
+  while (walker.nextNode())
+    for (const word of ${JSON.stringify(words)}) {
+      const at = walker.currentNode.data.indexOf(word);
+      if (at === -1 || lefts.has(word)) continue;
+      const range = new Range();
+      range.setStart(walker.currentNode, at);
+      range.setEnd(walker.currentNode, at + word.length);
+      lefts.set(word, range.getBoundingClientRect().left);
+    }
+  return [...lefts.keys()].sort((one, other) => lefts.get(one) - lefts.get(other));
+})()`;

@@ -2,12 +2,14 @@
  * Tests the report in a real browser. It must cause no requests or errors, be readable in light and dark mode and on paper, and be usable
  * without a mouse.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { checkLinearizable } from '../../../src/harness/check.ts';
 import { reportPage } from '../../../src/harness/report/page.ts';
 import { scriptPage, scriptsPage } from '../../../src/harness/report/script-page.ts';
 import { hasBrowser, openBrowser } from '../../helpers/browser.ts';
@@ -21,6 +23,7 @@ import {
   FOCUSED,
   type Focused,
   IS_CLIPPED,
+  leftToRight,
   PIXELS_TOO_WIDE,
   SCROLL_EVENTS_TO_END,
   SMALL_LABELS,
@@ -32,7 +35,7 @@ const test = suite('report in a browser');
 const EMPTY_TIMELINE = scripts[0].timeline;
 
 /** Changes of the matrix at times between the steps of the slider. Each has its own loss. */
-const MATRICES = [0.2, 403.4, 407.9, 1_234.5, 2_002.49].map((atMs, at) => ({
+const MATRICES = [0.2, 2.1, 2.1, 403.4, 407.9, 1_234.5, 2_002.49].map((atMs, at) => ({
   atMs,
   rows: [
     [0, (at + 1) / 10],
@@ -40,7 +43,41 @@ const MATRICES = [0.2, 403.4, 407.9, 1_234.5, 2_002.49].map((atMs, at) => ({
   ],
 }));
 
+const CODER = '👩🏽‍💻';
+const stepOf = (command: string, answer: string) => ({
+  line: 1,
+  command,
+  atMs: 0,
+  elapsedMs: 1,
+  ok: true,
+  answer,
+});
+const windowOf = (ok: number) => ({ ok, failed: 0, unknown: 0, p50Ms: 1, p99Ms: 2 });
+const PROOF = checkLinearizable([
+  { client: 1, op: 'put', key: 'k', value: CODER.repeat(30), ok: true, callNs: 0, returnNs: 1e6 },
+  { client: 2, op: 'get', key: 'k', output: null, ok: true, callNs: 2e6, returnNs: 3e6 },
+]);
+
 const PAGES = {
+  // The clients make 600 calls a second, and pause from 2.5 s to 4.1 s.
+  steady: reportPage(description, {
+    ...result,
+    check: PROOF,
+    measurements: {
+      ...result.measurements,
+      fromMs: 600,
+      toMs: 6_010,
+      idle: [{ fromMs: 2_500, toMs: 4_100 }],
+      windows: [240, 600, 300, 0, 540, 600, 6].map(windowOf),
+    },
+  }),
+  lesson: scriptPage({
+    ...scripts[0],
+    expectations: 1,
+    faults: result.faults.slice(0, 1),
+    timeline: { ...EMPTY_TIMELINE, roles: [[{ atMs: 0, role: 'leader', term: 1 }]] },
+    steps: [stepOf(`say "${'A long caption. '.repeat(30)}"`, 'A long caption.'), stepOf('put نام 123', 'OK')],
+  }),
   matrices: reportPage(description, { ...result, timeline: { ...EMPTY_TIMELINE, matrices: MATRICES } }),
   test: reportPage(description, result),
   script: scriptPage(scripts[0]),
@@ -193,7 +230,48 @@ if (!hasBrowser()) {
       );
       assert.is(await thumb.getAttribute('aria-current'), 'true');
     }
+    assert.is(new Set(await page.locator('.thumb').allTextContents()).size, MATRICES.length);
     await page.close();
+  });
+
+  test('a steady load has no dip at its beginning, at its end, or around a pause', async () => {
+    const page = await open('steady');
+    const bars = await page.locator('g:has(> .bar) > title').allTextContents();
+    assert.equal(
+      bars.map(title => /: (\d+) ok/.exec(title)?.[1]),
+      Array<string>(5).fill('600'),
+    );
+    await page.close();
+  });
+
+  test('a proof shortens a value between its characters', async () => {
+    const page = await open('steady');
+    const proof = (await page.textContent('#verdict')) ?? '';
+    assert.match(proof, `${CODER}…`);
+    assert.not.match(proof.replaceAll(CODER, ''), /\\u|\u200d|\p{Extended_Pictographic}/u);
+    await page.close();
+  });
+
+  test('each step has its answer in view and its words in order, and a tile of one thing has the singular', async () => {
+    const page = await open('lesson');
+    const area = `document.querySelector('#steps .scroll')`;
+    assert.is(await page.evaluate(`${area}.scrollWidth - ${area}.clientWidth`), 0);
+    const words = ['put', 'نام', '123', 'OK'];
+    assert.equal(await page.evaluate(leftToRight('#steps tr', words)), words);
+    const tiles = await page.locator('.tile').allTextContents();
+    for (const tile of ['1expectation held', '2steps', '1fault', '1leader seen'])
+      assert.ok(tiles.includes(tile), tiles.join());
+    await page.close();
+  });
+
+  test('a telephone shows the whole plot of a series', async () => {
+    const plot = '<svg class="series-plot" viewBox="0 0 640 360" width="640" height="360"></svg>';
+    writeFileSync(join(folder, 'test.html'), reportPage(description, result, [plot]));
+    const page = await open('test', 'light', 390);
+    const box = await page.locator('.series-plot').boundingBox();
+    assert.equal([box?.x, box?.width, await page.evaluate(PIXELS_TOO_WIDE)], [0, 390, 0]);
+    await page.close();
+    writeFileSync(join(folder, 'test.html'), PAGES.test);
   });
 
   test('charts can be read on a telephone: every name and value is as large as elsewhere, none lies on another', async () => {

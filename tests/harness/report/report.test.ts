@@ -57,7 +57,7 @@ test('reads: all correct, or how many are proven wrong; numbers have thousands s
   assert.ok(passing.includes('<b>16,138</b>reads, all correct'));
   const bad = { ...measurements, readsByKey: new Map([['<key>', 16_138]]) };
   const failing = reportPage(description, { ...result, measurements: bad });
-  assert.ok(failing.includes('<li class="tile bad"><b>1</b>reads proven wrong of 16,138'));
+  assert.ok(failing.includes('<li class="tile bad"><b>1</b>read proven wrong of 16,138'));
 });
 
 test('keys and values cannot become markup', () => {

@@ -76,7 +76,7 @@ test('the first texts run and have a mistake, which the judge names', async () =
     ['echo', /^".*" came back as ".*" \(changed/],
     ['unique-ids', /^Id \d+ was given by n\d and n\d \(given-twice/],
     ['broadcast', /still lacks \d+ after all faults have ended \(not-converged/],
-    ['g-counter', /^N\d returned \d+ at the end; expected \d+ \(wrong-sum/],
+    ['g-counter', /^n\d returned \d+ at the end; expected \d+ \(wrong-sum/],
   ] as const) {
     await choose(task);
     assert.match(await verdict(), reason, task);

@@ -1,8 +1,10 @@
 /** Tests in a browser that free play gives true verdicts and hints, and loses no work. */
+
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { leftToRight } from '../../harness/report/page-probes.ts';
 import { skipFile } from '../../helpers/skip-file.ts';
 import { atRest, hasLabBrowser, LabBrowser, secondsOf, textOf, until } from './page.ts';
 
@@ -310,6 +312,157 @@ test('an exercise counts no move at a missing node, and Undo takes back one move
   await shows(page, 'exercise', /2 of 2 moves.*kill 1 · kill 2/);
   await press(page, '#exercise button:text-is("Undo")');
   assert.match(await textOf(page, 'exercise'), '1 of 2 moves');
+  await page.close();
+});
+
+test('after “Heal everything”, the checker still stops time at a stale read', async () => {
+  const page = await browser.page('#rule=commit-without-quorum&lab=358');
+  await atRest(page);
+  await page.click('text=Heal everything');
+  await type(page, 'GET price');
+  await shows(page, 'stop', /cannot all be true/);
+  assert.is(await textOf(page, 'verdict'), 'not linearizable');
+  await page.close();
+});
+
+test('the page names each read that it does not judge, and the reason', async () => {
+  const { page } = await paused();
+  for (const line of ['SET price 5', 'n0> READONLY', 'n0> GET price', 'clients delay 1ms', 'n1> GET price']) {
+    await type(page, line);
+    await pass(page, 100);
+  }
+  assert.is(await textOf(page, 'verdict'), '✓ except 2 reads (not judged)');
+  assert.match(
+    await textOf(page, 'story'),
+    /not judge this GET\. After a fault of clients.*not judge this GET\. .*READONLY/,
+  );
+  await page.close();
+});
+
+test('the header agrees with the card of a script, and says that a scene is not judged', async () => {
+  const page = await browser.page('#scene=stale-read');
+  await shows(page, 'verdict', /scenes are not judged/);
+  for (const [script, card, header] of [
+    ['isolate follower\nworkload register stale\nwait 1s\nexpect linearizable', /failed/, 'not linearizable'],
+    ['put a 1\nexpect value of a is 1', /holds/, 'the script holds'],
+  ] as const) {
+    await playScript(page, `nodes 3\n${script}`);
+    await page.waitForSelector('dialog.scenes', { state: 'hidden' });
+    await page.press('#speed', 'End');
+    await shows(page, 'stop', card);
+    assert.is(await textOf(page, 'verdict'), header);
+  }
+  await page.close();
+});
+
+test('a link with a long command opens, and words that run from right to left keep their order', async () => {
+  const { page } = await paused();
+  for (const line of [`SET big ${'x'.repeat(2_100)}`, 'SET نام 123']) {
+    await type(page, line);
+    await pass(page, 100);
+  }
+  await page.click('#share');
+  const reader = await browser.page(new URL(await page.inputValue('dialog.share textarea')).hash);
+  await shows(reader, 'story', /123 → OK/);
+  await atRest(reader);
+  assert.equal(
+    [await textOf(reader, 'notice'), await textOf(reader, 'trace')],
+    ['', await textOf(page, 'trace')],
+  );
+  const words = ['SET', 'نام', '123', 'OK'];
+  await reader.evaluate(`document.querySelector('#story .answer').id = 'newest'`);
+  assert.equal(await reader.evaluate(leftToRight('#newest', words)), words);
+  await Promise.all([page.close(), reader.close()]);
+});
+
+test('shortcuts work after Esc and on a slider, and the list of events is one stop for Tab', async () => {
+  const { page } = await paused();
+  const acts = (count: number) => until(page, `lab.moment().acts.length === ${count}`);
+  await page.press('#line', 'Escape');
+  await page.keyboard.press('H');
+  await acts(1);
+  await page.press('#slider', 'H');
+  await acts(2);
+  await atRest(page);
+  const place = `[...document.querySelectorAll('#story button')].indexOf(document.activeElement)`;
+  await page.focus('#line');
+  const places: number[] = [];
+  for (const key of ['Shift+Tab', 'ArrowDown', 'ArrowDown', 'ArrowUp', 'Shift+Tab']) {
+    await page.keyboard.press(key);
+    places.push(await page.evaluate<number>(place));
+  }
+  assert.equal(places, [0, 1, 2, 1, -1]);
+  await page.close();
+});
+
+test('a corrected script loses its old error, and a reload keeps the editor open', async () => {
+  const page = await browser.page();
+  await playScript(page, 'kil 3');
+  await page.waitForSelector('.mistakes:not(:empty)');
+  await page.fill(SCRIPT, 'kill 3');
+  assert.is(await page.textContent('.mistakes'), '');
+  await page.keyboard.press('Escape');
+  await page.click('#editor');
+  await page.reload();
+  await page.waitForSelector(PROGRAM);
+  await page.click('dialog.editor .close');
+  await until(page, `location.hash === ''`);
+  await page.close();
+});
+
+/** Returns the nodes and the texts of nodes that the box of a client covers, and the roles that leave their column. */
+const COVERED = `(() => {
+  const all = selector => [...document.querySelectorAll(selector)];
+  const box = element => element.getBoundingClientRect();
+  const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const covers = (a, { x, y, width }) =>
+    Math.hypot(Math.max(a.left - x - width / 2, 0, x + width / 2 - a.right), Math.max(a.top - y - width / 2, 0, y + width / 2 - a.bottom)) < width / 2;
+  const boxes = all('#ring .client:has(.who) rect').map(box);
+  return [
+    ...all('#ring .below').filter(text => text.textContent !== '' && boxes.some(one => overlap(one, box(text)))),
+    ...all('#ring .disc').filter(disc => boxes.some(one => covers(one, box(disc)))).map(disc => disc.parentNode),
+    ...all('#logs td.role').filter(cell => cell.scrollWidth > cell.clientWidth),
+  ].map(({ textContent }) => textContent);
+})()`;
+
+for (const nodes of [5, 10]) {
+  test(`with ${nodes} nodes, no client covers a node or its votes, and each role fits its column`, async () => {
+    const page = await browser.page();
+    await playScript(
+      page,
+      `nodes ${nodes}\nput price 5\nfilter * * PreVote\nkill leader\nrevive all\nwait 1s`,
+    );
+    await page.waitForSelector('dialog.scenes', { state: 'hidden' });
+    await page.press('#speed', 'End');
+    await shows(page, 'stop', /holds/);
+    for (let node = 0; node < nodes; node++) {
+      await type(page, `n${node}> GET price`);
+      await pass(page, 1);
+      assert.equal(await page.evaluate(COVERED), [], `after the call to n${node}`);
+    }
+    assert.match(await textOf(page, 'ring'), `1 of ${nodes} pre-votes`);
+    assert.match(await textOf(page, 'logs'), 'pre-candidate');
+    assert.ok((await page.locator('#ring .client .who').count()) >= 5);
+    await page.close();
+  });
+}
+
+test('on a phone, an exercise with a selected node shows all logs and all buttons', async () => {
+  const page = await browser.page('#exercise=figure-8');
+  await page.click('#ring [data-node="1"]');
+  await page.waitForSelector('#inspector .buttons');
+  for (const [width, height] of [
+    [390, 720],
+    [320, 640],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    assert.ok(await isInView(page, '#logs tbody tr:last-child'), `${width} pixels`);
+    const hidden = `[...document.querySelectorAll('header button, #inspector .buttons button, .controls button')].filter(button => {
+      const { x, y, width, height } = button.getBoundingClientRect();
+      return width > 0 && (x + width > innerWidth || !button.contains(document.elementFromPoint(x + width / 2, y + height / 2)));
+    }).map(button => button.textContent || button.id)`;
+    assert.equal(await page.evaluate(hidden), [], `${width} pixels`);
+  }
   await page.close();
 });
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { beginningOf } from '../../../src/base/text/shorten.ts';
 import { writeExactly } from '../protocol/exact-json.ts';
 import type { Json } from '../protocol/message.ts';
 
@@ -38,7 +39,7 @@ const MAX_TEXT = 160;
 /** Returns JSON text, truncated if it is long. */
 export function brief(value: Json | undefined): string {
   const text = writeExactly(value ?? null);
-  return text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}… (${text.length} characters)`;
+  return text.length <= MAX_TEXT ? text : `${beginningOf(text, MAX_TEXT)}… (${text.length} characters)`;
 }
 
 /** Describes the call in one line. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shorten } from '../../../src/base/text/shorten.ts';
 import type { Json, Message, RpcBody } from './message.ts';
 
 /** The message, or the problem in the form `expected …, found …`. */
@@ -75,5 +76,5 @@ function wrong(expected: string, line: string): ReadLine {
 export function shown(line: string, max = MAX_SHOWN): string {
   const text = line.slice(0, max + 1).replace(/\p{Cc}/gu, ' ');
   if (text.trim() === '') return 'an empty line';
-  return text.length > max ? `${text.slice(0, max)}…` : text;
+  return shorten(text, max);
 }

@@ -4,7 +4,9 @@
  *
  * @module
  */
+
 import { gzipSync } from 'node:zlib';
+import { shorten } from '../../../src/base/text/shorten.ts';
 import type { Section } from '../../../src/harness/report/html.ts';
 import { pageAsset } from '../../../src/harness/report/page-asset.ts';
 import type { Run } from './read-run.ts';
@@ -53,7 +55,7 @@ const MAX_TEXT = 160;
 
 const columnOf = (name: string): string => (/^c\d+$/.test(name) ? 'clients' : name);
 
-const short = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}…`);
+const short = (text: string): string => shorten(text, MAX_TEXT);
 
 const typeOf = (body: unknown): string =>
   String((body as { readonly type?: unknown } | null)?.type ?? 'message');

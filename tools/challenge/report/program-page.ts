@@ -11,7 +11,7 @@ import { type Measurements, measureHistory } from '../../../src/harness/load/mea
 import { inForceMs } from '../../../src/harness/nemesis.ts';
 import { timeScale } from '../../../src/harness/report/chart.ts';
 import { runMetadataOf } from '../../../src/harness/report/collect-metadata.ts';
-import { framed, type Tile } from '../../../src/harness/report/frame.ts';
+import { countTile, framed, type Tile } from '../../../src/harness/report/frame.ts';
 import { escapeHtml, grouped, type Section, table } from '../../../src/harness/report/html.ts';
 import { timelineData, timelineSections } from '../../../src/harness/report/timeline.ts';
 import { measuredText } from '../challenge/limits.ts';
@@ -110,7 +110,7 @@ function tilesOf({ result, periods, measured, ended }: NodeTestResult): readonly
   const ok = result.calls.filter(isOk).length;
   const broken = result.faults.length + ended.length;
   return [
-    { name: 'broken rules', value: broken, tone: broken === 0 ? 'good' : 'bad' },
+    { ...countTile(broken, 'broken rule'), tone: broken === 0 ? 'good' : 'bad' },
     ...measured.map(
       ({ name, value, unit, isKept }): Tile => ({
         name,
@@ -118,7 +118,7 @@ function tilesOf({ result, periods, measured, ended }: NodeTestResult): readonly
         tone: isKept ? 'good' : 'bad',
       }),
     ),
-    { name: 'calls', value: result.calls.length },
+    countTile(result.calls.length, 'call'),
     { name: 'acknowledged', value: ok },
     { name: 'faults in force', value: `${(inForceMs(periods) / 1_000).toFixed(1)} s` },
   ];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { framed } from '../../../src/harness/report/frame.ts';
+import { countTile, framed } from '../../../src/harness/report/frame.ts';
 import { embeddedJson, escapeHtml, type Section, table } from '../../../src/harness/report/html.ts';
 import { pageAsset } from '../../../src/harness/report/page-asset.ts';
 import { challengeResultOf, type Finding, type SceneResult } from '../scenes/challenge-result.ts';
@@ -101,8 +101,8 @@ export function scenesPage(run: ScenesRun): string {
     lead: verdictText(run),
     facts: [program, ...notes].join(' · '),
     tiles: [
-      { name: 'findings', value: findings.length, tone: findings.length === 0 ? 'good' : 'bad' },
-      { name: 'scenes passed', value: count('passed') },
+      { ...countTile(findings.length, 'finding'), tone: findings.length === 0 ? 'good' : 'bad' },
+      countTile(count('passed'), 'scene passed', 'scenes passed'),
       { name: 'failed', value: count('failed') },
       { name: 'not reached', value: open.length },
     ],

@@ -255,8 +255,10 @@ export class Trial {
   }
 }
 
+/** The name of a node or a client, such as `n0`, keeps its spelling. */
+const capitalized = (text: string): string => text.replace(/^[a-z](?!\d)/, letter => letter.toUpperCase());
 const sentenceOf = ({ name, count, text }: RuleViolation): string =>
-  `${text.charAt(0).toUpperCase()}${text.slice(1)} (${name}${count > 1 ? `, ${count} times` : ''}).`;
+  `${capitalized(text)} (${name}${count > 1 ? `, ${count} times` : ''}).`;
 const evidenceOf = (fault: RuleViolation): readonly string[] =>
   faultText(fault)
     .split('\n')

@@ -231,10 +231,8 @@ export function actsIn(given: unknown): readonly Act[] {
   let lastMs = 0;
   return given.map((act: unknown) => {
     const [atMs, line] = Array.isArray(act) ? (act as unknown[]) : [];
-    demand(
-      isWithin(atMs, lastMs, LATEST_MS) && isText(line, MAX_CHARACTERS),
-      'what was done in it is in no order',
-    );
+    demand(isWithin(atMs, lastMs, LATEST_MS), 'what was done in it is in no order');
+    demand(isText(line, MAX_BYTES), 'one of its commands is no text');
     lastMs = atMs;
     return { atMs, line };
   });

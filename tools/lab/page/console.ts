@@ -84,6 +84,10 @@ export class Console {
       const next = this.#at + (event.key === 'ArrowUp' ? -1 : 1);
       this.#at = Math.max(0, Math.min(this.#history.length, next));
       this.#input.value = this.#history[this.#at] ?? '';
-    } else if (event.key === 'Escape') this.#hide();
+    } else if (event.key === 'Escape') {
+      this.#hide();
+      // The shortcuts of the page work again, and Tab goes on from the cluster.
+      byId('ring').focus({ preventScroll: true });
+    }
   }
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ClusterEvents } from '../../../src/explain/page/viewer/cluster.ts';
-import { byId, foreignText, html } from '../../../src/explain/page/viewer/elements.ts';
+import { byId, foreignText, html, orderedWords } from '../../../src/explain/page/viewer/elements.ts';
 import { clock } from '../../../src/explain/page/viewer/event-list.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import type { LabView, Line, LiveView, Stop } from '../session/lab-view.ts';
@@ -95,7 +95,7 @@ export class Screen {
   showReply(reply: Pick<Line, 'kind' | 'text'> | null): void {
     byId('reply').className = reply?.kind ?? '';
     byId('reply').replaceChildren(
-      ...(reply === null ? [] : [foreignText(reply.text.split('\n', 1)[0] ?? '')]),
+      ...(reply === null ? [] : [orderedWords(reply.text.split('\n', 1)[0] ?? '')]),
     );
   }
 

@@ -4,8 +4,9 @@
  * @module
  */
 
+import { shorten } from '../../../src/base/text/shorten.ts';
 import { undoLines } from '../../../src/cluster/common/actions/undo.ts';
-import { commandText } from '../../../src/cluster/common/events/event-text.ts';
+import { explainedCommandText } from '../../../src/cluster/common/events/event-text.ts';
 import { voteCount } from '../../../src/cluster/common/history/history.ts';
 import type { LoggedEvent } from '../../../src/contract/status/event-detail.ts';
 import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/status.ts';
@@ -31,7 +32,7 @@ import { storyOf } from './story/find-story.ts';
 import type { ExerciseState } from './story/referee.ts';
 import type { Blame } from './verdict/blame.ts';
 import type { KeySet } from './verdict/command-effect.ts';
-import type { Exclusion } from './verdict/live-checker.ts';
+import type { Exclusion, Obstacle } from './verdict/live-checker.ts';
 
 export interface LiveNode extends NodeView {
   /** Remaining share (0–1) of the time until the node starts an election. Null if the node is the leader or is down. */
@@ -105,6 +106,11 @@ export interface LabView {
   readonly operations: number;
   /** The keys that the checker has stopped judging. */
   readonly unjudged: KeySet;
+  readonly skippedReads: number;
+  /** Set if a scene or a script plays. The checker does not see their calls. */
+  readonly played: 'scene' | 'script' | null;
+  /** Null until a script has ended. */
+  readonly scriptEnd: Pick<ScriptEnd, 'verdict' | 'hasProof'> | null;
   /** Number of invariant checks. */
   readonly checks: number;
   readonly leaders: number;
@@ -155,6 +161,7 @@ export class Projector {
   readonly #hasTimers: boolean;
   /** A scene of the tour chooses its candidates by dropping pre-votes. That is no part of what it tells, so neither this nor its commands are shown. */
   readonly #isScene: boolean;
+  readonly #played: LabView['played'];
   #lastFlight = 0;
   #lastLine = 0;
   #factsListed = 0;
@@ -167,6 +174,7 @@ export class Projector {
     const { experiment } = session;
     const story = storyOf(experiment);
     this.#isScene = experiment.scene !== null;
+    this.#played = this.#isScene ? 'scene' : experiment.script === null ? null : 'script';
     this.#isPaperRaft = story !== null;
     this.#hasTimers = !isDirected(experiment) || story?.setting.hasTimers === true;
   }
@@ -190,6 +198,9 @@ export class Projector {
       lanes: { before, changes: lanes.changes.slice(before) },
       operations: verdict.operations,
       unjudged: verdict.unjudged === 'all' ? 'all' : verdict.unjudged.map(utf8Of),
+      skippedReads: verdict.skippedReads,
+      played: this.#played,
+      scriptEnd: this.#session.report,
       checks: simulation.machine.checks,
       leaders,
       kills: this.#session.kills,
@@ -397,8 +408,8 @@ function valueAt({ machine }: SimulatedNode, key: string): string | null {
   const value = machine.inspect(0).peek(key)?.value;
   if (value === undefined) return '–';
   if (typeof value !== 'string') return '(no string)';
-  const text = utf8Of(value.slice(0, 4 * MAX_VALUE));
-  return text.length <= MAX_VALUE ? text : `${text.slice(0, MAX_VALUE - 1)}…`;
+  const text = utf8Of(value.slice(0, 4 * (MAX_VALUE + 1)));
+  return shorten(text, MAX_VALUE, MAX_VALUE - 1);
 }
 
 function remarkLine(remark: Remark): Line {
@@ -424,9 +435,18 @@ export function replyLine({ line, result }: Pick<Remark & { kind: 'reply' }, 'li
   return { kind: result.kind === 'done' ? 'answer' : 'refusal', node: null, text };
 }
 
-function exclusionLine({ atMs, keys, command }: Exclusion): Line {
+const OBSTACLES: Readonly<Record<Obstacle, string>> = {
+  command: 'It follows plain SET, GET and INCR.',
+  connection: 'A command such as READONLY, MULTI or SELECT has changed this connection.',
+  'client-fault': 'After a fault of clients, a reply may belong to another command.',
+  'other-writers': 'It does not see all writes of this scene, script or plan.',
+};
+
+function exclusionLine({ atMs, keys, command, obstacle }: Exclusion): Line {
+  const why = OBSTACLES[obstacle];
+  if (keys === null) return { atMs, kind: 'skipped', node: null, text: `The checker does not judge this ${command}. ${why}` };
   const what = keys === 'all' ? 'any key' : keys.map(utf8Of).join(', ');
-  const text = `The checker no longer judges ${what}: it cannot follow this ${command}. It follows plain SET, GET and INCR.`;
+  const text = `The checker no longer judges ${what}: it cannot follow this ${command}. ${why}`;
   return { atMs, kind: 'unjudged', node: null, text };
 }
 
@@ -435,5 +455,5 @@ function lineOf({ kind, node, text, detail }: LoggedEvent, atMs: number): Line |
   if (detail?.code === 'caption') return { atMs, kind: 'caption', node, text: detail.caption };
   if (detail?.code !== 'command' || detail.source === 'gateway') return { atMs, kind, node, text };
   if (detail.source === 'script' && detail.action === 'expect') return null;
-  return { atMs, kind: 'asked', node, text: commandText({ ...detail, isTry: false }) };
+  return { atMs, kind: 'asked', node, text: explainedCommandText({ ...detail, isTry: false }) };
 }

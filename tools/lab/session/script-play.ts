@@ -21,6 +21,8 @@ import type { Machine } from '../../../src/sim/machine/machine.ts';
 
 export interface ScriptEnd extends Pick<ScriptOutcome, 'verdict' | 'elapsedMs'> {
   readonly heading: string;
+  /** Whether the script has proven that its history is not linearizable. */
+  readonly hasProof: boolean;
   /** The line that failed with its answer, and the notes on the verdict. */
   readonly lines: readonly string[];
 }
@@ -60,5 +62,6 @@ export async function playScript(
     ...notes.map(noteText),
     ...ignoredConfigNotes(file),
   ];
-  return { verdict, elapsedMs, heading: headings[verdict], lines };
+  const hasProof = failure?.result.kind === 'failed' && failure.result.proof !== undefined;
+  return { verdict, elapsedMs, hasProof, heading: headings[verdict], lines };
 }

@@ -5,6 +5,7 @@
  */
 
 import { tableLines } from '../../../src/base/display/table.ts';
+import { shorten } from '../../../src/base/text/shorten.ts';
 import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
 import type { FindingKind } from '../../../src/contract/calls/finding.ts';
 import { actorOf, type RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
@@ -27,8 +28,7 @@ export function callText({ event, main, commands, transaction }: ProgramCall): s
     transaction === null
       ? [main.name.toUpperCase(), ...words.slice(0, MAX_WORDS).map(wordText)].join(' ')
       : `MULTI ${commands.map(({ name }) => name.toUpperCase()).join(' ')} EXEC`;
-  const reply =
-    told === null ? 'no reply' : told.length > LONGEST_REPLY ? `${told.slice(0, LONGEST_REPLY)}…` : told;
+  const reply = told === null ? 'no reply' : shorten(told, LONGEST_REPLY);
   return `${command} → ${reply}${source === undefined ? '' : `  (${source})`}`;
 }
 

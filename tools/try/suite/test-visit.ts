@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { shorten } from '../../../src/base/text/shorten.ts';
 import { type ClientFault, EVENT_MS, isLongOutage } from '../../../src/contract/calls/client-fault.ts';
 import { holdsIn } from '../hook-notes.ts';
 import { seenCall } from '../hook-report.ts';
@@ -269,6 +271,6 @@ function endAfter(
   if (message.hasTimedOut)
     return failed('limit', `the test timed out (${firstLine(message.error).split('. ')[0]})`);
   const line = message.error.trim().replace(/\s+/g, ' ');
-  const text = line.length > MAX_ERROR_TEXT ? `${line.slice(0, MAX_ERROR_TEXT)}…` : line;
+  const text = shorten(line, MAX_ERROR_TEXT);
   return { ...failed('exited', `the test failed with ${text}`), output: message.error };
 }

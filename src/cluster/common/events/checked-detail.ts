@@ -13,6 +13,8 @@ const text: Check = value => typeof value === 'string';
 const flag: Check = value => typeof value === 'boolean';
 const word: Check = value => typeof value === 'string' && /^[\w-]+$/.test(value);
 const nodes: Check = value => Array.isArray(value) && value.every(number);
+const numbersByName: Check = value =>
+  typeof value === 'object' && value !== null && Object.values(value).every(number);
 const textOrNull: Check = value => value === null || text(value);
 const optional =
   (check: Check): Check =>
@@ -48,6 +50,7 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
     action: word,
     line: text,
     isTry: flag,
+    numbers: optional(numbersByName),
     failure: textOrNull,
     startedAtMs: optional(number),
     isCall: optional(flag),

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { grouped } from '../../../base/text/count.ts';
+import { shorten } from '../../../base/text/shorten.ts';
 import type {
   ClusterEventKind,
   CommandDetail,
@@ -25,12 +27,19 @@ type Row<Detail> = readonly [
 /** Longer commands are shortened in the event log. */
 export const MAX_COMMAND_CHARACTERS = 200;
 
-const shortened = (text: string): string =>
-  text.length > MAX_COMMAND_CHARACTERS ? `${text.slice(0, MAX_COMMAND_CHARACTERS - 1)}…` : text;
+const shortened = (text: string): string => shorten(text, MAX_COMMAND_CHARACTERS, MAX_COMMAND_CHARACTERS - 1);
 
 /** Returns the line of a command and why it failed, without its source. */
 export const commandText = ({ isTry, line, failure }: CommandDetail): string =>
   shortened(`${isTry ? 'try ' : ''}${line}${failure === null ? '' : ` — ${failure}`}`);
+
+/** Like `commandText`, for a page that may hide the `let` of a name: `isolate $old ($old = 2)`. */
+export function explainedCommandText(detail: CommandDetail): string {
+  const numbers = Object.entries(detail.numbers ?? {}).map(([name, value]) => `$${name} = ${value}`);
+  return commandText(
+    numbers.length === 0 ? detail : { ...detail, line: `${detail.line} (${numbers.join(', ')})` },
+  );
+}
 
 const listed = (label: string, nodes: readonly number[]): string =>
   nodes.length === 0 ? '' : `, ${label} ${nodes.join(' ')}`;

@@ -6,6 +6,7 @@
 
 import { count } from '../../../base/text/count.ts';
 import { printableLine } from '../../../base/text/printable.ts';
+import { shorten } from '../../../base/text/shorten.ts';
 import { voteCount } from '../../../cluster/common/history/history.ts';
 import type { LinkFaults } from '../../../contract/link-faults.ts';
 import { isPerfect } from '../../../contract/link-faults.ts';
@@ -16,7 +17,6 @@ import { linkFaultTexts } from '../../view/link-fault-texts.ts';
 import {
   type CallLine,
   cellOf,
-  type Flight,
   type FlightMessage,
   type LinkFault,
   linkOf,
@@ -25,6 +25,7 @@ import {
   QUORUM,
   type Recording,
   ROLES,
+  type SentMessage,
 } from '../recording/recording.ts';
 import { isText } from '../recording/words.ts';
 import { TourNotes } from './tour-notes.ts';
@@ -61,7 +62,7 @@ export class PlaybackRecorder {
   readonly #faults = new Pool<LinkFault>();
   readonly #table = new Map<number, number>();
   readonly #moments: DraftMoment[] = [];
-  readonly #flights: Flight[] = [];
+  readonly #flights: SentMessage[] = [];
   /** Number of messages in each second, including those that were not recorded. */
   readonly #flightsIn = new Map<number, number>();
   #links: readonly LinkStatus[] = [];
@@ -83,8 +84,12 @@ export class PlaybackRecorder {
     this.#stepsByCaption = true;
   }
 
-  /** Adds the state of the cluster at `atMs`, in milliseconds since the beginning of the recording, with the events of this moment. */
-  add(atMs: number, status: ClusterStatus, notes: readonly Note[] = []): void {
+  /**
+   * Adds the state of the cluster at `atMs`, in milliseconds since the beginning of the recording, with the events of this moment.
+   *
+   * @param sinceMs time of the first change that the state includes
+   */
+  add(atMs: number, status: ClusterStatus, notes: readonly Note[] = [], sinceMs = atMs): void {
     const changes: number[] = [];
     const set = (cell: number, value: number): void => {
       if ((this.#table.get(cell) ?? 0) === value) return;
@@ -103,7 +108,7 @@ export class PlaybackRecorder {
     const reported = notes.map(
       (note): Note => [note[0], note[1], cut(note[2], isText(note) ? MAX_CAPTION : MAX_TEXT)],
     );
-    this.#moments.push({ atMs, changes, notes: reported, calls });
+    this.#moments.push({ atMs, sinceMs, changes, notes: reported, calls });
   }
 
   #changedCalls(status: ClusterStatus): readonly CallLine[] | undefined {
@@ -126,18 +131,22 @@ export class PlaybackRecorder {
     const count = this.#flightsIn.get(second) ?? 0;
     this.#flightsIn.set(second, count + 1);
     if (count >= MAX_IN_SECOND) return null;
-    return this.#flights.push([tenths(atMs), -1, from, to, shown(name), points.map(shown), entries]) - 1;
+    return this.#flights.push([atMs, -1, from, to, shown(name), points.map(shown), entries]) - 1;
   }
 
   landFlight(number: number, tookMs: number): void {
     const flight = this.#flights[number];
     if (flight === undefined) return;
     const [atMs, , ...rest] = flight;
-    this.#flights[number] = [atMs, tenths(tookMs), ...rest];
+    this.#flights[number] = [atMs, tookMs, ...rest];
   }
 
-  /** Returns the recording. `leftOut` explains in sentences what was left out. */
-  recording(): { readonly recording: Recording; readonly leftOut: readonly string[] } {
+  /** Returns the recording. `leftOut` explains in sentences what was left out, and `timeOf` converts a time to the clock of the page. */
+  recording(): {
+    readonly recording: Recording;
+    readonly leftOut: readonly string[];
+    readonly timeOf: (atMs: number) => number;
+  } {
     const sent = [...this.#flightsIn.values()].reduce((sum, count) => sum + count, 0);
     const short = withoutQuiet(this.#moments, this.#flights);
     const { moments, flights, leftOut: thinned } = withinLimits(short.moments, short.flights, sent);
@@ -152,7 +161,11 @@ export class PlaybackRecorder {
     const { items: shapes } = this.#shapes;
     const { items: faults } = this.#faults;
     const tour = this.#stepsByCaption ? { stepsByCaption: true as const } : {};
-    return { recording: { nodes: this.#nodes, moments, flights, shapes, faults, ...tour }, leftOut };
+    return {
+      recording: { nodes: this.#nodes, moments, flights, shapes, faults, ...tour },
+      leftOut,
+      timeOf: short.timeOf,
+    };
   }
 
   #setNode(status: NodeStatus, set: (cell: number, value: number) => void): void {
@@ -165,6 +178,7 @@ export class PlaybackRecorder {
     set(cellOf(node, 'last'), raft.lastIndex);
     set(cellOf(node, 'commit'), raft.commit);
     set(cellOf(node, 'votes'), status.state === 'up' ? voteCount(node, raft.votesGranted) : 0);
+    set(cellOf(node, 'voters'), raft.voters.length);
     set(cellOf(node, 'shape'), this.#shapeOf(raft, this.#table.get(cellOf(node, 'shape')) ?? 0));
     set(cellOf(node, 'timer'), timerOf(status));
   }
@@ -200,10 +214,7 @@ export class PlaybackRecorder {
   }
 }
 
-const tenths = (ms: number): number => Math.round(ms * 10) / 10;
-
-const cut = (text: string, max: number): string =>
-  printableLine(text.length > max ? `${text.slice(0, max)}…` : text);
+const cut = (text: string, max: number): string => printableLine(shorten(text, max));
 
 const shown = (text: string): string => cut(text, MAX_TEXT);
 

@@ -6,11 +6,21 @@
  */
 
 import { grouped } from '../../../base/text/count.ts';
-import { type CallLine, type Delta, type Flight, isRelative, type Note } from '../recording/recording.ts';
+import {
+  type CallLine,
+  type Delta,
+  type Flight,
+  isRelative,
+  type Note,
+  ownerOf,
+  type SentMessage,
+} from '../recording/recording.ts';
 
 /** A moment with absolute times and values. */
 export interface DraftMoment {
   readonly atMs: number;
+  /** Time of the first change, if the moment gathers several. */
+  readonly sinceMs?: number;
   readonly changes: readonly number[];
   readonly notes: readonly Note[];
   /** Undefined: as before. */
@@ -109,7 +119,7 @@ interface Limited {
 /** @param sent number of all messages that were sent */
 export function withinLimits(
   drafts: readonly DraftMoment[],
-  flights: readonly Flight[],
+  flights: readonly SentMessage[],
   sent: number,
 ): Limited {
   const grain = fittingGrain(drafts);
@@ -125,7 +135,30 @@ export function withinLimits(
   const undrawn = sent - fewer.length;
   if (undrawn > 0)
     leftOut.push(`${grouped(undrawn)} messages are not shown, in seconds with very many messages.`);
-  return { moments: encoded(thin), flights: fewer.toSorted(([a], [b]) => a - b), leftOut };
+  return { moments: encoded(thin), flights: withMoments(fewer, thin), leftOut };
+}
+
+const tenths = (ms: number): number => Math.round(ms * 10) / 10;
+
+/**
+ * Sorts the messages, and finds the first moment of each. A turn of a node takes no time in the simulator, so several moments may have changes from
+ * the time of a message. The message then belongs to the last of them that changes its sender.
+ */
+function withMoments(flights: readonly SentMessage[], moments: readonly DraftMoment[]): readonly Flight[] {
+  let next = 0;
+  return flights
+    .toSorted(([a], [b]) => a - b)
+    .map(([atMs, tookMs, from, ...rest]): Flight => {
+      while ((moments[next]?.atMs ?? atMs) < atMs) next++;
+      let first = next;
+      for (
+        let at = next;
+        (moments[at]?.sinceMs ?? moments[at]?.atMs ?? Number.POSITIVE_INFINITY) <= atMs;
+        at++
+      )
+        if (moments[at]?.changes.some((cell, place) => place % 2 === 0 && ownerOf(cell) === from)) first = at;
+      return [tenths(atMs), tenths(tookMs), from, ...rest, first];
+    });
 }
 
 function encoded(moments: readonly DraftMoment[]): readonly Delta[] {
@@ -133,7 +166,7 @@ function encoded(moments: readonly DraftMoment[]): readonly Delta[] {
   let beforeMs = 0;
   return moments.map(({ atMs, changes, notes, calls }): Delta => {
     // The times are rounded as a running sum, so that rounding errors do not add up.
-    const afterMs = Math.round((atMs - beforeMs) * 10) / 10;
+    const afterMs = tenths(atMs - beforeMs);
     beforeMs += afterMs;
     const reported = changes.map((value, at) => {
       const cell = changes[at - 1] ?? 0;
@@ -148,7 +181,7 @@ function encoded(moments: readonly DraftMoment[]): readonly Delta[] {
 }
 
 /** Keeps the first messages of each second, as many as the limit allows. */
-function fewerFlights(flights: readonly Flight[]): readonly Flight[] {
+function fewerFlights(flights: readonly SentMessage[]): readonly SentMessage[] {
   for (const max of [Number.POSITIVE_INFINITY, 200, 100, 50, 20, 10, 5, 2, 1]) {
     const counts = new Map<number, number>();
     const kept = flights.filter(([atMs]) => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { cellOf, type Flight, QUORUM } from '../recording/recording.ts';
+import { cellOf, QUORUM, type SentMessage } from '../recording/recording.ts';
 import type { DraftMoment } from './within-limits.ts';
 
 /** Minimum length of a period that is removed. Shorter ones give the viewer time to look. */
@@ -26,11 +26,13 @@ const isEventful = ({ changes, notes, calls }: DraftMoment): boolean =>
 
 export interface Shortened {
   readonly moments: readonly DraftMoment[];
-  readonly flights: readonly Flight[];
+  readonly flights: readonly SentMessage[];
   readonly cutMs: number;
+  /** Converts a time of the run to that of the shortened recording. */
+  readonly timeOf: (atMs: number) => number;
 }
 
-export function withoutQuiet(moments: readonly DraftMoment[], flights: readonly Flight[]): Shortened {
+export function withoutQuiet(moments: readonly DraftMoment[], flights: readonly SentMessage[]): Shortened {
   const times = [
     ...moments.filter(isEventful).map(({ atMs }) => atMs),
     ...flights.flatMap(([atMs, tookMs]) => [atMs, atMs + Math.max(0, tookMs)]),
@@ -40,9 +42,10 @@ export function withoutQuiet(moments: readonly DraftMoment[], flights: readonly 
     const fromMs = times[at - 1] ?? toMs;
     return toMs - fromMs > QUIET_MS ? [{ fromMs: fromMs + KEPT_MS, toMs: toMs - KEPT_MS }] : [];
   });
-  if (cuts.length === 0) return { moments, flights, cutMs: 0 };
+  if (cuts.length === 0) return { moments, flights, cutMs: 0, timeOf: atMs => atMs };
   const removedBefore = (atMs: number): number =>
     cuts.reduce((sum, { fromMs, toMs }) => sum + Math.max(0, Math.min(atMs, toMs) - fromMs), 0);
+  const timeOf = (atMs: number): number => atMs - removedBefore(atMs);
   const isCut = (atMs: number): boolean => cuts.some(({ fromMs, toMs }) => atMs > fromMs && atMs < toMs);
   const kept: DraftMoment[] = [];
   let passed: number[] = [];
@@ -52,11 +55,16 @@ export function withoutQuiet(moments: readonly DraftMoment[], flights: readonly 
       continue;
     }
     const changes = passed.length === 0 ? moment.changes : latest([...passed, ...moment.changes]);
-    kept.push({ ...moment, changes, atMs: moment.atMs - removedBefore(moment.atMs) });
+    kept.push({
+      ...moment,
+      changes,
+      atMs: timeOf(moment.atMs),
+      sinceMs: timeOf(moment.sinceMs ?? moment.atMs),
+    });
     passed = [];
   }
-  const moved = flights.map(([atMs, ...rest]): Flight => [atMs - removedBefore(atMs), ...rest]);
-  return { moments: kept, flights: moved, cutMs: removedBefore(Number.POSITIVE_INFINITY) };
+  const moved = flights.map(([atMs, ...rest]): SentMessage => [timeOf(atMs), ...rest]);
+  return { moments: kept, flights: moved, cutMs: removedBefore(Number.POSITIVE_INFINITY), timeOf };
 }
 
 /** Merges changes (alternating cells and values). The last value of each cell counts. */

@@ -5,7 +5,7 @@
  * @module
  */
 import { termIn } from '../../view/log-columns.ts';
-import { ROUNDED_MS } from './moments.ts';
+import { type Moments, ROUNDED_MS } from './moments.ts';
 import type { Flight } from './recording.ts';
 import type { NodeView, View } from './view.ts';
 
@@ -27,9 +27,14 @@ export interface Arrow {
 const ASKS = 'vote for me';
 const WHOLE_WAY = { start: 0, end: 1, isLost: false };
 
-export function arrowsOf(before: View | null, now: View, flights: readonly Flight[]): readonly Arrow[] {
-  if (before === null) return [];
-  if (flights.length > 0) return flown(flights, before, now);
+export function arrowsOf(
+  moments: Moments,
+  at: number,
+  flights = moments.recording.flights,
+): readonly Arrow[] {
+  if (at === 0) return [];
+  const [before, now] = [moments.at(at - 1), moments.at(at)];
+  if (flights.length > 0) return flown(flights, at, before, now);
   return now.nodes.flatMap(node => {
     const earlier = before.nodes.find(other => other.node === node.node);
     return earlier === undefined ? [] : [...votes(earlier, node, now), ...entries(earlier, node, now)];
@@ -61,13 +66,13 @@ const LOST_AT = 0.55;
 const LOST_MS = 1;
 
 /** Returns the messages that were in transit since the previous moment. Of several equal messages, only the last is returned. */
-function flown(flights: readonly Flight[], before: View, now: View): readonly Arrow[] {
+function flown(flights: readonly Flight[], at: number, before: View, now: View): readonly Arrow[] {
   const arrows = new Map<string, Arrow>();
-  for (const [atMs, tookMs, from, to, name, points, entryCount] of flights) {
+  for (const [atMs, tookMs, from, to, name, points, entryCount, moment] of flights) {
     if (atMs > now.atMs + ROUNDED_MS) break;
     const isLost = tookMs < 0;
     const wayMs = isLost ? LOST_MS : Math.max(tookMs, 0.1);
-    if (atMs + wayMs <= before.atMs) continue;
+    if (moment > at || (moment < at && atMs + wayMs <= before.atMs)) continue;
     const share = (ms: number): number => Math.max(0, Math.min(isLost ? LOST_AT : 1, (ms - atMs) / wayMs));
     const text = points.length === 0 ? name : `${name}: ${points.join(', ')}`;
     const { term = 0 } = now.nodes.find(({ node }) => node === from) ?? {};

@@ -148,7 +148,11 @@ export class Moments {
     const notes = this.notesAt(at);
     const [, changes = []] = this.recording.moments[at] ?? [];
     if (at === 0 || notes.some(([kind]) => kind !== IDLE_KIND)) return true;
-    if (notes.length > 0 || changes.length === 0) return false;
+    // Without an event, only a log that grows or commits has a sentence.
+    const hasGrown = changes.some(
+      (cell, place) => place % 2 === 0 && isRelative(cell) && (changes[place + 1] ?? 0) > 0,
+    );
+    if (notes.length > 0 || !hasGrown) return false;
     const around = (this.times[at] ?? 0) - QUIET_MS / 2;
     return (
       (this.times[at + QUIET_MOMENTS] ?? Number.POSITIVE_INFINITY) > around + QUIET_MS &&

@@ -24,6 +24,8 @@ export const FIELDS = [
   'timer',
   /** The votes or pre-votes that a candidate has counted, with its own. 0: unknown. */
   'votes',
+  /** The number of voters, as far as the node knows. */
+  'voters',
 ] as const;
 export type Field = (typeof FIELDS)[number];
 
@@ -59,6 +61,8 @@ const COLUMNS = 16;
 export const QUORUM = MAX_NODES * COLUMNS;
 
 export const cellOf = (node: number, field: Field): number => node * COLUMNS + FIELDS.indexOf(field);
+/** Returns the node of a cell. Other cells give numbers that no node has. */
+export const ownerOf = (cell: number): number => Math.floor(cell / COLUMNS);
 /** Returns the cell of a link. Its value is a position in `Recording.faults`, starting at 1. 0: no fault. */
 export const linkOf = (from: number, to: number): number => QUORUM + 1 + from * MAX_NODES + to;
 export const isLink = (cell: number): boolean => cell > QUORUM;
@@ -90,7 +94,10 @@ export type Delta = readonly [
 export type FlightMessage = readonly [name: string, points: readonly string[], entries: number];
 
 /** Time of sending, duration in milliseconds (-1: lost), sender, receiver, and the message. */
-export type Flight = readonly [atMs: number, tookMs: number, from: number, to: number, ...FlightMessage];
+export type SentMessage = readonly [atMs: number, tookMs: number, from: number, to: number, ...FlightMessage];
+
+/** A message, and the first moment that shows it. Several moments may have the time of the message. */
+export type Flight = readonly [...SentMessage, moment: number];
 
 export interface LinkFault {
   /** `cut`: no message passes. `faulty`: all messages are affected by faults such as loss or delay. `filtered`: some kinds of message are dropped. */
@@ -104,6 +111,8 @@ export interface Verdict {
   /** Whether the run passed. Null if the result is undecided. */
   readonly ok: boolean | null;
   readonly text: string;
+  /** Set if the text has a proof: the time of the recording from which the proof counts its times. */
+  readonly proofZeroMs?: number;
 }
 
 export interface Recording {

@@ -23,6 +23,8 @@ export interface NodeView {
   readonly vote: number | null;
   /** The votes or pre-votes that a candidate has counted, with its own. 0 or absent: unknown. */
   readonly voteCount?: number;
+  /** The number of voters, as far as the node knows. */
+  readonly voterCount?: number;
   /** A snapshot covers the entries before this one. */
   readonly first: number;
   readonly last: number;
@@ -54,9 +56,9 @@ export interface View {
 
 export const isUp = ({ role }: NodeView): boolean => !['removed', 'down', 'faulty'].includes(role);
 
-/** Returns the label of a candidate's votes; empty if they are unknown. */
-export const votesText = (role: PageRole, count: number, quorum: number): string =>
-  count === 0 ? '' : `${count} of ${quorum} ${role === 'candidate' ? 'votes' : 'pre-votes'}`;
+/** Returns the label of a candidate's votes; empty if they are unknown. The total is that of the sentence about its majority. */
+export const votesText = (role: PageRole, count: number, voters: number): string =>
+  count === 0 ? '' : `${count} of ${voters} ${role === 'candidate' ? 'votes' : 'pre-votes'}`;
 
 export function viewOf(recording: Recording, table: ReadonlyMap<number, number>, atMs: number): View {
   const read = (node: number, field: Field): number => table.get(cellOf(node, field)) ?? 0;
@@ -69,6 +71,7 @@ export function viewOf(recording: Recording, table: ReadonlyMap<number, number>,
       term: read(node, 'term'),
       vote: vote === 0 ? null : vote - 1,
       voteCount: read(node, 'votes'),
+      voterCount: read(node, 'voters'),
       first: read(node, 'first'),
       last: read(node, 'last'),
       commit: read(node, 'commit'),

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { termIn } from '../../view/log-columns.ts';
 import type { Moments } from './moments.ts';
 import type { Note } from './recording.ts';
 import { namesOf, partsOf } from './split.ts';
@@ -38,12 +39,12 @@ export function resultAt(moments: Moments, at: number): string {
   return '';
 }
 
-/** Describes the events at this moment. Without events, describes the changes of the logs. Between two steps, describes the last step. */
+/** Describes the events at this moment. Without events, describes the changes of the logs. Between two steps, describes the last step, with the present logs. */
 export function activityAt(moments: Moments, at: number): string {
   const step = moments.notesAt(at).length > 0 ? at : moments.stepFrom(at + 1, -1);
   const notes = moments.notesAt(step).filter(note => !isText(note));
   if (notes.length > 0 || step === 0) return notes.map(noteText).join(' · ').replaceAll('. · ', '. ');
-  return logText(moments.at(step - 1), moments.at(step));
+  return logText(moments.at(step - 1), moments.at(at));
 }
 
 const names = (nodes: readonly NodeView[]): string => {
@@ -52,32 +53,40 @@ const names = (nodes: readonly NodeView[]): string => {
 };
 
 function logText(before: View, now: View): string {
-  const grown = now.nodes.filter(node => {
-    const earlier = before.nodes.find(other => other.node === node.node);
-    return earlier !== undefined && earlier.last < node.last;
-  });
-  const parts: string[] = [];
-  const writer = grown.find(({ node }) => node === now.leader?.node);
-  const others = grown.filter(node => node !== writer);
-  if (writer !== undefined) parts.push(`n${writer.node} writes up to entry ${writer.last} into its log`);
-  const [first] = others;
-  if (first !== undefined) {
-    const upTo = Math.max(...others.map(({ last }) => last));
-    parts.push(`${names(others)} ${others.length === 1 ? 'has' : 'have'} the log up to ${upTo}`);
-  }
-  if (now.commit > before.commit) {
-    const holders = now.nodes.filter(({ last }) => last >= now.commit).length;
-    parts.push(`entry ${now.commit} is committed: ${holders} of ${now.nodes.length} have it`);
-  }
-  const learners = now.nodes.filter(node => {
-    const earlier = before.nodes.find(other => other.node === node.node);
-    return earlier !== undefined && earlier.commit < node.commit;
-  });
-  if (parts.length === 0 && learners.length > 0) {
-    const upTo = Math.max(...learners.map(({ commit }) => commit));
-    parts.push(`${names(learners)} ${learners.length === 1 ? 'learns' : 'learn'} that ${upTo} is committed`);
-  }
-  return parts.join(' · ');
+  const ahead = (field: 'last' | 'commit'): readonly NodeView[] =>
+    now.nodes.filter(
+      node => node[field] > (before.nodes.find(other => other.node === node.node)?.[field] ?? 0),
+    );
+  const grown = ahead('last');
+  const writers = grown.filter(({ role }) => role === 'leader');
+  const others = grown.filter(node => !writers.includes(node));
+  const parts = [
+    ...writers.map(({ node, last }) => `n${node} writes up to entry ${last} into its log`),
+    ...[...Map.groupBy(others, ({ last }) => last)].map(
+      ([last, nodes]) => `${names(nodes)} ${nodes.length === 1 ? 'has' : 'have'} the log up to ${last}`,
+    ),
+    ...(now.commit > before.commit ? [commitText(now)] : []),
+  ];
+  if (parts.length > 0) return parts.join(' · ');
+  return [...Map.groupBy(ahead('commit'), ({ commit }) => commit)]
+    .map(
+      ([commit, nodes]) =>
+        `${names(nodes)} ${nodes.length === 1 ? 'learns' : 'learn'} that ${commit} is committed`,
+    )
+    .join(' · ');
+}
+
+/** An entry of another term at the same index is another entry. If the recording lacks a term, the sentence has no count. */
+function commitText({ nodes, commit }: View): string {
+  const knowing = nodes.filter(node => node.commit >= commit);
+  const term = knowing.map(node => termIn(node, commit)).find(known => known !== null);
+  const otherTerms = nodes
+    .filter(node => node.commit < commit && node.last >= commit)
+    .map(node => termIn(node, commit));
+  const isUnknown = otherTerms.some(other => other === null || term === undefined);
+  const holders = knowing.length + otherTerms.filter(other => other === term).length;
+  const copies = isUnknown ? '' : `: ${holders} of ${nodes.length} ${holders === 1 ? 'has' : 'have'} it`;
+  return `entry ${commit} is committed${copies}`;
 }
 
 const MAX_LINKS = 6;

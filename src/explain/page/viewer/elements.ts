@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { directionOf, isolateWords } from '../../../base/text/direction.ts';
 
 type Attributes = Readonly<Record<string, string | number>>;
 type Child = Node | string;
@@ -33,5 +34,9 @@ export function byId(id: string): HTMLElement {
   return found;
 }
 
-/** Isolates text that may run from right to left, so that it does not reorder the text around it. */
-export const foreignText = (text: string): HTMLElement => html('bdi', {}, text);
+/** Isolates a sentence that may run from right to left, so that it does not reorder the text around it. */
+export const foreignText = (text: string): HTMLElement => html('bdi', { dir: directionOf(text) }, text);
+
+/** Keeps the words of a command or a reply in their order, whatever their direction. */
+export const orderedWords = (text: string): HTMLElement =>
+  html('bdi', { dir: 'ltr' }, ...isolateWords<Child>(text, String, word => html('bdi', {}, word)));

@@ -6,10 +6,13 @@
 
 import type { Moments } from '../recording/moments.ts';
 import { isAsked, isCaption } from '../recording/words.ts';
-import { foreignText, html } from './elements.ts';
+import { foreignText, html, orderedWords } from './elements.ts';
 
 /** Maximum number of lines. More would make the page slow to open; the timeline still reaches every moment. */
 const MAX_LINES = 3_000;
+
+/** Kinds of events whose text is a sentence of a script's author. */
+const PROSE: readonly string[] = ['caption', 'result'];
 
 export const clock = (ms: number): string => `${(ms / 1_000).toFixed(ms < 100_000 ? 2 : 1)} s`;
 
@@ -23,7 +26,7 @@ export interface ListedEvent {
 /** Draws one event, for this list and for that of the lab. */
 export function eventItem({ atMs, kind, node, text }: ListedEvent, onClick: () => void): Omit<Line, 'at'> {
   const who = node === null ? [] : [html('b', {}, `n${node} `)];
-  const said = html('span', {}, ...who, foreignText(text));
+  const said = html('span', {}, ...who, PROSE.includes(kind) ? foreignText(text) : orderedWords(text));
   const button = html('button', { type: 'button' }, html('time', {}, clock(atMs)), said);
   button.addEventListener('click', onClick);
   return { item: html('li', { class: kind }, button), button };
@@ -87,7 +90,11 @@ export class EventList {
   }
 
   hideAfter(lastAt: number): void {
+    const focused = this.#lines.find(({ button }) => button === document.activeElement);
     for (const { at, item } of this.#lines) item.toggleAttribute('hidden', at > lastAt);
+    // A hidden line loses the focus, and the next Tab would start at the top of the page.
+    if (focused !== undefined && focused.at > lastAt)
+      this.#lines.findLast(({ at }) => at <= lastAt)?.button.focus({ preventScroll: true });
   }
 
   /** Marks the last event up to this moment, and scrolls the list to it. The page itself does not scroll. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { html, svg } from './elements.ts';
-import { type Box, between, type Point, type Way, wayOf } from './geometry.ts';
+import { type Box, between, contains, distanceOf, overlap, type Point, type Way, wayOf } from './geometry.ts';
 import { type Layout, TITLE_HEIGHT } from './layout.ts';
 
 const FONT_SIZE = 20;
@@ -21,15 +21,6 @@ function widthOf(text: string): number {
   pen.font = `600 ${FONT_SIZE}px system-ui, sans-serif`;
   return pen.measureText(text).width + 6;
 }
-
-const overlap = (a: Box, b: Box): boolean =>
-  a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
-
-const contains = (outer: Box, { x, y, width, height }: Box): boolean =>
-  x >= outer.x && y >= outer.y && x + width <= outer.x + outer.width && y + height <= outer.y + outer.height;
-
-const distanceOf = ({ x, y }: Point, box: Box): number =>
-  Math.hypot(Math.max(box.x - x, 0, x - box.x - box.width), Math.max(box.y - y, 0, y - box.y - box.height));
 
 /** A label without a free place is left out. The table of logs still has the votes, and the dot of a message has its text. */
 export class Labels {

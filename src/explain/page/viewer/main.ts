@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { directionOf } from '../../../base/text/direction.ts';
 import { arrowsOf } from '../recording/arrows.ts';
 import { Moments, ROUNDED_MS } from '../recording/moments.ts';
 import type { CallLine, LogLine, Recording } from '../recording/recording.ts';
@@ -17,7 +18,7 @@ import {
   noteText,
   resultAt,
 } from '../recording/words.ts';
-import { byId, foreignText, html } from './elements.ts';
+import { byId, foreignText, html, orderedWords } from './elements.ts';
 import { clock, EventList } from './event-list.ts';
 import { Lines } from './lines.ts';
 import { Logs } from './logs.ts';
@@ -26,7 +27,8 @@ import { Ring } from './ring.ts';
 import { toggleTheme } from './theme.ts';
 import { Timeline } from './timeline.ts';
 
-const TOUR_HINT = 'Press → or Enter to go on, and ← to go back.';
+const KEYS_HINT = 'Press → or Enter to go on, and ← to go back.';
+const TOUCH_HINT = 'The buttons beside Play go on and back.';
 const MAX_PICTURES = 12;
 const TURNING_POINTS: readonly string[] = ['leader', 'crash', 'restart'];
 
@@ -55,17 +57,15 @@ function evenly(places: readonly number[]): readonly number[] {
 }
 
 function pictureElement(moments: Moments, at: number): HTMLElement {
-  const before = at === 0 ? null : moments.at(at - 1);
   const now = moments.at(at);
   const ring = new Ring();
-  ring.show(now, arrowsOf(before, now, []), false);
+  ring.show(now, arrowsOf(moments, at, []), false);
   const logs = new Logs(`The logs after ${clock(now.atMs)}`);
   logs.show(now);
+  const text = `${captionAt(moments, at)} ${resultAt(moments, at)}`.trim();
   const said =
-    `${captionAt(moments, at)} ${resultAt(moments, at)}`.trim() ||
-    turnBefore(moments, at) ||
-    activityAt(moments, at);
-  const caption = html('figcaption', {}, html('b', {}, clock(now.atMs)), ' ', foreignText(said));
+    text === '' ? orderedWords(turnBefore(moments, at) || activityAt(moments, at)) : foreignText(text);
+  const caption = html('figcaption', {}, html('b', {}, clock(now.atMs)), ' ', said);
   return html('figure', {}, caption, ring.element, logs.element);
 }
 
@@ -97,14 +97,16 @@ const texts = recording.stepsByCaption
 const speed = byId('speed') as HTMLSelectElement;
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
 const oneColumn = matchMedia('(max-width: 860px)');
+const touch = matchMedia('(pointer: coarse)');
+/** A tour or a lesson begins at its first text, because the steps before only prepare the cluster. */
+const beginning = texts[0] ?? 0;
 let shownAt = -1;
 
 function show(at: number, isPlaying: boolean): void {
-  const before = at === 0 ? null : moments.at(at - 1);
+  const arrows = arrowsOf(moments, at);
   const now = moments.at(at);
   const isOneOn = shownAt !== -1 && at > shownAt;
   shownAt = at;
-  const arrows = arrowsOf(before, now, recording.flights);
   showWords(at, now, isPlaying);
   const { clientWidth, clientHeight } = byId('ring');
   ring.show(now, arrows, isOneOn && !stillness.matches, clientWidth / Math.max(1, clientHeight));
@@ -115,7 +117,8 @@ function show(at: number, isPlaying: boolean): void {
   byId('play').setAttribute('aria-label', isPlaying ? 'Stop' : 'Play');
   byId('play').classList.toggle('playing', isPlaying);
   // Later events and texts would answer the question of a caption.
-  eventList.hideAfter(texts.length > 0 && captionAt(moments, at) !== '' ? at : moments.last);
+  const isTelling = texts.length > 0 && (at < beginning || captionAt(moments, at) !== '');
+  eventList.hideAfter(isTelling ? at : moments.last);
   eventList.show(at);
   lines.show(now.atMs);
   const address = `#${moments.addressOf(at)}`;
@@ -129,14 +132,14 @@ function showWords(at: number, now: View, isPlaying: boolean): void {
   byId('state').textContent = `${state} · ${up}/${nodes.length} up · ${commit} committed`;
   const caption = captionAt(moments, at);
   byId('caption').replaceChildren(foreignText(caption));
+  byId('caption').dir = directionOf(caption);
   byId('caption').hidden = caption === '';
   byId('result').replaceChildren(foreignText(resultAt(moments, at)));
   byId('calls').replaceChildren(...moments.callsAt(at).map(callElement));
   // Screen readers announce a moment after a manual step, but stay silent while the recording plays.
   byId('now').setAttribute('aria-live', isPlaying ? 'off' : 'polite');
-  byId('now').replaceChildren(
-    foreignText(at === texts[0] && !isPlaying ? TOUR_HINT : activityAt(moments, at)),
-  );
+  const hint = oneColumn.matches || touch.matches ? TOUCH_HINT : KEYS_HINT;
+  byId('now').replaceChildren(orderedWords(at === texts[0] && !isPlaying ? hint : activityAt(moments, at)));
   byId('links').replaceChildren(...linkLines(now).map(line => html('li', {}, line)));
 }
 
@@ -144,9 +147,9 @@ const callElement = ([state, call, reply]: CallLine): HTMLElement =>
   html(
     'li',
     {},
-    html('span', { class: 'sent' }, foreignText(call)),
+    html('span', { class: 'sent' }, orderedWords(call)),
     '  ',
-    html('b', { class: state }, foreignText(reply)),
+    html('b', { class: state }, orderedWords(reply)),
   );
 
 /** In a tour or a lesson, plays the events up to the next text. Elsewhere, and with Shift, goes to the next event. */
@@ -170,7 +173,7 @@ const KEYS: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
   PageDown: advance,
   ArrowLeft: goBack,
   PageUp: goBack,
-  Home: () => player.goTo(0),
+  Home: () => player.goTo(beginning),
   End: () => player.goTo(moments.last),
   '+': () => changeSpeed(1),
   '-': () => changeSpeed(-1),
@@ -231,10 +234,12 @@ if (logLines.length > 0) byId('lines').append(lines.element);
 speed.addEventListener('change', () => {
   player.speed = Number(speed.value);
 });
-// On a phone, the header may leave no room for the picture and its caption.
+// On a phone, the header may leave no room for the picture and its caption. A reader who has scrolled further stays there.
 for (const id of ['back', 'play', 'on'])
-  click(id, () => oneColumn.matches && byId('player').scrollIntoView());
-click('begin', () => player.goTo(0));
+  click(id, () => {
+    if (oneColumn.matches && byId('player').getBoundingClientRect().top > 0) byId('player').scrollIntoView();
+  });
+click('begin', () => player.goTo(beginning));
 click('back', goBack);
 click('play', () => player.toggle());
 click('on', advance);

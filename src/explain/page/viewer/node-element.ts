@@ -5,7 +5,7 @@
  */
 import type { PageRole } from '../recording/recording.ts';
 import { svg } from './elements.ts';
-import { LABEL, type LabelPlace, type Point } from './geometry.ts';
+import { type Box, LABEL, type LabelPlace, type Point } from './geometry.ts';
 
 export const GLYPHS: Readonly<Record<PageRole, string>> = {
   leader: '★',
@@ -39,6 +39,24 @@ const FULL_RADIUS = 48;
 /** A smaller circle has room only for the name. */
 const SMALLEST_WITH_TERM = 33;
 
+/** Returns the baseline of a line beside a node, from the node's middle, and its font size. */
+function outsideLine(
+  line: number,
+  radius: number,
+  { isAbove }: LabelPlace,
+): { readonly y: number; readonly font: number } {
+  const size = radius / FULL_RADIUS;
+  const middle = radius + LABEL.gap + (line + 0.5) * LABEL.height * size * 0.85;
+  return { y: (isAbove ? -middle : middle) + 8, font: Math.max(16, (line === 0 ? 21 : 20) * size) };
+}
+
+/** Estimates the room of a line beside a node, because measuring it would make the browser lay out the page. */
+export function textBoxOf(text: string, line: number, place: Point, radius: number, label: LabelPlace): Box {
+  const { y, font } = outsideLine(line, radius, label);
+  const width = text.length * font * 0.62;
+  return { x: place.x + label.x - width / 2, y: place.y + y - font, width, height: font * 1.3 };
+}
+
 export class NodeElement {
   readonly element: SVGGElement;
   readonly #node: number;
@@ -54,21 +72,16 @@ export class NodeElement {
     const size = radius / FULL_RADIUS;
     const text = (name: string, y: number, font: number): SVGElement =>
       svg('text', { class: name, y: y * size, 'font-size': Math.max(16, font * size) });
-    const outside = (line: number, font: number): SVGElement => {
-      const middle = radius + LABEL.gap + (line + 0.5) * LABEL.height * size * 0.85;
-      return svg('text', {
-        class: 'below',
-        x: label.x,
-        y: (label.isAbove ? -middle : middle) + 8,
-        'font-size': Math.max(16, font * size),
-      });
+    const outside = (line: number): SVGElement => {
+      const { y, font } = outsideLine(line, radius, label);
+      return svg('text', { class: 'below', x: label.x, y, 'font-size': font });
     };
     this.#lines = {
       glyph: text('glyph', -22, 21),
       name: text('name', 6, 28),
       term: text('term', 28, 20),
-      first: outside(0, 21),
-      second: outside(1, 20),
+      first: outside(0),
+      second: outside(1),
     };
     this.#around = 2 * Math.PI * (radius + 7);
     this.#timer = svg('circle', { class: 'timer', r: radius + 7, transform: 'rotate(-90)' });

@@ -119,8 +119,8 @@ function labelElements(view: View, arrows: readonly PlacedArrow[], layout: Layou
     layout,
     view.nodes.map(({ node }) => node),
   );
-  for (const { node, role, voteCount = 0 } of view.nodes) {
-    const text = role === 'learner' ? role : votesText(role, voteCount, view.quorum);
+  for (const { node, role, voteCount = 0, voterCount = 0 } of view.nodes) {
+    const text = role === 'learner' ? role : votesText(role, voteCount, voterCount);
     if (text !== '') labels.addToNode(node, text);
   }
   for (const { from, way, isLost, end, label } of arrows.length > MAX_LABELS ? [] : arrows)

@@ -61,9 +61,11 @@ function leaderText(nodes: readonly NodeRole[]): string {
   return leader === -1 ? 'no leader' : `leader n${leader}, term ${term}`;
 }
 
+/** @param matrix the position of the matrix to show, because several changes may have the same time */
 function show(
   slider: HTMLInputElement,
   atMs: number,
+  matrix: number,
   { fromMs, toMs, roles, matrices, faults }: Timeline,
 ): void {
   for (const line of all('.cursor'))
@@ -79,24 +81,30 @@ function show(
   byId('moment-text').textContent = text;
   slider.setAttribute('aria-valuetext', `${clock(atMs)}, ${text}`);
   const [table] = all<HTMLTableElement>('#matrix');
-  const change = lastAt(matrices, atMs);
+  const change = matrices[matrix];
   if (table === undefined || change === undefined) return;
   showMatrix(table, change.rows);
   showNodes(nodes);
-  for (const thumb of all('.thumb'))
-    thumb.setAttribute('aria-current', String(Number(thumb.dataset.at) === change.atMs));
+  for (const [at, thumb] of all('.thumb').entries())
+    thumb.setAttribute('aria-current', String(at === matrix));
 }
 
 export function startSlider(slider: HTMLInputElement): void {
   const timeline = JSON.parse(byId('timeline-data').textContent) as Timeline;
-  const { fromMs, toMs } = timeline;
-  const moveTo = (atMs: number): void => {
+  const { fromMs, toMs, matrices } = timeline;
+  const matrixAt = (atMs: number): number =>
+    Math.max(
+      0,
+      matrices.findLastIndex(change => change.atMs <= atMs),
+    );
+  const moveTo = (atMs: number, matrix = matrixAt(atMs)): void => {
     // The slider rounds to its step, which may lie before a change.
     slider.value = String(atMs);
-    show(slider, atMs, timeline);
+    show(slider, atMs, matrix, timeline);
   };
   slider.addEventListener('input', () => moveTo(Number(slider.value)));
-  for (const thumb of all('.thumb')) thumb.addEventListener('click', () => moveTo(Number(thumb.dataset.at)));
+  for (const [at, thumb] of all('.thumb').entries())
+    thumb.addEventListener('click', () => moveTo(Number(thumb.dataset.at), at));
   for (const plot of all('.plot')) {
     plot.addEventListener('click', ({ clientX }) => {
       const { left, width } = plot.getBoundingClientRect();

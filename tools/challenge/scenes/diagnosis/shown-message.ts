@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { printableLine } from '../../../../src/base/text/printable.ts';
+import { shorten } from '../../../../src/base/text/shorten.ts';
 import type { Json } from '../../protocol/message.ts';
 import { isFields } from '../../traffic/fields.ts';
 import type { Moment, PeerMessage } from '../../traffic/traffic.ts';
@@ -26,8 +28,7 @@ const MAX = { items: 2, letters: 48, line: 260 } as const;
 const HELD_MS = 20;
 const ENVELOPE = ['msg_id', 'in_reply_to'];
 
-const cut = (text: string, letters: number): string =>
-  text.length > letters ? `${text.slice(0, letters)}…` : text;
+const cut = (text: string, letters: number): string => shorten(text, letters);
 
 function shortText(value: Json | undefined): string {
   if (typeof value === 'string') return JSON.stringify(cut(value, MAX.letters));

@@ -45,6 +45,10 @@ export class Window {
     if (!this.#element.open) this.#element.showModal();
   }
 
+  onClose(listener: () => void): void {
+    this.#element.addEventListener('close', listener);
+  }
+
   close(): void {
     this.#element.close();
   }

@@ -32,6 +32,6 @@ export const GUIDE: readonly (readonly [string, string])[] = [
   ],
   [
     'Keys',
-    'As in the terminal: P or Space starts and stops time, . and , go one message forward or back, > goes to the next election, * and % change the speed, K kills the leader, r restarts the selected node, p pauses or resumes it, H heals all links, 1 and 2 answer a scene with yes and no, T opens the scenes, : types a command, Esc closes panels. The arrows, + and - work too.',
+    'As in the terminal: P or Space starts and stops time, . and , go one message forward or back, > goes to the next election, * and % change the speed, K kills the leader, r restarts the selected node, p pauses or resumes it, H heals all links, 1 and 2 answer a scene with yes and no, T opens the scenes, : types a command, Esc leaves the command field and closes panels, ↑ and ↓ move in the list of events. The arrows, + and - work too.',
   ],
 ];

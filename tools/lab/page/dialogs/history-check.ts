@@ -6,7 +6,7 @@
  */
 
 import { plainCount } from '../../../../src/base/text/count.ts';
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import type { Operation } from '../../../../src/harness/check.ts';
 import { intervalsOf, operationText } from '../../../../src/harness/history/picture.ts';
 import type { Checked, CheckedKey } from '../../session/check-text.ts';
@@ -131,7 +131,7 @@ function keyElement({ key, blame, proof, lines, around, leftOut }: CheckedKey): 
     'section',
     {},
     html('h3', {}, 'Key ', foreignText(key)),
-    html('p', { class: 'blame' }, foreignText(blame.sentence), where),
+    html('p', { class: 'blame' }, orderedWords(blame.sentence), where),
     historyFigure(proof, blame.calls, lines),
     timeline(around, proof, blame.calls, leftOut),
   );

@@ -27,8 +27,12 @@ const own = html('textarea', {
 const mistakes = html('pre', { class: 'mistakes', role: 'alert' });
 const draft = new Draft('script', '', () => {
   own.value = draft.read();
+  mistakes.replaceChildren();
 });
-own.addEventListener('input', () => draft.write(own.value));
+own.addEventListener('input', () => {
+  draft.write(own.value);
+  mistakes.replaceChildren();
+});
 
 function choice(title: string, text: string, choose: () => void): HTMLElement {
   const button = html(

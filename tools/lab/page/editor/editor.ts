@@ -3,12 +3,14 @@
  *
  * @module
  */
+
 import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
 import { TASKS, type Task } from '../../editor/tasks.ts';
 import { CUT_MS, LOAD_MS, NODES, type TrialResult } from '../../editor/trial-facts.ts';
 import { Window } from '../dialogs/dialog.ts';
 import { Draft } from '../draft.ts';
 import { store, stored } from '../stored.ts';
+import { setAddress } from '../visits.ts';
 import { CodeField } from './code-field.ts';
 import { Links } from './links.ts';
 import type { TrialAnswer, TrialRequest } from './thread.ts';
@@ -20,6 +22,9 @@ const SILENCE_MS = 15_000;
 const LONGEST_RUN_MS = 120_000;
 
 const [firstTask] = TASKS as readonly [Task, ...Task[]];
+
+/** The link that opens the editor, also after a reload. */
+const ADDRESS = 'editor';
 
 export class Editor {
   readonly #window = new Window('Write a node', 'editor');
@@ -41,6 +46,7 @@ export class Editor {
   #worker: Worker | null = null;
   #typing = 0;
   #watch = 0;
+  #addressBefore = '';
 
   /** @param onOpen called first, to stop everything else on the page */
   constructor(onOpen: () => void) {
@@ -52,7 +58,13 @@ export class Editor {
     this.#again.addEventListener('click', () => this.#startOver());
     byId('editor').addEventListener('click', () => {
       onOpen();
+      this.#addressBefore = location.hash.slice(1);
+      setAddress(ADDRESS);
       this.open();
+    });
+    this.#window.onClose(() => {
+      // A link may have closed the window, and then the address is that link.
+      if (!this.#window.isOpen && location.hash === `#${ADDRESS}`) setAddress(this.#addressBefore);
     });
   }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { byId, foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { byId, foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import { chapterNamed } from '../../essay/chapters.ts';
 import { EXERCISES, type Exercise, exerciseOf } from '../../exercises/exercises.ts';
 import type { Act, Experiment } from '../../experiment/experiment.ts';
@@ -94,7 +94,7 @@ export class ExerciseCard {
         { class: 'moves' },
         state.moves.length === 0
           ? 'Click a node or a link to make a move.'
-          : foreignText(state.moves.join(' · ')),
+          : orderedWords(state.moves.join(' · ')),
       ),
       ...ignoredMoves(state),
       html('div', { class: 'buttons' }, ...this.#buttonsOf(exercise, state, acts)),

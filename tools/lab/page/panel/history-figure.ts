@@ -4,7 +4,7 @@
  * @module
  */
 
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import type { Operation } from '../../../../src/harness/check.ts';
 import { intervalsOf, operationText } from '../../../../src/harness/history/picture.ts';
 
@@ -43,7 +43,7 @@ export function historyFigure(
         'client ',
         foreignText(operation.clientName ?? String(operation.client)),
       ),
-      html('code', {}, foreignText(operationText(operation))),
+      html('code', {}, orderedWords(operationText(operation))),
       html('span', { class: 'track', 'aria-hidden': 'true' }, bar),
     );
   });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import type { ViolationKind } from '../../../../src/sim/checks/violation.ts';
 import type { Stop } from '../../session/lab-view.ts';
 import { historyFigure } from './history-figure.ts';
@@ -32,7 +32,7 @@ export function stopCard(
         'div',
         { class: 'card bad', role: 'alert' },
         goOn,
-        html('h2', {}, foreignText(sentence)),
+        html('h2', {}, orderedWords(sentence)),
         html(
           'p',
           {},
@@ -67,7 +67,7 @@ export function stopCard(
         { class: stop.verdict === 'FAIL' ? 'card bad' : 'card', role: 'status' },
         goOn,
         html('h2', {}, stop.heading),
-        ...stop.lines.map(line => html('p', {}, foreignText(line))),
+        ...stop.lines.map(line => html('p', {}, orderedWords(line))),
       );
     case 'end':
       return html('div', { class: 'card', role: 'status' }, html('p', {}, 'This run has come to its end.'));

@@ -3,11 +3,15 @@
  *
  * @module
  */
+import { isolateWords } from '../../../../src/base/text/direction.ts';
+import { shorten } from '../../../../src/base/text/shorten.ts';
 import { svg } from '../../../../src/explain/page/viewer/elements.ts';
 import { placeOf, radiusOf } from '../../../../src/explain/page/viewer/geometry.ts';
+import type { Layout } from '../../../../src/explain/page/viewer/layout.ts';
 import type { LiveView, ShownCall } from '../../session/lab-view.ts';
 import { loadClientName } from '../../session/logs/client-names.ts';
 import type { LoadCall } from '../../session/logs/load-log.ts';
+import { ClientPlaces, type NodeTexts } from './client-place.ts';
 
 /** Room that a client needs beside its node. */
 export const CLIENT_ROOM = 192;
@@ -28,8 +32,11 @@ interface DrawnClient {
   readonly isLoad: boolean;
 }
 
-const cut = (text: string): string =>
-  text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS - 1)}…`;
+const cut = (text: string): string => shorten(text, MAX_CHARACTERS, MAX_CHARACTERS - 1);
+
+/** SVG has no element that isolates a word, so this uses the isolates of Unicode. */
+export const ordered = (text: string): string =>
+  isolateWords(text, String, word => `\u2068${word}\u2069`).join('');
 
 /** Estimates the width of a text, because measuring it would make the browser lay out the page. */
 function isTooWide(text: string, isBold: boolean): boolean {
@@ -84,8 +91,11 @@ export class Clients {
   readonly element = svg('g', { class: 'clients' });
   #shown = '';
 
-  /** @param hasRoom whether there is room for boxes; otherwise a client is only a circle with its name */
-  show({ calls, load, places }: LiveView, hasRoom: boolean): void {
+  /**
+   * @param hasRoom whether there is room for boxes; otherwise a client is only a circle with its name
+   * @param texts the lines beside each node
+   */
+  show({ calls, load, places }: LiveView, hasRoom: boolean, layout: Layout, texts: NodeTexts): void {
     // A node has room for one client. The later ones in this list matter more.
     const all = [
       ...load.filter(({ isBlamed }) => !isBlamed).map(loadClient),
@@ -93,14 +103,16 @@ export class Clients {
       ...load.filter(({ isBlamed }) => isBlamed).map(loadClient),
     ];
     const clients = [...new Map(all.map(client => [client.node, client])).values()];
-    const shown = JSON.stringify([places, hasRoom, clients]);
+    const shown = JSON.stringify([places, hasRoom, clients, texts]);
     if (shown === this.#shown) return;
     this.#shown = shown;
-    this.element.replaceChildren(...clients.map(client => clientElement(client, places, hasRoom)));
+    const room = hasRoom ? new ClientPlaces(layout, texts) : null;
+    const byRank = clients.toSorted((one, other) => all.indexOf(other) - all.indexOf(one));
+    this.element.replaceChildren(...byRank.map(client => clientElement(client, places, room)));
   }
 }
 
-function clientElement(client: DrawnClient, count: number, hasRoom: boolean): SVGElement {
+function clientElement(client: DrawnClient, count: number, room: ClientPlaces | null): SVGElement {
   const { node, name, command, reply, state, isLoad } = client;
   const { x, y } = placeOf(node, count);
   const side = x < -1 ? -1 : 1;
@@ -109,7 +121,16 @@ function clientElement(client: DrawnClient, count: number, hasRoom: boolean): SV
     class: `client ${state}${isLoad ? ' load' : ''}`,
     transform: `translate(${x} ${y})`,
   });
-  if (!hasRoom || (isLoad && state !== 'blamed' && count > MAX_WITH_BOXES)) {
+  // The box of the top node is higher, because the text of its neighbour is below.
+  const isTop = Math.abs(x) < 1 && y < 0;
+  const wanted = {
+    x: x + side * (radius + CLIENT_ROOM - WIDTH / 2 - 2) + (isTop ? 16 : 0) - WIDTH / 2,
+    y: y - HEIGHT / 2 - (isTop ? 46 : 0),
+    width: WIDTH,
+    height: HEIGHT,
+  };
+  const box = isLoad && state !== 'blamed' && count > MAX_WITH_BOXES ? null : room?.take(wanted);
+  if (box == null) {
     const [left, top] = [side * (radius + 8), -0.6 * radius];
     group.append(
       svg('rect', { x: left - 19, y: top - 19, width: 38, height: 38, rx: 19 }),
@@ -117,18 +138,17 @@ function clientElement(client: DrawnClient, count: number, hasRoom: boolean): SV
     );
     return group;
   }
-  // The box of the top node is higher, because the text of its neighbour is below.
-  const isTop = Math.abs(x) < 1 && y < 0;
-  const middle = side * (radius + CLIENT_ROOM - WIDTH / 2 - 2) + (isTop ? 16 : 0);
-  const top = -HEIGHT / 2 - (isTop ? 46 : 0);
+  const middle = box.x - x + WIDTH / 2;
+  const top = box.y - y;
+  const edge = (radius + 3) / Math.hypot(middle, top + HEIGHT / 2);
   const line = (kind: string, down: number, text: string): SVGElement => {
     const fitted = isTooWide(text, kind === 'reply')
       ? { textLength: WIDTH - 14, lengthAdjust: 'spacingAndGlyphs' }
       : {};
-    return svg('text', { class: kind, x: middle, y: top + down, ...fitted }, text);
+    return svg('text', { class: kind, x: middle, y: top + down, ...fitted }, ordered(text));
   };
   group.append(
-    svg('line', { x1: side * (radius + 3), y1: isTop ? -12 : 0, x2: middle, y2: top + HEIGHT / 2 }),
+    svg('line', { x1: middle * edge, y1: (top + HEIGHT / 2) * edge, x2: middle, y2: top + HEIGHT / 2 }),
     svg('rect', { x: middle - WIDTH / 2, y: top, width: WIDTH, height: HEIGHT, rx: 12 }),
     line('who', 25, `client ${name}`),
     line('command', 53, cut(command)),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../../src/explain/page/viewer/elements.ts';
+import { html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import {
   CELL_EM,
   FOLD_EM,
@@ -37,7 +37,7 @@ const DETAILS: LogDetails<LiveView> = {
   cellOf(node, index, view, isWide) {
     const cell = markedCell(node, index, view);
     cell.classList.toggle('wide', isWide);
-    if (isWide && termIn(node, index) !== null) cell.append(foreignText(entryText(node, index, view)));
+    if (isWide && termIn(node, index) !== null) cell.append(orderedWords(entryText(node, index, view)));
     return cell;
   },
 };

@@ -4,13 +4,14 @@
  * @module
  */
 
+import { shorten } from '../../../../src/base/text/shorten.ts';
 import { partsOf } from '../../../../src/explain/page/recording/split.ts';
 import { votesText } from '../../../../src/explain/page/recording/view.ts';
 import { type ClusterEvents, ClusterPicture } from '../../../../src/explain/page/viewer/cluster.ts';
 import { islandShades } from '../../../../src/explain/page/viewer/islands.ts';
 import { type Layout, ringLayout } from '../../../../src/explain/page/viewer/layout.ts';
 import type { LiveNode, LiveView } from '../../session/lab-view.ts';
-import { CLIENT_ROOM, Clients } from './clients.ts';
+import { CLIENT_ROOM, Clients, ordered } from './clients.ts';
 import type { MessageLayers } from './message-layer.ts';
 
 /** A narrow screen has no room for the commands of clients beside the ring. */
@@ -33,12 +34,11 @@ function layoutOf(places: number): Layout {
 const DATA_ROOM = 9;
 const SHORTEST_KEY = 5;
 
-const cut = (text: string, length: number): string =>
-  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+const cut = (text: string, length: number): string => shorten(text, length, length - 1);
 
 function dataText(key: string, value: string): string {
   const name = cut(key, Math.max(SHORTEST_KEY, DATA_ROOM - value.length));
-  return `${name} = ${cut(value, DATA_ROOM - name.length)}`;
+  return ordered(`${name} = ${cut(value, DATA_ROOM - name.length)}`);
 }
 
 /** Returns the lines beside a node: its votes, its value, its faults. */
@@ -47,7 +47,7 @@ function belowOf(
   { key }: LiveView,
 ): readonly string[] {
   const data = key === null || value === null ? '' : dataText(key, value);
-  const votes = votesText(role, voteCount, Math.floor(voters.length / 2) + 1);
+  const votes = votesText(role, voteCount, voters.length);
   return [votes || data, trouble].filter(line => line !== '');
 }
 
@@ -96,17 +96,23 @@ export class LiveRing {
     const hasRoom = hasRoomFor(view.places);
     const layout = layoutOf(view.places);
     this.#showIslands(layout, partsOf(view) ?? []);
+    const nodes = view.nodes.map(node => ({
+      ...node,
+      below: belowOf(node, view),
+      isSelected: selected === node.node,
+    }));
     this.#picture.show({
       layout,
-      nodes: view.nodes.map(node => ({
-        ...node,
-        below: belowOf(node, view),
-        isSelected: selected === node.node,
-      })),
+      nodes,
       links: view.links,
       selectedLink: typeof selected === 'number' ? null : selected,
     });
-    this.#clients.show(view, hasRoom);
+    this.#clients.show(
+      view,
+      hasRoom,
+      layout,
+      nodes.map(({ node, below }) => [node, below]),
+    );
     if (!this.#isClickable) this.element.setAttribute('aria-label', descriptionOf(view));
   }
 

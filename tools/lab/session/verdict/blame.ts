@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shorten } from '../../../../src/base/text/shorten.ts';
 import type { Operation } from '../../../../src/harness/check.ts';
 import { operationText } from '../../../../src/harness/history/picture.ts';
 import { contradictionIn } from '../../../../src/harness/linearizability/explain.ts';
@@ -23,7 +24,7 @@ const endOf = ({ returnNs }: Operation): number => returnNs ?? Number.POSITIVE_I
 function shown(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   const text = typeof value === 'string' && /^\w+$/.test(value) ? value : JSON.stringify(value);
-  return text.length <= MAX_VALUE ? text : `${text.slice(0, MAX_VALUE)}…`;
+  return shorten(text, MAX_VALUE);
 }
 
 /** @param history all calls on the key of the proof */

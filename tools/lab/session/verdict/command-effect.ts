@@ -39,6 +39,14 @@ export function effectOf([name = '', ...args]: readonly string[]): CommandEffect
   return { writes: isBounded ? keysOf(command, args) : 'all', changesConnection: false };
 }
 
+/** Returns the keys that a command names if it only reads the store, and null for any other command. */
+export function keysReadBy([name = '', ...args]: readonly string[]): readonly string[] | null {
+  const entry = COMMAND_TABLE.find(name);
+  if (entry?.kind !== 'store' || entry.command.access !== 'read' || INFORMING.has(entry.command.name))
+    return null;
+  return entry.command.keys === null ? [] : keysOf(entry.command, args);
+}
+
 /** Commands with their number of words. The pictures and the sentences of the lab explain only these. */
 const PLAIN = names('SET/3 GET/2 INCR/2');
 

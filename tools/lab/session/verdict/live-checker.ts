@@ -26,14 +26,21 @@ export interface LiveVerdict {
   /** The first violation found. Null if all replies so far can be explained. */
   readonly violation: Violation | null;
   readonly unjudged: KeySet;
+  /** Number of reads that were not judged, apart from those of unjudged keys. */
+  readonly skippedReads: number;
 }
 
-/** The moment at which the checker stopped judging some keys. */
+/** Why the checker cannot follow a command. */
+export type Obstacle = 'command' | 'connection' | 'client-fault' | 'other-writers';
+
+/** The moment at which the checker stopped judging some keys, or skipped one read. */
 export interface Exclusion {
   readonly atMs: number;
-  readonly keys: KeySet;
+  /** Null for a read, which changes no key. */
+  readonly keys: KeySet | null;
   /** The name of the command that it cannot follow. */
   readonly command: string;
+  readonly obstacle: Obstacle;
 }
 
 export class LiveChecker {
@@ -43,6 +50,7 @@ export class LiveChecker {
   readonly #byKey = new Map<string, Operation[]>();
   #unjudged: KeySet = [];
   #operations = 0;
+  #skippedReads = 0;
   #violation: Violation | null = null;
   #blame: Blame | null = null;
 
@@ -51,7 +59,12 @@ export class LiveChecker {
   }
 
   get verdict(): LiveVerdict {
-    return { operations: this.#operations, violation: this.#violation, unjudged: this.#unjudged };
+    return {
+      operations: this.#operations,
+      violation: this.#violation,
+      unjudged: this.#unjudged,
+      skippedReads: this.#skippedReads,
+    };
   }
 
   /** Says which client was misled. Null if all replies so far are linearizable. */
@@ -78,13 +91,20 @@ export class LiveChecker {
     if (ok === true && this.#violation === null) this.#check(operation, history);
   }
 
-  stopJudging(keys: KeySet, command: string): void {
+  stopJudging(keys: KeySet, command: string, obstacle: Obstacle = 'command'): void {
     const before = this.#unjudged;
     if (before === 'all') return;
     const fresh = keys === 'all' ? keys : [...new Set(keys)].filter(key => !before.includes(key));
     if (fresh.length === 0) return;
     this.#unjudged = fresh === 'all' ? fresh : [...before, ...fresh];
-    this.exclusions.push({ atMs: this.#nowMs(), keys: fresh, command });
+    this.exclusions.push({ atMs: this.#nowMs(), keys: fresh, command, obstacle });
+  }
+
+  /** Notes a read that is no part of the history. A read of unjudged keys is no news. */
+  skipRead(keys: readonly string[], command: string, obstacle: Obstacle = 'command'): void {
+    if (this.#unjudged === 'all' || (keys.length > 0 && !keys.some(key => this.#isJudged(key)))) return;
+    this.#skippedReads += 1;
+    this.exclusions.push({ atMs: this.#nowMs(), keys: null, command, obstacle });
   }
 
   #isJudged(key: string): boolean {

@@ -1,5 +1,6 @@
 /**
- * Reports the commands of the user and of scenes to the checker. Each is either part of the history, or ends the judging of the keys that it may change.
+ * Reports the commands of the user and of scenes to the checker. Each is part of the history, or ends the judging of the keys that it may change, or is named as a read
+ * that was not judged.
  *
  * @module
  */
@@ -12,21 +13,22 @@ import type { Operation } from '../../../../src/harness/check.ts';
 import { modelledCall } from '../../../../src/harness/script-calls/call-model.ts';
 import { nanosecondsOf } from '../logs/call-log.ts';
 import { ownClientName } from '../logs/client-names.ts';
-import { effectOf, isPlainCall, type KeySet } from './command-effect.ts';
-import type { LiveChecker } from './live-checker.ts';
+import { effectOf, isPlainCall, type KeySet, keysReadBy } from './command-effect.ts';
+import type { LiveChecker, Obstacle } from './live-checker.ts';
 
 export class TypedCalls {
   readonly #checker: LiveChecker;
   readonly #nowMs: () => number;
   /** The nodes whose connection is in a state that the model does not know, such as a transaction or another database. */
   readonly #changed = new Set<number>();
-  #isModelled: boolean;
+  /** What keeps the checker from following any typed command; null: nothing. */
+  #obstacle: Obstacle | null;
 
   /** @param isModelled false if the run has writers that the checker does not see, so that it could not explain what a typed read returns */
   constructor(checker: LiveChecker, nowMs: () => number, isModelled: boolean) {
     this.#checker = checker;
     this.#nowMs = nowMs;
-    this.#isModelled = isModelled;
+    this.#obstacle = isModelled ? null : 'other-writers';
   }
 
   /** Must be called for each new connection. It has none of the state of the previous one. */
@@ -36,18 +38,22 @@ export class TypedCalls {
 
   /** Must be called before a Redis command is sent. The returned function takes its reply, or null if the connection has closed. */
   begin(node: number, words: readonly string[]): (reply: ClientReply | null) => void {
+    const obstacle = this.#obstacle ?? (this.#changed.has(node) ? 'connection' : null);
     const call = {
       client: ownClientName(node),
       node: null,
       args: words,
-      isPlain: this.#isModelled && !this.#changed.has(node) && isPlainCall(words),
+      isPlain: obstacle === null && isPlainCall(words),
       callNs: nanosecondsOf(this.#nowMs()),
     };
     const unknown = operationOf({ ...call, end: null });
     if (unknown === null) {
       const { writes, changesConnection } = effectOf(words);
       if (changesConnection) this.#changed.add(node);
-      this.#checker.stopJudging(writes, (words[0] ?? '').toUpperCase());
+      const name = (words[0] ?? '').toUpperCase();
+      const read = keysReadBy(words);
+      if (read === null) this.#checker.stopJudging(writes, name, obstacle ?? 'command');
+      else this.#checker.skipRead(read, name, obstacle ?? 'command');
       return () => undefined;
     }
     const record = this.#checker.begin(unknown);
@@ -63,8 +69,10 @@ export class TypedCalls {
   /** Must be called before a line of the command language is executed. */
   beforeAction(action: PlainAction): void {
     // A fault of clients can drop a reply, and the next reply would then count for the wrong command.
-    if (rowOf(action).group === 'clients') this.#isModelled = false;
-    else this.#checker.stopJudging(keysWrittenBy(action), action.kind);
+    if (action.kind === 'clients-fault') this.#obstacle ??= 'client-fault';
+    const read = keysReadIn(action);
+    if (read === null) this.#checker.stopJudging(keysWrittenBy(action), action.kind);
+    else this.#checker.skipRead(read, 'read of the command language');
   }
 }
 
@@ -74,6 +82,12 @@ function operationOf(call: ScriptCall): Operation | null {
   // The increments of the simulated clients have no amount either, and `blame.ts` recognizes a counter by that.
   const { value: _amount, ...increment } = operation;
   return increment;
+}
+
+function keysReadIn(action: PlainAction): readonly string[] | null {
+  if (action.kind === 'via') return keysReadIn(action.action);
+  if (action.kind === 'redis') return keysReadBy(action.args);
+  return action.kind === 'get' ? [action.key] : null;
 }
 
 function keysWrittenBy(action: PlainAction): KeySet {

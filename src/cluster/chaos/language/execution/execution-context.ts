@@ -146,6 +146,16 @@ export class ExecutionContext {
     return new Set(this.#names.keys());
   }
 
+  /** Returns the names of a line that hold a small number, such as a node. Any other value may be a user's data. */
+  numbersIn(line: string): Readonly<Record<string, number>> {
+    return Object.fromEntries(
+      Array.from(line.matchAll(/\$(\w+)/g)).flatMap(([, name = '']) => {
+        const value = this.#names.get(name) ?? '';
+        return /^\d{1,3}$/.test(value) ? [[name, Number(value)]] : [];
+      }),
+    );
+  }
+
   /** @throws ControlError `refused` when there are too many names */
   setName(name: string, value: string): void {
     if (this.#names.size >= MAX_NAMES && !this.#names.has(name)) {

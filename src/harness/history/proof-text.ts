@@ -1,0 +1,23 @@
+/**
+ * Adapts the text of a proof to a page, which has its own clock and its own names of clients.
+ *
+ * @module
+ */
+import { CLIENT_STEP, type Operation } from './history.ts';
+
+/** After an unknown outcome, a client continues under a higher number in the history. A page shows the number that it began with. */
+export const withFirstNumbers = (
+  text: string,
+  { operations }: { readonly operations: readonly Operation[] },
+): string =>
+  text.replace(/(?<=\bclient )\d+/g, digits =>
+    operations.some(({ client }) => client === Number(digits))
+      ? String(Number(digits) % CLIENT_STEP)
+      : digits,
+  );
+
+/** Replaces each time of a call or a reply. Quoted values stay as they are. */
+export const withProofTimes = (text: string, timeText: (ms: number) => string): string =>
+  text.replace(/"(?:[^"\\\n]|\\.)*"|(?<= at )(\d+\.\d{3}) ms/g, (found, ms?: string) =>
+    ms === undefined ? found : timeText(Number(ms)),
+  );
