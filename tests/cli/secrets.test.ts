@@ -15,7 +15,7 @@ import { programPath } from '../../src/base/system/entries.ts';
 import { loadCommands } from '../../src/cli/registry.ts';
 import { HistoryFile } from '../../tui/prompt/history-file.ts';
 import { freePorts } from '../helpers/free-ports.ts';
-import { PATIENT_REQUESTS, RAFTKV, type Server, startServer, workspace } from '../helpers/serve.ts';
+import { PATIENT_REQUESTS, RAFTKV, raftkv, type Server, startServer, workspace } from '../helpers/serve.ts';
 
 const test = suite('passwords in output');
 /** Either end of a password. Base64 contains neither. */
@@ -81,6 +81,8 @@ const copies = given(
 const backup = join(place.folder, 'backup');
 const restored = join(place.folder, 'restored');
 const ofHost = join(place.folder, 'restored-host');
+/** A data directory whose log has the password as a value. */
+const logged = join(place.folder, 'logged');
 const history = join(place.folder, 'history.jsonl');
 const trace = join(place.folder, 'trace.jsonl');
 const briefly = ['--seconds', '1', '--clients', '2', '--rate', '200', '--timeout', '20000'];
@@ -282,6 +284,12 @@ const RUNS: Readonly<Record<string, readonly Run[]>> = {
     [password, '--target', url(closed)],
   ],
   inspect: [[true, restored], [users]],
+  undo: [
+    [true, { RAFTKV_PASSWORD: PASSWORD }, '--match', 'a', '--data', logged],
+    [true, { RAFTKV_PASSWORD: PASSWORD }, '--match', 'a', '--data', logged, '--json'],
+    ['--match', 'a', '--data', logged, '--apply', '--connect', url(closed)],
+    ['--match', 'a', '--data', logged, '--apply', ...config],
+  ],
   repair: [[true, restored, '0'], [url(closed)]],
   readdress: [
     [true, ofHost, '127.0.0.1=127.0.0.3'],
@@ -313,6 +321,9 @@ const RUNS: Readonly<Record<string, readonly Run[]>> = {
 
 let server: Server;
 test.before(async () => {
+  const durable = await startServer([place.config, '--data', logged]);
+  assert.is(raftkv('client', place.config, 'put', 'a', PASSWORD).code, 0);
+  await durable.end('SIGTERM');
   server = await startServer([place.config, '--memory']);
 });
 test.after(async () => {
