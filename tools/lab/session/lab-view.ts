@@ -444,7 +444,8 @@ const OBSTACLES: Readonly<Record<Obstacle, string>> = {
 
 function exclusionLine({ atMs, keys, command, obstacle }: Exclusion): Line {
   const why = OBSTACLES[obstacle];
-  if (keys === null) return { atMs, kind: 'skipped', node: null, text: `The checker does not judge this ${command}. ${why}` };
+  if (keys === null)
+    return { atMs, kind: 'skipped', node: null, text: `The checker does not judge this ${command}. ${why}` };
   const what = keys === 'all' ? 'any key' : keys.map(utf8Of).join(', ');
   const text = `The checker no longer judges ${what}: it cannot follow this ${command}. ${why}`;
   return { atMs, kind: 'unjudged', node: null, text };
