@@ -15,7 +15,7 @@ export const syncBuiltinESMExports = (): void => {};
 
 export const lookup = unavailable('DNS');
 export const createHash = unavailable('passwords');
-export const timingSafeEqual = createHash;
+export const timingSafeEqual = unavailable('passwords');
 export const connect = unavailable('TLS');
-export const createServer = connect;
-export const Server = connect;
+export const createServer = unavailable('TLS');
+export const Server = unavailable('TLS');
