@@ -466,6 +466,22 @@ test('on a phone, an exercise with a selected node shows all logs and all button
   await page.close();
 });
 
+test('the script of Share revives the node that was killed, and leaves a refused line out', async () => {
+  const { page, leader } = await paused();
+  await type(page, 'SET price 5', 'kil 3');
+  await pass(page, 100);
+  await page.click('text=Kill the leader');
+  await shows(page, 'state', /4 of 5 up/);
+  await page.click('text=Heal everything');
+  await shows(page, 'state', /5 of 5 up/);
+  await page.click('#share');
+  const script = await page.locator('dialog.share textarea').nth(2).inputValue();
+  const [killed, revived] = [/\bkill (\S+)/, /\brevive (\S+)/].map(command => command.exec(script)?.[1]);
+  assert.ok(killed !== undefined && killed !== 'leader' && killed === revived, `n${leader}: ${script}`);
+  assert.not.match(script, 'kil 3');
+  await page.close();
+});
+
 test('the menu has each rule under the name that the manual gives it', async () => {
   const page = await browser.page();
   await page.click('#rules');
