@@ -7,8 +7,8 @@ import type { PauseStatus } from '../../contract/status/status.ts';
 import { pauseText } from '../control/status/pause-text.ts';
 
 export class ClientPause {
-  /** Number of commands that may change data, and have begun but may not have submitted their write yet. */
-  begunWrites = 0;
+  /** The clients whose running command may change data, and may not have submitted its write yet. */
+  readonly begunWrites = new Set<object>();
   readonly #log: (text: string) => void;
   readonly #onEnd: () => void;
   #mode: PauseStatus['mode'] | null = null;

@@ -65,6 +65,14 @@ test('CLIENT PAUSE WRITE holds writes and what is behind them; reads of others g
   await writer.expect(`+OK\r\n+PONG\r\n${bulk('# Cluster\r\ncluster_enabled:1\r\n')}`);
 });
 
+test('CLIENT PAUSE in a transaction that writes does not wait for that transaction', async () => {
+  const admin = await open();
+  for (const words of [['MULTI'], ['SET', 'a', '1'], ['CLIENT', 'PAUSE', '100000', 'WRITE']])
+    await ask(admin, ...words);
+  assert.is(await ask(admin, 'EXEC'), '*2\r\n+OK\r\n+OK\r\n');
+  assert.is(await ask(admin, 'CLIENT', 'UNPAUSE'), '+OK\r\n');
+});
+
 testInMemory(
   'another node lists only what the user may see; a node that does not know CLIENT confirms nothing',
   async () => {

@@ -13,9 +13,7 @@ import { startGateway, type TestGateway } from './helpers.ts';
 
 const test = suite('data types through client libraries');
 const PYTHON = '/usr/bin/python3';
-const PYTHON_SCRIPT = fileURLToPath(
-  new URL('../../../tests/cluster/gateway/data-types.py', import.meta.url),
-);
+const PYTHON_SCRIPT = fileURLToPath(new URL('../../../tests/cluster/gateway/data-types.py', import.meta.url));
 let server: TestGateway;
 
 test.before.each(async () => {

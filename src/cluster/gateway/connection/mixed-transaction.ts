@@ -37,6 +37,8 @@ export async function executeMixed(
   const logged = needsLog && pubsub.canLog ? transaction.messages : undefined;
   const encode: RecordEncoder = builder => transaction.encode(builder, watched, logged);
   const stored = needsLog ? await executeStored(encode, gateway, client.state.database) : [];
+  // A CLIENT PAUSE in this transaction would otherwise wait for the transaction's end.
+  gateway.pause.begunWrites.delete(client);
   if (!isArrayReply(stored)) return stored;
   client.state.database = transaction.selects ?? client.state.database;
   const replies: Reply[] = [];

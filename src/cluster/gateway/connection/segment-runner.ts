@@ -356,8 +356,8 @@ export class SegmentRunner {
     this.#activity = 'executing';
     if (command.isWrite === true && command.blocks !== true) {
       const { pause } = this.#services;
-      const end = (): number => pause.begunWrites--;
-      pause.begunWrites++;
+      const end = (): boolean => pause.begunWrites.delete(this.#client);
+      pause.begunWrites.add(this.#client);
       result.then(end, end);
     }
     result.then(

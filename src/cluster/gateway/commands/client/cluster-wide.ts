@@ -80,7 +80,7 @@ async function awaitWrites({
     return isDone();
   };
   let isFenced: boolean | null = null;
-  if (await waitUntil(() => pause.begunWrites === 0 && !hasWritesInFlight())) {
+  if (await waitUntil(() => pause.begunWrites.size === 0 && !hasWritesInFlight())) {
     void fenceWrites().then(result => {
       isFenced = result;
     });
