@@ -7,9 +7,13 @@ import { withoutComments } from './matrix-layout.ts';
 
 /** A percent sign or word, with the number or range before it. */
 const PERCENT =
-  /(?:(?<![\d.,])(\d{1,3} ?(?:[-–…]|\.\.+|to) ?)?(\d{1,3}(?:[.,]\d{1,9})?)[ \u00a0\u202f]?)?(?:[%％]|per ?cent|prozent|pour ?cent|por ?c[ie]+nt|(?<![a-z])pct(?![a-z]))/gi;
+  /(?:(?<![\d.,])(\d{1,3} ?(?:[-–…]|\.\.+|to) ?)?(\d{1,3}(?:[.,]\d{1,9})?)[ \u00a0\u202f]?)?(?:[%％]|per ?cent(?!ile)|prozent|pour ?cent|por ?c[ie]+nt|(?<![a-z])pct(?![a-z]))/gi;
+/** A URL may have escapes. A line such as "fractions, not percent" denies the unit. */
+const NO_UNIT = /\bhttps?:\/\/\S+|^.*\bnot (?:an? |in )?(?:per ?cent|%).*$/gim;
 /** The signs that begin a comment in MATLAB or a magic line in a notebook. */
 const LEADING_SIGNS = /^[ \t]*%+/gm;
+
+const blanks = (part: string): string => ' '.repeat(part.length);
 
 /**
  * Returns the position of the unit, or null. An amount is no unit: any amount in a comment, and one in a title that equals a value.
@@ -19,7 +23,7 @@ const LEADING_SIGNS = /^[ \t]*%+/gm;
 export function percentUnitAt(text: string, values: readonly number[]): number | null {
   if (values.every(value => value === 0)) return null;
   const code = withoutComments(text);
-  const signless = text.replace(LEADING_SIGNS, signs => ' '.repeat(signs.length));
+  const signless = text.replace(LEADING_SIGNS, blanks).replace(NO_UNIT, blanks);
   for (const { 0: whole, 1: range, 2: amount, index } of signless.matchAll(PERCENT)) {
     const isComment = code.slice(index, index + whole.length).trim() === '';
     const isValue = values.includes(Number(`${amount?.replace(',', '.')}e-2`)) && amount !== '0';

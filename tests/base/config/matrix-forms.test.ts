@@ -121,6 +121,15 @@ for (const title of [
     ]);
   });
 
+for (const comment of [
+  '99th percentile of the loss',
+  'from https://example.org/a%20b',
+  'fractions, not percent',
+])
+  test(`the comment "${comment}" gives no unit`, () => {
+    assert.equal(parseMatrix(`# ${comment}\n0 0.5\n1 0\n`)[0], [0, 0.5]);
+  });
+
 test('percent in a label is refused, and an amount that equals a value is no unit', () => {
   assert.throws(() => parseMatrix('loss_pct,n0,n1\nn0,0,0.5\nn1,1,0\n'), /says percent/);
   assert.throws(() => parseMatrix('n0 (%) 0 0.5\nn1 (%) 1 0\n'), /says percent/);
