@@ -44,10 +44,26 @@ interface OpenChange {
  * These commands ask for a state, and the client relies on that state also if they have found nothing to do. For example, a logout deletes a
  * session that the mistake has already deleted. The undo must not revive that session. A pop differs: its client sees that it got nothing.
  */
-const DELETIONS: ReadonlySet<string> = new Set(['del', 'unlink']);
+const DELETIONS: ReadonlySet<string> = new Set(['del', 'getdel', 'unlink']);
+const EXPIRIES: ReadonlySet<string> = new Set(['expire', 'expireat', 'pexpire', 'pexpireat']);
 const FLUSHES: ReadonlySet<string> = new Set(['flushall', 'flushdb']);
-const ELEMENT_WISHES: ReadonlySet<string> = new Set(['hdel', 'lrem', 'sadd', 'srem', 'xdel', 'zadd', 'zrem']);
-const NOTED = DELETIONS.union(FLUSHES).union(ELEMENT_WISHES).add('function');
+const ELEMENT_WISHES: ReadonlySet<string> = new Set([
+  'hdel',
+  'hgetdel',
+  'lrem',
+  'sadd',
+  'srem',
+  'xdel',
+  'zadd',
+  'zrem',
+]);
+const NOTED = DELETIONS.union(EXPIRIES).union(FLUSHES).union(ELEMENT_WISHES).add('function');
+
+/** A deadline in the past deletes the key. */
+function expiresAtOnce([name = '', , time]: StoredCommand, nowMs: number): boolean {
+  const timeMs = Number(time) * (name.startsWith('p') ? 1 : 1_000);
+  return timeMs <= (name.endsWith('at') ? nowMs : 0);
+}
 
 const byDatabase = <Value>(): readonly Map<string, Value>[] =>
   Array.from({ length: DATABASE_COUNT }, () => new Map<string, Value>());
@@ -230,6 +246,7 @@ export class Mistake {
     if (name === 'flushall') return this.keys().filter(existed).toArray();
     if (name === 'flushdb') return keys?.values().filter(existed).toArray() ?? [];
     const key = keys?.get(args[0] ?? '');
+    if (EXPIRIES.has(name)) return existed(key) && expiresAtOnce(words, this.#nowMs()) ? [key] : [];
     const isAddition = name.endsWith('add') && key?.before === null;
     return isOpen(key) && (isAddition || wouldChange(words, key.before)) ? [key] : [];
   }

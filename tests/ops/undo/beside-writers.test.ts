@@ -90,6 +90,14 @@ test('a deletion that leaves no trace before the undo is named afterwards', asyn
   assert.deepEqual([keysOf(result?.overwritten), result?.overwritten.writes], ['session', 2]);
 });
 
+test('a session that was revoked in any way after the mistake is a conflict, and one that was prolonged is none', async () => {
+  await store.send('MSET a 1 b 1 c 1 d 1');
+  const selection = await mistake('FLUSHALL');
+  await store.send('GETDEL a', 'EXPIRE b 0', 'PEXPIREAT c 1', 'EXPIRE d 60');
+  await undoThrough(async () => undefined, { ...selection, apply: 'keep-newer' });
+  assert.deepEqual(await store.ask('MGET a b c d'), [null, null, null, '1']);
+});
+
 test('a key that expires after the plan is restored all the same', async () => {
   await store.send('SET a old');
   const selection = await mistake('PEXPIRE a 1500');
