@@ -10,7 +10,7 @@ import { Machine, type MachineOptions } from '../machine/machine.ts';
 import type { Plan } from '../plan/plan.ts';
 import { electFirstLeader } from './simulated-script.ts';
 
-export interface SimulatedSpec extends Pick<MachineOptions, 'traceFile' | 'checksEntries'> {
+export interface SimulatedSpec extends Pick<MachineOptions, 'traceFile' | 'checksEntries' | 'nextRound'> {
   readonly plan: Plan;
 }
 

@@ -11,6 +11,7 @@ import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { scriptOfText } from '../../cluster/chaos/script/script-of-text.ts';
 import type { CommandResult } from '../../cluster/control/handle.ts';
 import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
+import { afterMicrotasks, type NextRound } from '../machine/virtual-time.ts';
 import { scriptPlan } from './script-plan.ts';
 import { type WorkloadOf, withSimulatedMachine } from './simulated-machine.ts';
 
@@ -43,6 +44,7 @@ function runOnce(
   seed: number,
   trials: readonly LineTrial[],
   workloadOf: WorkloadOf,
+  nextRound: NextRound,
 ): Promise<unknown> {
   const around = async (line: number, execute: () => Promise<CommandResult>): Promise<CommandResult> => {
     const result = await execute();
@@ -51,19 +53,23 @@ function runOnce(
     trial[result.kind === 'failed' && result.isUndecided === true ? 'undecided' : 'failed']++;
     return { kind: 'done', text: '', hasFailed: true };
   };
-  return withSimulatedMachine({ plan: scriptPlan(file, seed) }, workloadOf, ({ handle }) =>
+  return withSimulatedMachine({ plan: scriptPlan(file, seed), nextRound }, workloadOf, ({ handle }) =>
     runOnCluster(handle, file, { seed, around }),
   );
 }
 
 /** All timers of this thread are virtual during a run. The first run has the script's own seed. */
-export async function tryDraft(draft: Draft, workloadOf: WorkloadOf): Promise<Trial> {
+export async function tryDraft(
+  draft: Draft,
+  workloadOf: WorkloadOf,
+  nextRound = afterMicrotasks,
+): Promise<Trial> {
   const lines = draft.lines.map((): LineTrial => ({ failed: 0, undecided: 0 }));
   const file = fileOf(draft, lines);
   const endMs = performance.now() + TIME_LIMIT_MS;
   const wanted = draft.hasChance ? RUNS_WITH_CHANCE : RUNS;
   let runs = 0;
   for (; runs < wanted && (runs < MIN_RUNS || performance.now() < endMs); runs++)
-    await runOnce(file, (draft.seed + runs) >>> 0, lines, workloadOf);
+    await runOnce(file, (draft.seed + runs) >>> 0, lines, workloadOf, nextRound);
   return { runs, lines };
 }

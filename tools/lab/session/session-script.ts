@@ -16,6 +16,7 @@ import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 import { errorCodeOf, wholeReply } from '../../../src/contract/calls/recorded-reply.ts';
 import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';
 import { tryDraft } from '../../../src/sim/cluster/try-draft.ts';
+import type { NextRound } from '../../../src/sim/machine/virtual-time.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { droppedMessage } from './act-kinds.ts';
 import { SimulatedWorkload } from './simulated-workload.ts';
@@ -67,6 +68,7 @@ export async function sharedScript(
   experiment: Experiment,
   draft: Draft | null,
   isViolated: boolean,
+  nextRound: NextRound,
 ): Promise<SharedScript> {
   const { script, acts } = experiment;
   const refusal = whyNoScript(experiment);
@@ -76,7 +78,7 @@ export async function sharedScript(
   const recording = recordingOf(
     '',
     checked,
-    await tryDraft(checked, machine => new SimulatedWorkload(machine)),
+    await tryDraft(checked, machine => new SimulatedWorkload(machine), nextRound),
   );
   const dropped = acts.filter(({ line }) => droppedMessage(line) !== null);
   const note =

@@ -86,6 +86,7 @@ export class LabSession {
   /** Null unless the experiment is an exercise. */
   readonly referee: Referee | null;
   readonly #experiment: Experiment;
+  readonly #nextRound: NextRound;
   readonly #acts: Act[] = [];
   readonly #patches = new Patches();
   readonly #console: RedisConsole;
@@ -104,6 +105,7 @@ export class LabSession {
   /** The rule is turned off for the whole thread until `end` is called. */
   constructor(experiment: Experiment, options: SessionOptions) {
     this.#experiment = experiment;
+    this.#nextRound = options.nextRound;
     const story = storyOf(experiment);
     const scene = experiment.scene === null ? null : sceneOf(experiment.scene);
     const file = experiment.script === null ? null : readScriptText(experiment.script, experiment.nodes);
@@ -241,6 +243,7 @@ export class LabSession {
       this.experiment,
       this.#interpreter.recorder.session(OWN_SESSION),
       this.verdict.violation !== null,
+      this.#nextRound,
     );
   }
 
