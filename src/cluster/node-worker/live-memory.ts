@@ -22,11 +22,15 @@ export class LiveMemory {
   #bytes = 0;
   #counted = 0;
   #factor = 1;
+  /** True from a forced collection until its report. The chunks that it has freed still count meanwhile. */
+  #isSettling = false;
 
   constructor(countedBytes: () => number) {
     this.#countedBytes = countedBytes;
     this.#observer = new PerformanceObserver(list => {
-      if (list.getEntries().some(isFull)) this.#measure();
+      if (!list.getEntries().some(isFull)) return;
+      this.#isSettling = false;
+      this.#measure();
     });
     this.#observer.observe({ entryTypes: ['gc'] });
   }
@@ -38,7 +42,7 @@ export class LiveMemory {
   isAtLeast(bytes: number, counted: number): boolean {
     // The estimate can be too high. So the limit only counts as reached if the total memory in use, including garbage,
     // is also above it.
-    return this.#estimate(counted) >= bytes && threadMemory().usedBytes >= bytes;
+    return !this.#isSettling && this.#estimate(counted) >= bytes && threadMemory().usedBytes >= bytes;
   }
 
   /** Returns the most bytes for which `isAtLeast` holds. This is too slow for each write. */
@@ -53,6 +57,7 @@ export class LiveMemory {
   /** Stops the thread for a full garbage collection. */
   measureNow(): void {
     collectGarbage();
+    this.#isSettling = true;
     this.#measure();
   }
 
