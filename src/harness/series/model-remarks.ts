@@ -45,7 +45,8 @@ function parameterRemarks(result: SeriesResult): readonly string[] {
             .slice(0, 3)
             .join(' or ')}`;
     const settings = flat[0].cells[0]?.settings;
-    const hasHint = settings?.bytesPerSecond === 0 && settings.loss === 0 && settings.script === null;
+    const hasHint =
+      where === '' && settings?.bytesPerSecond === 0 && settings.loss === 0 && settings.script === null;
     return [remark(`the values of ${name}${where}`, hasHint ? HINTS.get(name) : '')];
   });
 }

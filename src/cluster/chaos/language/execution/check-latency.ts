@@ -22,7 +22,10 @@ export async function checkLatency(
   if (!context.hasWorkload) return undecided('no workload was started');
   const workload = await context.workload();
   if (workload.latency === undefined)
-    throw new ControlError('unsupported', 'the workloads of the lab and of --node do not measure their latency');
+    throw new ControlError(
+      'unsupported',
+      'the workloads of the lab and of --node do not measure their latency',
+    );
   const found = await workload.latency(
     percent,
     windowMs === undefined ? null : () => context.sleep(windowMs),
