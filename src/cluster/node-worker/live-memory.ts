@@ -15,6 +15,7 @@ import { BASE_BYTES } from './base-bytes.ts';
 
 /** Maximum memory per counted byte. Small keys and elements need much more memory than their own bytes. */
 const FACTOR_MAX = 10;
+const SMALL_HEAP_BYTES = 128 * 2 ** 20;
 
 export class LiveMemory {
   readonly #countedBytes: () => number;
@@ -24,11 +25,14 @@ export class LiveMemory {
   #factor = 1;
   /** True from a forced collection until its report. The chunks that it has freed still count meanwhile. */
   #isSettling = false;
+  /** Whether the last collection was a forced one. */
+  #isExact = false;
 
   constructor(countedBytes: () => number) {
     this.#countedBytes = countedBytes;
     this.#observer = new PerformanceObserver(list => {
       if (!list.getEntries().some(isFull)) return;
+      this.#isExact = this.#isSettling;
       this.#isSettling = false;
       this.#measure();
     });
@@ -52,6 +56,11 @@ export class LiveMemory {
 
   #estimate(counted: number): number {
     return this.#bytes + (counted - this.#counted) * this.#factor;
+  }
+
+  /** A collection in the background keeps the garbage that arises meanwhile. In a small heap, that is a large share, and a forced one is short. */
+  get needsExactMeasure(): boolean {
+    return !this.#isExact && threadMemory().heapBytes < SMALL_HEAP_BYTES;
   }
 
   /** Stops the thread for a full garbage collection. */

@@ -47,7 +47,7 @@ export interface NodeLimit {
   close?(): void;
 }
 
-type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'usedBytes' | 'measureNow' | 'close'>;
+type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'usedBytes' | 'measureNow' | 'close'> & { readonly needsExactMeasure?: boolean };
 type NodeProgress = Pick<NodeDriver, 'isCatchingUp'>;
 
 /** The limit `auto`. */
@@ -101,7 +101,8 @@ export class MeasuredLimit implements NodeLimit {
 
   #usesAtLeast(bytes: number, memoryBytes: number): boolean {
     if (!this.#memory.isAtLeast(bytes, memoryBytes)) return false;
-    if (this.#restoreCount === this.#machine.restoreCount) return true;
+    const isDoubtful = !this.#isNodeFull && this.#memory.needsExactMeasure === true;
+    if (this.#restoreCount === this.#machine.restoreCount && !isDoubtful) return true;
     // The last measurement may include the state that a snapshot has replaced since, and a node without writes collects no garbage.
     this.#restoreCount = this.#machine.restoreCount;
     this.#memory.measureNow();

@@ -19,7 +19,8 @@ const test = suite('operations on a real server');
 const run = hasProgram('redis-cli') ? test : test.skip;
 const PORT = await freePorts(4);
 const METRICS_PORT = PORT + 3;
-const MEMORY_BYTES = 512 * 2 ** 20;
+/** With 512 MiB, the last 15 % of a node's limit are 10 MiB. Two downloads at once need almost all of that. */
+const MEMORY_BYTES = 768 * 2 ** 20;
 const { folder, config, data, remove } = workspace(3, PORT, [
   'servers: 127.0.0.1',
   `metrics_port: ${METRICS_PORT}`,
