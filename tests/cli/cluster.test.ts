@@ -99,7 +99,7 @@ test('a recording is written here; a path that nobody here has chosen is not', a
   assert.match(good('chaos', 'record', 'stop'), ` lines written to ${file}`);
   assert.match(
     readFileSync(file, 'utf8'),
-    /^nodes 5\nseed 5\n(?:.*try (?:transfer \d|wait until leader)\n)*at \S+ delay 0 1 5ms\n$/,
+    /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?(?:transfer \d|wait .*)\n)*delay 0 1 5ms\n$/,
   );
   assert.is(bad('chaos', 'record', file), `raftkv: ${file} is there already`);
   good('chaos', 'heal');
@@ -108,10 +108,10 @@ test('a recording is written here; a path that nobody here has chosen is not', a
   await connection.command(['CHAOS', `record ${file}`]);
   connection.close();
   const [, elsewhere = ''] =
-    /^[23] lines written to (\S+): the recording was begun elsewhere$/.exec(
+    /^\d+ lines written to (\S+): .*; the recording was begun elsewhere$/.exec(
       good('chaos', 'record', 'stop'),
     ) ?? [];
-  assert.match(readFileSync(elsewhere, 'utf8'), /^nodes 5\nseed 5\n(?:try transfer \d\n)?$/);
+  assert.match(readFileSync(elsewhere, 'utf8'), /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?transfer \d\n)?$/);
   rmSync(elsewhere);
   assert.match(readFileSync(file, 'utf8'), /delay/);
 });
@@ -199,7 +199,8 @@ test('status for people and as JSON', () => {
     ),
   );
   // A busy machine adds these lines.
-  assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 9, text);
+  assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 10, text);
+  assert.match(text, /^undo can go back \d/m);
   assert.match(text, /^links 0→1: delay 5ms$/m);
   assert.is(status().nodes.length, 5);
 });

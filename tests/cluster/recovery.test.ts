@@ -42,6 +42,7 @@ const TRIALS: Readonly<Record<string, readonly string[]>> = {
   'loss FROM TO P': LOSSES,
   'cut FROM TO': [briefly('cut $l $f')],
   'delay FROM TO MS [JITTER]': [briefly('delay * * 100ms 50ms')],
+  'bandwidth FROM TO BANDWIDTH': [briefly('bandwidth $l * 500kB/s')],
   'duplicate FROM TO P': [briefly('duplicate * * 0.5')],
   'reorder FROM TO P': [briefly('reorder * * 0.5')],
   'clog FROM TO [on|off]': atNodes(briefly('clog NODE *')),

@@ -128,7 +128,7 @@ if (!hasBrowser()) {
         const page = await open(file, viewport);
         const { problems, islands, calls, labels } = await page.evaluate<Walked>(WALK);
         assert.equal(problems, [], `${viewport.width} pixels`);
-        assert.match(labels.join(), /\d of \d votes/);
+        assert.match(labels.join(), /\d of \d+ votes/);
         assert.match(islands.join('\n'), `${partitions[0]}: majority,no majority`);
         assert.match(islands.join('\n'), `${partitions[1]}: no majority,no majority,no majority`);
         assert.match(
