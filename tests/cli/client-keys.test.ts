@@ -85,7 +85,7 @@ test('words with a leading hyphen are stored, and a mistyped option deletes noth
 });
 
 test('JSON has the bytes of a value that is no UTF-8', async () => {
-  await cluster.put('binary', '\xff');
+  await cluster.put('binary', Uint8Array.of(0xff));
   assert.is(JSON.parse((await client('get binary --json'))[1]).base64, '/w==');
 });
 
