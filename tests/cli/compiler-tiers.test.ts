@@ -29,14 +29,14 @@ function run(code: string, flags: readonly string[] = [], NODE_OPTIONS = ''): re
 const load = (path: string): string => `(await import('${new URL(`../../src/${path}`, import.meta.url)}'))`;
 
 test('this version of Node.js knows its flags', () =>
-  assert.equal(run(`${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5)`), [
+  assert.equal(run(`${load('cli/serve/compiler-tiers.ts')}.setCompilerTiers(5)`), [
     String(needsTiers(process.versions.node, 5)),
     '',
   ]));
 
 if (needsTiers(process.versions.node, 5)) {
   test("the user's choice of compilers stays", () => {
-    const code = `${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5)`;
+    const code = `${load('cli/serve/compiler-tiers.ts')}.setCompilerTiers(5)`;
     const runs = [run(code, [], '--jitless'), run(code, ['--no-opt']), run(code, ['--no-maglev'])];
     for (const [hasChanged] of runs) assert.is(hasChanged, 'false');
     assert.is(run(code, ['--max-old-space-size=500'])[0], 'true');
@@ -64,7 +64,7 @@ if (needsTiers(process.versions.node, 5)) {
   });
 
   test('TurboFan takes a hot function over, but only when the run has proved long', () => {
-    const program = `${load('cli/serve/compiler-tiers.js')}.setCompilerTiers(5, 0);
+    const program = `${load('cli/serve/compiler-tiers.ts')}.setCompilerTiers(5, 0);
       const hot = n => n * 2 + 1;
       const call = () => { for (let n = 0; n < 100_000; n++) hot(n); };
       %NeverOptimizeFunction(call);
@@ -79,6 +79,6 @@ if (needsTiers(process.versions.node, 5)) {
 }
 
 test("the library leaves the flags of its caller's process alone", () =>
-  assert.equal(run(`await (await ${load('index.js')}.startCluster({ nodes: 1 })).stop()`), ['false', '']));
+  assert.equal(run(`await (await ${load('index.ts')}.startCluster({ nodes: 1 })).stop()`), ['false', '']));
 
 test.run();

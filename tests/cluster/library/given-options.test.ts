@@ -89,7 +89,7 @@ test('an encoding of null means the default', async () => {
   try {
     await cluster.put('k', 'café');
     assert.is((await cluster.get('k')).value, 'café');
-    assert.is((await cluster.command(['GETRANGE', 'k', '3', '3'])).value, 'é');
+    assert.is((await cluster.command(['GETRANGE', 'k', '3', '4'])).value, 'é');
   } finally {
     await cluster.stop();
   }
