@@ -111,7 +111,10 @@ test('a recording is written here; a path that nobody here has chosen is not', a
     /^\d+ lines written to (\S+): .*; the recording was begun elsewhere$/.exec(
       good('chaos', 'record', 'stop'),
     ) ?? [];
-  assert.match(readFileSync(elsewhere, 'utf8'), /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?transfer \d\n)?$/);
+  assert.match(
+    readFileSync(elsewhere, 'utf8'),
+    /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?transfer \d\n)?$/,
+  );
   rmSync(elsewhere);
   assert.match(readFileSync(file, 'utf8'), /delay/);
 });

@@ -1,8 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildSync } from 'esbuild';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { shippedFile } from '../../src/base/config/load-config.ts';
 import { needsTiers } from '../../src/cli/serve/compiler-tiers.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
@@ -36,7 +38,17 @@ test('this version of Node.js knows its flags', () =>
 
 if (needsTiers(process.versions.node, 5)) {
   test("the user's choice of compilers stays", () => {
-    const code = `${load('cli/serve/compiler-tiers.ts')}.setCompilerTiers(5)`;
+    // With --jitless, Node.js cannot strip types.
+    const entryPoints = [shippedFile('src/cli/serve/compiler-tiers.ts')];
+    const [bundle] = buildSync({
+      entryPoints,
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      write: false,
+    }).outputFiles;
+    const url = `data:text/javascript;base64,${Buffer.from(bundle?.text ?? '').toString('base64')}`;
+    const code = `(await import('${url}')).setCompilerTiers(5)`;
     const runs = [run(code, [], '--jitless'), run(code, ['--no-opt']), run(code, ['--no-maglev'])];
     for (const [hasChanged] of runs) assert.is(hasChanged, 'false');
     assert.is(run(code, ['--max-old-space-size=500'])[0], 'true');

@@ -47,7 +47,9 @@ export interface NodeLimit {
   close?(): void;
 }
 
-type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'usedBytes' | 'measureNow' | 'close'> & { readonly needsExactMeasure?: boolean };
+type NodeMemory = Pick<LiveMemory, 'isAtLeast' | 'usedBytes' | 'measureNow' | 'close'> & {
+  readonly needsExactMeasure?: boolean;
+};
 type NodeProgress = Pick<NodeDriver, 'isCatchingUp'>;
 
 /** The limit `auto`. */

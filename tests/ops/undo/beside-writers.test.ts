@@ -94,7 +94,7 @@ test('a session that was revoked in any way after the mistake is a conflict, and
   await store.send('MSET a 1 b 1 c 1 d 1');
   const selection = await mistake('FLUSHALL');
   await store.send('GETDEL a', 'EXPIRE b 0', 'PEXPIREAT c 1', 'EXPIRE d 60');
-  await undoThrough(async () => undefined, { ...selection, apply: 'keep-newer' });
+  await undoThrough(async () => undefined, { ...selection, apply: 'keep' });
   assert.deepEqual(await store.ask('MGET a b c d'), [null, null, null, '1']);
 });
 
