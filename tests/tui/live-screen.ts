@@ -93,6 +93,8 @@ export class LiveScreen {
     this.#store.set({ ...this.#store.state, plays: [play] }, 'input');
     this.press('T');
     this.press('enter');
+    // The example scripts are one level below.
+    if (play.group === 'script') this.press('enter');
   }
 
   run(line: string): void {
