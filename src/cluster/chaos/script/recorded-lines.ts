@@ -50,6 +50,7 @@ export interface Session {
   /** In the order in which they began. */
   readonly commands: readonly RanCommand[];
   readonly chosen: ExecutionContext['chosen'];
+  readonly anyMessage: boolean;
   readonly config: Pick<ClusterConfig, 'heartbeatMs' | 'electionTimeoutMaxMs' | 'rpcTimeoutMs'>;
 }
 
@@ -75,6 +76,10 @@ const SETS_DEADLINE = /(?:^| )(?:ex|px|p?setex|h?p?expire|b[lrz]\w*pop\w*|blmove
 
 const command = (text: string): DraftLine => ({ text, role: 'command' });
 
+/** A user's program refuses every `transfer`, and the script must go on. */
+export const transferLine = (leader: number, { anyMessage }: Pick<Session, 'anyMessage'>): string =>
+  `${anyMessage ? 'try ' : ''}transfer ${leader}`;
+
 const isSameReign = (one: Situation, other: Situation): boolean =>
   one.leader === other.leader && one.term === other.term;
 
@@ -91,16 +96,16 @@ export function draftLines(session: Session): readonly DraftLine[] {
 
 /** Brings the script to the situation of each entry: it waits for elections, and repeats the pauses that can matter. */
 class Pacer {
-  readonly #config: Session['config'];
+  readonly #session: Session;
   /** The last situation whose leader the script has set. */
   #reign: Situation;
   #reachedMs: number;
   #isTimed = false;
 
-  constructor({ start, config }: Session) {
-    this.#config = config;
-    this.#reign = start;
-    this.#reachedMs = start.atMs;
+  constructor(session: Session) {
+    this.#session = session;
+    this.#reign = session.start;
+    this.#reachedMs = session.start.atMs;
   }
 
   linesBefore({ at, lines, needs, awaited }: Entry): readonly DraftLine[] {
@@ -130,12 +135,12 @@ class Pacer {
     const isOldOut = old !== null && now.outsiders.includes(old);
     return [
       command(isOldOut ? `wait until leader is not ${old}` : 'wait until leader'),
-      command(`transfer ${now.leader}`),
+      command(transferLine(now.leader, this.#session)),
     ];
   }
 
   #longestPauseMs(now: Situation | null, hasElection: boolean, awaited: RanCommand | undefined): number {
-    const { heartbeatMs, electionTimeoutMaxMs, rpcTimeoutMs } = this.#config;
+    const { heartbeatMs, electionTimeoutMaxMs, rpcTimeoutMs } = this.#session.config;
     if (this.#isTimed || now === null || (now.speed > 0 && now.speed < 1)) return Number.POSITIVE_INFINITY;
     if (hasElection || now.speed === 0) return 0;
     // A served call has waited for what it needs, unless its node may read an old copy.

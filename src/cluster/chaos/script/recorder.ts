@@ -16,7 +16,7 @@ import { print } from '../language/print.ts';
 import { quoteBytes } from '../language/quote.ts';
 import type { Draft, Recording } from '../language/recording.ts';
 import { parseQuietly } from '../local-files.ts';
-import { draftLines, type RanCommand, type Situation } from './recorded-lines.ts';
+import { draftLines, type RanCommand, type Situation, transferLine } from './recorded-lines.ts';
 import { callReplyOf } from './recorded-replies.ts';
 
 /** Limits of a record. After them, `record` drops further commands, and a session forgets its older half. */
@@ -178,8 +178,9 @@ export class Recorder {
   }
 
   #draftOf({ header, seed, start, hadKeys, commands, missing }: Take): Draft {
-    const { chosen } = this.#context();
-    const lines = draftLines({ start, hadKeys, commands, chosen, config: this.#config ?? DEFAULT_CONFIG });
+    const { chosen, anyMessage } = this.#context();
+    const config = this.#config ?? DEFAULT_CONFIG;
+    const lines = draftLines({ start, hadKeys, commands, chosen, anyMessage, config });
     return {
       seed,
       lines: [...header.map(text => ({ text, role: 'command' }) as const), ...lines],
@@ -201,7 +202,7 @@ function headerOf(context: ExecutionContext, config: ClusterConfig | undefined):
     `nodes ${nodes}`,
     ...(config === undefined ? [] : settingsOf(config).map(({ key, value }) => `config ${key} ${value}`)),
     `seed ${context.seed}`,
-    ...(status.leader === null ? [] : [`transfer ${status.leader}`]),
+    ...(status.leader === null ? [] : [transferLine(status.leader, context)]),
     ...status.nodes.flatMap(({ node, state }) => (state === 'removed' ? [`remove ${node}`] : [])),
     ...namings.filter(line => /\d$/.test(line) && parseQuietly(line, { nodes }) !== null),
     ...linesOf(faults, nodes),

@@ -2,12 +2,14 @@
 import '../../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { createInterpreter, type InterpreterOptions } from '../../../../src/cluster/chaos/interpreter.ts';
 import type { Recording } from '../../../../src/cluster/chaos/language/recording.ts';
 import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';
 import { activeFaultsOf } from '../../../../src/contract/faults/active-faults.ts';
 import type { ClusterStatus } from '../../../../src/contract/status/status.ts';
 import { withVirtualCluster } from '../../../helpers/virtual/cluster.ts';
+import { FakeControl } from '../fake-control.ts';
 
 const SESSION = [
   'delay 0 1 2ms',
@@ -40,6 +42,34 @@ test('the same nodes lead, and the same nodes have the faults', async () => {
     );
     assert.equal([failure, stateOf(status)], [null, state], text);
   }
+});
+
+/** Records the steps on a cluster that only notes its calls. A step is a line, or a change of the cluster. */
+async function recorded(
+  steps: readonly (string | ((control: FakeControl) => void))[],
+  options: InterpreterOptions = {},
+): Promise<Recording> {
+  let nowMs = 0;
+  const sleep = async (ms: number): Promise<void> => {
+    nowMs += ms;
+  };
+  const control = new FakeControl(3);
+  const interpreter = createInterpreter(control, { now: () => nowMs, sleep, ...options });
+  for (const step of ['record session.chaos', ...steps]) {
+    if (typeof step === 'string') assert.is.not((await interpreter.execute(step)).kind, 'invalid', step);
+    else step(control);
+  }
+  const stopped = await interpreter.execute('record stop');
+  assert.ok(stopped.kind === 'done', stopped.text);
+  return stopped.data as Recording;
+}
+
+test('the script of a user’s program goes on after each refused transfer', async () => {
+  const elect = (control: FakeControl): void => {
+    control.leader = 1;
+  };
+  const { script } = await recorded(['put a 1', elect, 'get a'], { anyMessage: true });
+  assert.equal(script.match(/^.*transfer.*/gm), ['try transfer 0', 'try transfer 1']);
 });
 
 test.run();
