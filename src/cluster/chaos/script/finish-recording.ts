@@ -49,6 +49,7 @@ export async function finishRecording(
   tryDraft: TryDraft | undefined,
 ): Promise<Recording> {
   const checked = withHistoryCheck(draft, await isViolated(context, caller));
+  if (context.anyMessage) return recordingOf(path, checked, 'it does not run your program');
   const trial = await tryDraft?.(checked).catch(messageOf);
   return recordingOf(path, checked, trial ?? 'this cluster has no simulator');
 }

@@ -27,10 +27,8 @@ function historyCheck(line: DraftLine, { failed, undecided }: LineTrial, runs: n
     const where = `${line.hasFailed ? 'in the session, and ' : ''}in ${failed} of ${count(runs, 'simulated run')}`;
     return { lines: [`# The next line has failed ${where}.`, line.text], outcome: 'fails' };
   }
-  if (undecided === 0 && runs > 0) return { lines: [line.text], outcome: 'holds' };
-  return line.isAdded
-    ? { lines: [], outcome: 'command' }
-    : comment(line, runs === 0 ? 'not checked' : 'too few calls decide it');
+  if (runs === 0 ? !line.isAdded : undecided === 0) return { lines: [line.text], outcome: 'holds' };
+  return line.isAdded ? { lines: [], outcome: 'command' } : comment(line, 'too few calls decide it');
 }
 
 function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
@@ -51,11 +49,7 @@ function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: nu
 }
 
 function written(line: DraftLine, trial: LineTrial, runs: number): Written {
-  if (trial.isInvalid)
-    return {
-      ...comment(line, 'no script can run this line alone'),
-      ...(line.role === 'command' && { outcome: 'command' }),
-    };
+  if (trial.isInvalid) return comment(line, 'no script can run this line alone');
   if (line.role === 'history') return historyCheck(line, trial, runs);
   if (line.role !== 'command') return expectation(line, trial, runs);
   const mayFail = trial.failed + trial.undecided > 0 && !line.text.startsWith('try ');

@@ -3,7 +3,8 @@ import '../../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createInterpreter, type InterpreterOptions } from '../../../../src/cluster/chaos/interpreter.ts';
-import type { Recording } from '../../../../src/cluster/chaos/language/recording.ts';
+import type { Draft, LineTrial, Recording, Trial } from '../../../../src/cluster/chaos/language/recording.ts';
+import { recordingOf } from '../../../../src/cluster/chaos/script/recorded-script.ts';
 import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';
 import { activeFaultsOf } from '../../../../src/contract/faults/active-faults.ts';
@@ -70,6 +71,32 @@ test('the script of a user’s program goes on after each refused transfer', asy
   };
   const { script } = await recorded(['put a 1', elect, 'get a'], { anyMessage: true });
   assert.equal(script.match(/^.*transfer.*/gm), ['try transfer 0', 'try transfer 1']);
+});
+
+const draftOf = (...lines: Draft['lines']): Draft => ({ seed: 1, lines, missing: null, hasChance: false });
+
+const trialOf = ({ lines }: Draft, each: Partial<LineTrial>): Trial => ({
+  runs: 8,
+  lines: lines.map(() => ({ failed: 0, undecided: 0, ...each })),
+});
+
+test('the simulator does not judge the script of a user’s program', async () => {
+  const { script, summary } = await recorded(['filter 0 1 append_entries'], {
+    anyMessage: true,
+    tryDraft: async draft => trialOf(draft, { isInvalid: true }),
+  });
+  assert.match(script, /^filter 0 1 append_entries$/m);
+  assert.match(summary ?? '', 'not checked in the simulator: it does not run your program');
+});
+
+test('a user’s check of the history stays without a simulation', () => {
+  const draft = draftOf({ text: 'expect linearizable', role: 'history' });
+  assert.match(recordingOf('', draft, 'no simulator').script, /^expect linearizable$/m);
+});
+
+test('the summary counts a command that has become a comment', () => {
+  const draft = draftOf({ text: 'kill $old', role: 'command' });
+  assert.match(recordingOf('', draft, trialOf(draft, { isInvalid: true })).summary ?? '', '1 left as a comment');
 });
 
 test.run();
