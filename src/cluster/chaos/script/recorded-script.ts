@@ -1,5 +1,5 @@
 /**
- * Writes the script of a draft. An expectation stays only if it has had the same result in the session and in every simulated run.
+ * Writes the script of a draft. A check that has failed in the session stays. Any other expectation must hold in every simulated run.
  *
  * @module
  */
@@ -22,26 +22,28 @@ const comment = ({ text }: DraftLine, reason: string): Written => ({
 });
 
 /** A violation stays, also if only some runs, or only the session, have shown it. */
+function violation(line: DraftLine, failed: number, runs: number): Written {
+  const places = [
+    ...(line.hasFailed ? ['in the session'] : []),
+    ...(runs === 0 ? [] : [`in ${failed} of ${count(runs, 'simulated run')}`]),
+  ];
+  return { lines: [`# The next line has failed ${places.join(', and ')}.`, line.text], outcome: 'fails' };
+}
+
 function historyCheck(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
-  if (failed > 0 || line.hasFailed) {
-    const where = `${line.hasFailed ? 'in the session, and ' : ''}in ${failed} of ${count(runs, 'simulated run')}`;
-    return { lines: [`# The next line has failed ${where}.`, line.text], outcome: 'fails' };
-  }
+  if (failed > 0 || line.hasFailed) return violation(line, failed, runs);
   if (runs === 0 ? !line.isAdded : undecided === 0) return { lines: [line.text], outcome: 'holds' };
   return line.isAdded ? { lines: [], outcome: 'command' } : comment(line, 'too few calls decide it');
 }
 
 function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
+  if (line.hasFailed) return violation(line, failed, runs);
   if (line.doubt !== undefined) return comment(line, line.doubt);
   if (runs === 0)
-    return line.role === 'check'
-      ? { lines: [line.text], outcome: line.hasFailed ? 'fails' : 'holds' }
-      : comment(line, 'not checked');
+    return line.role === 'check' ? { lines: [line.text], outcome: 'holds' } : comment(line, 'not checked');
   const held = runs - failed - undecided;
-  if (line.hasFailed && failed === runs)
-    return { lines: ['# The next line has failed in the session too.', line.text], outcome: 'fails' };
-  if (!line.hasFailed && held === runs) return { lines: [line.text], outcome: 'holds' };
-  if (held > 0 && held < runs) return comment(line, `depends on chance (held in ${held} of ${runs} runs)`);
+  if (held === runs) return { lines: [line.text], outcome: 'holds' };
+  if (held > 0) return comment(line, `depends on chance (held in ${held} of ${runs} runs)`);
   return comment(
     line,
     line.readsOtherKeys ? 'depends on earlier keys, or on another client' : 'depends on timing',

@@ -99,4 +99,16 @@ test('the summary counts a command that has become a comment', () => {
   assert.match(recordingOf('', draft, trialOf(draft, { isInvalid: true })).summary ?? '', '1 left as a comment');
 });
 
+test('a check that has failed in the session stays, whatever the simulator says', () => {
+  const draft = draftOf({ text: 'expect available', role: 'check', hasFailed: true });
+  for (const failed of [0, 3, 8]) {
+    const { script, summary } = recordingOf('', draft, trialOf(draft, { failed }));
+    assert.is(
+      script,
+      `# The next line has failed in the session, and in ${failed} of 8 simulated runs.\nexpect available\n`,
+    );
+    assert.match(summary ?? '', '(1 failing)');
+  }
+});
+
 test.run();
