@@ -72,7 +72,18 @@ const MIN_PAUSE_MS = 10;
 const SETTLING_TIMEOUTS = 3;
 /** After these commands, the length of each pause matters. */
 const TIMED_KINDS: ReadonlySet<PlainAction['kind']> = new Set(['workload', 'clock']);
-const SETS_DEADLINE = /(?:^| )(?:ex|px|p?setex|h?p?expire|b[lrz]\w*pop\w*|blmove|block) /i;
+/** After these words of a Redis command, the length of each pause matters too. */
+const TIMED_WORDS = [
+  // They set an expiry.
+  '[ep]x(?:at)?|p?setex|h?p?expire(?:at)?|restore',
+  // They block until a timeout.
+  'b[lrz]\\w*pop\\w*|blmove|block',
+  // A script may set an expiry, or read the clock.
+  '(?:eval|evalsha|fcall)(?:_ro)?',
+  // They start the idle time of a pending entry, which a later claim compares.
+  'xreadgroup|xclaim|xautoclaim',
+];
+const STARTS_TIMER = new RegExp(`(?:^| )(?:${TIMED_WORDS.join('|')}) `, 'i');
 
 const command = (text: string): DraftLine => ({ text, role: 'command' });
 
@@ -118,7 +129,7 @@ class Pacer {
     const kind = action && withoutTry(action).kind;
     this.#reachedMs = Math.max(this.#reachedMs, end?.atMs ?? at.atMs);
     this.#isTimed ||=
-      (kind !== undefined && TIMED_KINDS.has(kind)) || lines.some(({ text }) => SETS_DEADLINE.test(text));
+      (kind !== undefined && TIMED_KINDS.has(kind)) || lines.some(({ text }) => STARTS_TIMER.test(text));
     if (kind === 'transfer' && end?.result.kind === 'done') this.#reign = end;
     return [
       ...(pauseMs < MIN_PAUSE_MS ? [] : [command(`wait ${printDuration(Math.round(pauseMs))}`)]),

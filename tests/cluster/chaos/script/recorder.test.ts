@@ -111,4 +111,27 @@ test('a check that has failed in the session stays, whatever the simulator says'
   }
 });
 
+test('a pause keeps its length after each command whose effect depends on elapsed time', async () => {
+  const hasPause = async (command: string): Promise<boolean> =>
+    (await recorded([`redis ${command}`, 'wait 500ms', 'get a'])).script.includes('wait 500ms');
+  for (const command of [
+    'SET a 1 PX 300',
+    'SET a 1 EXAT 4102444800',
+    'GETEX a PXAT 4102444800000',
+    'EXPIREAT a 4102444800',
+    'PEXPIREAT a 4102444800000',
+    'HPEXPIREAT h 4102444800000 FIELDS 1 f',
+    'RESTORE a 300 payload',
+    'EVAL "return redis.call(\\"pexpire\\",KEYS[1],300)" 1 a',
+    'EVALSHA abc 1 a',
+    'EVAL_RO "return 1" 0',
+    'FCALL lock 1 a',
+    'XREADGROUP GROUP g c STREAMS s >',
+    'XCLAIM s g c 300 1-1',
+    'XAUTOCLAIM s g c 300 0',
+  ])
+    assert.ok(await hasPause(command), command);
+  assert.not.ok(await hasPause('SET a 1'));
+});
+
 test.run();
