@@ -47,6 +47,7 @@ import { CommandSyntaxError } from './language/syntax-error.ts';
 import { LineReport, logKindOf } from './line-report.ts';
 import {
   callOfReplyRequest,
+  DRAFT_REQUEST,
   END_REQUEST,
   LIFT_REQUEST,
   RECORD_REQUEST,
@@ -54,6 +55,7 @@ import {
   splitOwner,
 } from './owner-requests.ts';
 import { finishRecording } from './script/finish-recording.ts';
+import { recordingOf } from './script/recorded-script.ts';
 import { type CommandRecord, OWN_SESSION, Recorder, recordingText } from './script/recorder.ts';
 
 export type { InterpreterOptions } from './language/execution/execution-context.ts';
@@ -183,6 +185,11 @@ class LineInterpreter implements Interpreter {
       return DONE;
     }
     try {
+      if (line === DRAFT_REQUEST) {
+        const running = this.recorder.soFar();
+        if (running === null) return DONE;
+        return { kind: 'done', text: '', data: recordingOf(running.path, running.draft, 'the check has not ended') };
+      }
       if (line.startsWith(RECORD_REQUEST)) {
         const action = parse(line.slice(RECORD_REQUEST.length));
         if (action !== null) this.recorder.begin(action)?.ended(DONE);

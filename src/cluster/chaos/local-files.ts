@@ -5,6 +5,7 @@
  */
 
 import { sizeProblem } from '../../base/config/matrix-file.ts';
+import { noteBug } from '../../base/text/bug-log.ts';
 import { codeOf, messageOf } from '../../base/text/errors.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
 import type { CommandResult } from '../control/handle.ts';
@@ -14,6 +15,7 @@ import { parse } from './language/parse.ts';
 import { print } from './language/print.ts';
 import { type Recording, writtenText } from './language/recording.ts';
 import { CommandSyntaxError } from './language/syntax-error.ts';
+import { DRAFT_REQUEST } from './owner-requests.ts';
 
 export interface LocalFiles {
   /** Reads and checks a matrix file. @throws an error that names the problem and its position */
@@ -22,6 +24,9 @@ export interface LocalFiles {
   readonly checkNew: (path: string) => void;
   /** Writes a script that only its owner can read, and replaces no file. Returns the name that it has got. */
   readonly writeNew: (path: string, text: string) => string;
+  /** Like `writeNew`, for a text that `replace` follows. Returns null for a pipe or a device, which would get both texts. */
+  readonly writeDraft: (path: string, text: string) => string | null;
+  readonly replace: (name: string, text: string) => void;
 }
 
 export type Execute = (line: string) => Promise<CommandResult>;
@@ -33,12 +38,15 @@ export const withFiles =
     const action = parseQuietly(line);
     const inner = action?.kind === 'try' ? action.action : action;
     if (action === null || inner === null) return execute(line);
-    if (inner.kind === 'record-stop') return saved(await execute(line), files);
+    if (inner.kind === 'record-stop') {
+      const draft = await saveDraft(execute, ({ path, script }) => files.writeDraft(path, script));
+      return saved(await execute(line), files, { draft });
+    }
     if (inner.kind !== 'upload' && inner.kind !== 'record' && inner.kind !== 'export') return execute(line);
     try {
       if (inner.kind !== 'upload') {
         files.checkNew(inner.path);
-        return saved(await execute(line), files, inner.path);
+        return saved(await execute(line), files, { path: inner.path });
       }
       const matrix: Action = { kind: 'matrix', rows: files.readMatrix(inner.path) };
       const result = await execute(print(action.kind === 'try' ? { kind: 'try', action: matrix } : matrix));
@@ -66,12 +74,48 @@ export const parseQuietly = (line: string, context: ParseContext = {}): Action |
   }
 };
 
-/** @param path replaces the path in the reply, which a remote cluster has chosen */
-function saved(result: CommandResult, files: LocalFiles, path?: string): CommandResult {
+/** The file that holds the unchecked script of a recording. */
+export interface SavedDraft {
+  /** The path of the recording. */
+  readonly path: string;
+  readonly name: string;
+}
+
+/**
+ * Saves the running recording before `record stop`. That command simulates for up to two minutes, and the user may end the program meanwhile.
+ *
+ * @param write returns the name of the file, or null if it has written none
+ */
+export async function saveDraft(
+  execute: Execute,
+  write: (recording: Recording) => string | null,
+): Promise<SavedDraft | null> {
+  const result = await execute(DRAFT_REQUEST);
+  // A server of 0.15.0 refuses the request. It replies to `record stop` at once.
+  if (result.kind !== 'done' || result.data === undefined) return null;
+  const recording = result.data as Recording;
+  try {
+    const name = write(recording);
+    return name === null ? null : { path: recording.path, name };
+  } catch (error) {
+    // The recording must still stop. The write of the checked script then reports the problem.
+    noteBug(error);
+    return null;
+  }
+}
+
+/** `path` replaces the path in the reply, which a remote cluster has chosen. */
+function saved(
+  result: CommandResult,
+  files: LocalFiles,
+  { path, draft }: { readonly path?: string; readonly draft?: SavedDraft | null },
+): CommandResult {
   if (result.kind !== 'done' || result.data === undefined) return result;
   const recording = result.data as Recording;
   try {
-    const name = files.writeNew(path ?? recording.path, recording.script);
+    const hasDraft = draft?.path === recording.path;
+    if (hasDraft) files.replace(draft.name, recording.script);
+    const name = hasDraft ? draft.name : files.writeNew(path ?? recording.path, recording.script);
     return { ...result, text: writtenText(recording, name) };
   } catch (error) {
     return failed(error);

@@ -84,11 +84,17 @@ export class Recorder {
     this.#recording = { path, take: this.#newTake(context) };
   }
 
-  /** Stops the recording. Returns null if none was running. */
-  stop(): { readonly path: string; readonly draft: Draft } | null {
+  /** Returns the recording so far, or null if none is running. */
+  soFar(): { readonly path: string; readonly draft: Draft } | null {
     const recording = this.#recording;
-    this.#recording = null;
     return recording && { path: recording.path, draft: this.#draftOf(recording.take) };
+  }
+
+  /** Stops the recording. Returns null if none was running. */
+  stop(): ReturnType<Recorder['soFar']> {
+    const recording = this.soFar();
+    this.#recording = null;
+    return recording;
   }
 
   /** Begins to record a session, unless that has begun already. */

@@ -1,0 +1,64 @@
+/** Tests that the file of a recording exists while the simulator still checks it. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
+import { quoteText } from '../../../src/cluster/chaos/language/quote.ts';
+import type { Execute } from '../../../src/cluster/chaos/local-files.ts';
+import { withRemoteRecordings } from '../../../src/cluster/chaos/remote-recordings.ts';
+import { scriptExecutor } from '../../../src/cluster/chaos/script/script-executor.ts';
+import { FakeControl } from './fake-control.ts';
+
+const local = (execute: Execute): Execute => scriptExecutor({ execute });
+
+/**
+ * Records `kill 1` to `a.chaos`. Returns the texts of the files by their names, during the simulation and after it.
+ *
+ * @param meanwhile runs during the recording
+ */
+async function record(withWriter: (execute: Execute) => Execute, meanwhile = (_file: string): void => {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkv-recorded-'));
+  const read = (): Record<string, string> =>
+    Object.fromEntries(readdirSync(folder).map(name => [name, readFileSync(join(folder, name), 'utf8')]));
+  let during: Record<string, string> = {};
+  const interpreter = createInterpreter(new FakeControl(3), {
+    tryDraft: async () => {
+      during = read();
+      return { runs: 8, lines: [] };
+    },
+  });
+  const execute = withWriter(line => interpreter.execute(line));
+  try {
+    const file = join(folder, 'a.chaos');
+    await execute(`record ${quoteText(file)}`);
+    await execute('kill 1');
+    meanwhile(file);
+    assert.is((await execute('record stop')).kind, 'done');
+    return { during, after: read() };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+for (const [cluster, withWriter] of Object.entries({
+  'a local cluster': local,
+  'a remote cluster': withRemoteRecordings,
+  'an attached cluster': (execute: Execute) => local(withRemoteRecordings(execute)),
+}))
+  test(`the checked script of ${cluster} replaces the unchecked one`, async () => {
+    const { during, after } = await record(withWriter);
+    assert.match(during['a.chaos'] ?? '', /^kill 1\n# not checked/m);
+    assert.equal(Object.keys(after), ['a.chaos']);
+    assert.match(after['a.chaos'] ?? '', /^kill 1\nexpect linearizable\n$/m);
+  });
+
+test('neither script replaces a file that has appeared during the recording', async () => {
+  const { during, after } = await record(local, file => writeFileSync(file, 'mine'));
+  assert.match(during['a-2.chaos'] ?? '', 'kill 1');
+  assert.equal(Object.keys(after).toSorted(), ['a-2.chaos', 'a.chaos']);
+  assert.is(after['a.chaos'], 'mine');
+});
+
+test.run();
