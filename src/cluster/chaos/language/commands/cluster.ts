@@ -119,7 +119,7 @@ export const CLUSTER_COMMANDS = {
   snapshot: command<{ readonly kind: 'snapshot'; readonly node: NodePick }>({
     group: 'cluster',
     forms: {
-      NODE: 'Makes a node take a snapshot. The log keeps up to 5,000 earlier entries, so only a follower that is further behind gets the snapshot.',
+      NODE: 'Makes a node take a snapshot. The log keeps up to 5,000 earlier entries, so only a follower that is further behind gets the snapshot. With a data directory and `history_mb: 0`, the log keeps none.',
     },
     examples: ['snapshot 0', 'snapshot leader'],
     change: { stays: null },
