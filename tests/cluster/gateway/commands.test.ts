@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect as connectClient, plain } from '../../../src/base/client/index.ts';
@@ -453,6 +454,21 @@ test('SAVE and its like are answered: everything is on disk as it is', () =>
     const savedAt = Number((await ask(client, 'LASTSAVE')).slice(1));
     assert.ok(Math.abs(Date.now() / 1000 - savedAt) < 60);
   }));
+
+test('in memory, INFO and LASTSAVE both give the start of the node as the last save', () =>
+  withGateway(
+    async client => {
+      const laterMs = Date.now() + 5_000;
+      const clock = mock.method(Date, 'now', () => laterMs);
+      try {
+        const savedAt = (await ask(client, 'LASTSAVE')).slice(1);
+        assert.match(await ask(client, 'INFO', 'persistence'), `rdb_last_save_time:${savedAt}`);
+      } finally {
+        clock.mock.restore();
+      }
+    },
+    { isDurable: false },
+  ));
 
 test('INFO replication and ROLE name the replicas of the leader, and how much of the log they have', async () => {
   const other = { node: 1, host: 'other', port: 5002 };

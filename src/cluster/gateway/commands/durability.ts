@@ -19,6 +19,10 @@ const NUMLOCAL = error('ERR value is out of range, must be between 0 and 1');
 export const IN_MEMORY =
   'this cluster runs in memory and keeps nothing on disk: start it with a data directory, or save its data with raftkv backup';
 
+/** The Unix time for LASTSAVE and INFO. */
+export const lastSaveSeconds = ({ settings, startedAtMs }: GatewayServices): number =>
+  Math.floor((settings.refusesSaving ? startedAtMs : Date.now()) / 1000);
+
 function wrongNumbers(counts: readonly string[], timeout: string): Reply | undefined {
   if (!counts.every(text => /^\d{1,9}$/.test(text))) return NOT_AN_INTEGER;
   if (!/^-?\d{1,15}$/.test(timeout)) return NOT_A_TIMEOUT;
@@ -131,7 +135,6 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     arity: 1,
     summary: 'Returns the Unix time in seconds of the last save',
     difference: 'The current time. A cluster that refuses SAVE returns the time of the node’s start.',
-    run: (_client, _args, { settings, startedAtMs }) =>
-      Math.floor((settings.refusesSaving ? startedAtMs : Date.now()) / 1000),
+    run: (_client, _args, gateway) => lastSaveSeconds(gateway),
   },
 ];

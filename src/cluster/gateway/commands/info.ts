@@ -11,6 +11,7 @@ import { memoryLimitOf } from '../config/settings.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
 import { toWire } from '../wire-text.ts';
 import { modeOf, nodeId, self } from './cluster.ts';
+import { lastSaveSeconds } from './durability.ts';
 import { activeBytes, clientBytes } from './memory.ts';
 import { isFacts, replicationOf } from './replication.ts';
 import { SERVER_VERSION } from './version.ts';
@@ -167,15 +168,15 @@ function memory(gateway: GatewayServices): Fields {
 }
 
 /** There is no file to load, because a gateway listens only after its node has started. With a disk, every acknowledged write is already on it. */
-const persistence: Section = ({ engine, settings }) => ({
+const persistence: Section = gateway => ({
   loading: 0,
   async_loading: 0,
   rdb_changes_since_last_save: 0,
   rdb_bgsave_in_progress: 0,
-  rdb_last_save_time: Math.floor(Date.now() / 1000),
-  rdb_last_bgsave_status: diskStatus(engine),
-  aof_enabled: Number(settings.isDurable),
-  aof_last_write_status: diskStatus(engine),
+  rdb_last_save_time: lastSaveSeconds(gateway),
+  rdb_last_bgsave_status: diskStatus(gateway.engine),
+  aof_enabled: Number(gateway.settings.isDurable),
+  aof_last_write_status: diskStatus(gateway.engine),
   ...NEVER.persistence,
 });
 
