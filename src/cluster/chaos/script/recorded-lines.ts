@@ -77,7 +77,7 @@ const TIMED_WORDS = [
   // They set an expiry.
   '[ep]x(?:at)?|p?setex|h?p?expire(?:at)?|restore',
   // They block until a timeout.
-  'b[lrz]\\w*pop\\w*|blmove|block',
+  'b[lrz]\\w*pop\\w*|blmove|block|client pause',
   // A script may set an expiry, or read the clock.
   '(?:eval|evalsha|fcall)(?:_ro)?',
   // They start the idle time of a pending entry, which a later claim compares.

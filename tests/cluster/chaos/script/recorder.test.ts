@@ -126,6 +126,7 @@ test('a pause keeps its length after each command whose effect depends on elapse
     'EVALSHA abc 1 a',
     'EVAL_RO "return 1" 0',
     'FCALL lock 1 a',
+    'CLIENT PAUSE 300',
     'XREADGROUP GROUP g c STREAMS s >',
     'XCLAIM s g c 300 1-1',
     'XAUTOCLAIM s g c 300 0',
