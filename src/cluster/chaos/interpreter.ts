@@ -188,7 +188,11 @@ class LineInterpreter implements Interpreter {
       if (line === DRAFT_REQUEST) {
         const running = this.recorder.soFar();
         if (running === null) return DONE;
-        return { kind: 'done', text: '', data: recordingOf(running.path, running.draft, 'the check has not ended') };
+        return {
+          kind: 'done',
+          text: '',
+          data: recordingOf(running.path, running.draft, 'the check has not ended'),
+        };
       }
       if (line.startsWith(RECORD_REQUEST)) {
         const action = parse(line.slice(RECORD_REQUEST.length));

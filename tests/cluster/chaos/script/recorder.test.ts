@@ -96,7 +96,10 @@ test('a user’s check of the history stays without a simulation', () => {
 
 test('the summary counts a command that has become a comment', () => {
   const draft = draftOf({ text: 'kill $old', role: 'command' });
-  assert.match(recordingOf('', draft, trialOf(draft, { isInvalid: true })).summary ?? '', '1 left as a comment');
+  assert.match(
+    recordingOf('', draft, trialOf(draft, { isInvalid: true })).summary ?? '',
+    '1 left as a comment',
+  );
 });
 
 test('a check that has failed in the session stays, whatever the simulator says', () => {
