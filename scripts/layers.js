@@ -96,7 +96,7 @@ export const ENTRY_POINTS = [
 export const PARTS = [
   { folder: 'src/store/raft', imports: '' },
   { folder: 'src/store/math', imports: '' },
-  { folder: 'src/store/lua', imports: 'src/store/math' },
+  { folder: 'src/store/lua', imports: 'src/store/math src/store/thresholds' },
   { folder: 'src/store/kv', imports: 'src/store/lua src/store/math src/store/thresholds' },
   { folder: 'src/store/storage', imports: 'src/store/thresholds node:' },
   { folder: 'src/store/node', imports: 'src/store/kv src/store/raft src/store/storage src/store/thresholds' },

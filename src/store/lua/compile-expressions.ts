@@ -1,5 +1,5 @@
 /**
- * Compiles expressions to closures. Each kind of expression handles the usual operand types itself and calls `Operations` for all others.
+ * Compiles expressions to closures. A closure evaluates its operands, and passes them to an `OperationSite`.
  *
  * @module
  */
@@ -8,39 +8,24 @@ import {
   type Evaluate,
   type EvaluateAll,
   type Globals,
+  itemKeyOf,
   joinArguments,
   type StackFrame,
 } from './closures.ts';
 import type { Machine } from './machine.ts';
-import {
-  type ArithmeticOperator,
-  isTrue,
-  modulo,
-  type Operations,
-  SLOT_BYTES,
-  TABLE_BYTES,
-  TABLE_STEPS,
-} from './operations.ts';
+import { OperationSite } from './operation-site.ts';
+import { isTrue, type Operations } from './operations.ts';
 import { isMultiple } from './parser.ts';
-import {
-  type BinaryOperator,
-  type CallExpression,
-  describe,
-  type Expression,
-  type FunctionBody,
-  type IndexExpression,
-  type MethodCall,
-  type TableField,
+import type {
+  BinaryOperator,
+  CallExpression,
+  Expression,
+  FunctionBody,
+  IndexExpression,
+  MethodCall,
+  TableField,
 } from './syntax.ts';
-import {
-  type CallSite,
-  first,
-  LuaError,
-  LuaFunction,
-  LuaTable,
-  type Value,
-  type VariableName,
-} from './value.ts';
+import { type CallSite, first, LuaError, LuaFunction, LuaTable, type Value } from './value.ts';
 
 /** Returns a maker for the function that `body` describes. The function uses the captured variables (boxes) of the given frame. */
 export type CompileFunction = (body: FunctionBody, outerFrames: number) => (frame: StackFrame) => LuaFunction;
@@ -49,8 +34,6 @@ export type CompileFunction = (body: FunctionBody, outerFrames: number) => (fram
 const BLOCK_FRAMES = 2;
 /** Limit on the frames of all enclosing blocks, expressions and functions. The compiler recurses as deep as they are. */
 const MAX_FRAMES = 1000;
-/** `LFIELDS_PER_FLUSH` of Lua 5.1. */
-const ITEMS_A_GROUP = 50;
 
 export class ExpressionCompiler {
   readonly operations: Operations;
@@ -147,10 +130,10 @@ export class ExpressionCompiler {
         return this.unary(expression.kind, expression, this.compile(expression.operand));
       case 'concat': {
         const parts = expression.parts.map(part => this.compile(part));
-        const concat = this.concat(expression);
-        if (parts.length !== 2) return frame => concat(parts.map(part => part(frame)));
+        const site = this.site(expression.line, expression.parts);
+        if (parts.length !== 2) return frame => site.concat(parts.map(part => part(frame)));
         const [left, right] = parts as [Evaluate, Evaluate];
-        return frame => concat([left(frame), right(frame)]);
+        return frame => site.concat([left(frame), right(frame)]);
       }
       case 'table':
         return this.#table(expression.fields, expression.line);
@@ -194,7 +177,7 @@ export class ExpressionCompiler {
       return frame => {
         const values: Value[] = [];
         for (const each of head) values.push(each(frame));
-        return this.counted(joinArguments(values, tail(frame)));
+        return this.machine.counted(joinArguments(values, tail(frame)));
       };
     }
     const all = expressions.map(each => this.compile(each));
@@ -211,71 +194,34 @@ export class ExpressionCompiler {
     }
   }
 
-  /** Charges for a list of values that was copied. */
-  counted(values: Value[]): Value[] {
-    if (values.length >= 16) this.machine.chargeSteps(values.length >>> 4);
-    return values;
-  }
-
   compileCall(call: CallExpression | MethodCall): EvaluateAll {
     return this.#below(1, () => this.#call(call));
   }
 
   #call(call: CallExpression | MethodCall): EvaluateAll {
-    const { machine, operations } = this;
-    const { site } = call;
+    const site = this.callSite(call);
     const args = this.compileList(call.args);
     if (call.kind === 'method-call') {
       const object = this.compile(call.object);
-      const method = this.method(call);
+      const { name } = call;
       return frame => {
         const self = object(frame);
-        const callee = method(self);
-        const values = [self, ...args(frame)];
-        if (--machine.steps < 0) machine.refill(0);
-        machine.sites[machine.depth] = site;
-        if (callee instanceof LuaFunction) return callee.call(values);
-        return operations.functionOf(callee, values, site.callee).call(values);
+        return site.call(site.method(self, name), [self, ...args(frame)]);
       };
     }
     const known = this.constantOf(call.callee);
-    if (known instanceof LuaFunction) {
-      return frame => {
-        const values = args(frame);
-        if (--machine.steps < 0) machine.refill(0);
-        machine.sites[machine.depth] = site;
-        return known.call(values);
-      };
-    }
-    const calleeOf = this.compile(call.callee);
-    return frame => {
-      const callee = calleeOf(frame);
-      const values = args(frame);
-      if (--machine.steps < 0) machine.refill(0);
-      machine.sites[machine.depth] = site;
-      if (callee instanceof LuaFunction) return callee.call(values);
-      return operations.functionOf(callee, values, site.callee).call(values);
-    };
+    if (known instanceof LuaFunction) return frame => site.call(known, args(frame));
+    const callee = this.compile(call.callee);
+    return frame => site.call(callee(frame), args(frame));
   }
 
-  /** Returns a function that finds the method of an object. */
-  method(call: MethodCall): (self: Value) => Value {
-    const { machine, operations } = this;
-    const { name, site } = call;
-    const variable = describe(call.object);
-    return self => {
-      machine.chargeRead(name);
-      if (self instanceof LuaTable) {
-        const value = self.get(name);
-        if (value !== undefined) return value;
-      }
-      machine.sites[machine.depth] = site;
-      return operations.index(self, name, variable);
-    };
+  site(line: number, operands: readonly Expression[] = []): OperationSite {
+    return new OperationSite(this.operations, { chunk: this.chunk, line, callee: null }, operands);
   }
 
-  site(line: number): CallSite {
-    return { chunk: this.chunk, line, callee: null };
+  /** Like `site`, for a call or for the calls of a loop. */
+  callSite({ site, object }: { readonly site: CallSite; readonly object?: Expression }): OperationSite {
+    return new OperationSite(this.operations, site, object === undefined ? [] : [object]);
   }
 
   /**
@@ -315,99 +261,33 @@ export class ExpressionCompiler {
     left: Evaluate,
     right: Evaluate,
   ): Evaluate {
-    const { machine, operations } = this;
-    const site = this.site(expression.line);
-    const names = (): readonly [VariableName | null, VariableName | null] => [
-      describe(expression.left),
-      describe(expression.right),
-    ];
-    const slow = (symbol: ArithmeticOperator, a: Value, b: Value): Value => {
-      machine.sites[machine.depth] = site;
-      return operations.arithmetic(symbol, a, b, names);
-    };
-    const less = (a: Value, b: Value): boolean => {
-      machine.sites[machine.depth] = site;
-      return operations.lessThan(a, b);
-    };
-    const lessOrEqual = (a: Value, b: Value): boolean => {
-      machine.sites[machine.depth] = site;
-      return operations.lessOrEqual(a, b);
-    };
+    const site = this.site(expression.line, [expression.left, expression.right]);
+    // Each operator has a closure of its own, so that the engine can inline its method.
     switch (operator) {
       case '+':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a + b : slow('+', a, b);
-        };
+        return frame => site.add(left(frame), right(frame));
       case '-':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a - b : slow('-', a, b);
-        };
+        return frame => site.subtract(left(frame), right(frame));
       case '*':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a * b : slow('*', a, b);
-        };
+        return frame => site.multiply(left(frame), right(frame));
       case '/':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a / b : slow('/', a, b);
-        };
+        return frame => site.divide(left(frame), right(frame));
       case '%':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? modulo(a, b) : slow('%', a, b);
-        };
+        return frame => site.modulo(left(frame), right(frame));
       case '^':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? operations.power(a, b) : slow('^', a, b);
-        };
+        return frame => site.power(left(frame), right(frame));
       case '==':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          if (typeof a === 'string') operations.chargeComparison(a, b);
-          return a === b || (typeof a === 'object' && this.#equals(a, b, site));
-        };
+        return frame => site.equals(left(frame), right(frame));
       case '~=':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          if (typeof a === 'string') operations.chargeComparison(a, b);
-          return a !== b && !(typeof a === 'object' && this.#equals(a, b, site));
-        };
+        return frame => site.differs(left(frame), right(frame));
       case '<':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a < b : less(a, b);
-        };
+        return frame => site.less(left(frame), right(frame));
       case '<=':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a <= b : lessOrEqual(a, b);
-        };
+        return frame => site.lessOrEqual(left(frame), right(frame));
       case '>':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a > b : less(b, a);
-        };
+        return frame => site.greater(left(frame), right(frame));
       case '>=':
-        return frame => {
-          const a = left(frame);
-          const b = right(frame);
-          return typeof a === 'number' && typeof b === 'number' ? a >= b : lessOrEqual(b, a);
-        };
+        return frame => site.greaterOrEqual(left(frame), right(frame));
     }
   }
 
@@ -416,97 +296,16 @@ export class ExpressionCompiler {
     expression: { readonly operand: Expression; readonly line: number },
     operand: Evaluate,
   ): Evaluate {
-    const { machine, operations } = this;
     if (kind === 'not') return frame => !isTrue(operand(frame));
-    const site = this.site(expression.line);
-    return frame => {
-      const value = operand(frame);
-      if (kind === 'negate' && typeof value === 'number') return -value;
-      if (kind === 'length' && value instanceof LuaTable) return value.length;
-      machine.sites[machine.depth] = site;
-      const variable = describe(expression.operand);
-      return kind === 'negate' ? operations.negate(value, variable) : operations.length(value, variable);
-    };
-  }
-
-  concat(expression: {
-    readonly parts: readonly Expression[];
-    readonly line: number;
-  }): (values: Value[]) => Value {
-    const { machine, operations } = this;
-    const site = this.site(expression.line);
-    const variableAt = (at: number): VariableName | null => {
-      const part = expression.parts[at];
-      return part === undefined ? null : describe(part);
-    };
-    return values => {
-      machine.sites[machine.depth] = site;
-      return operations.concat(values, variableAt);
-    };
-  }
-
-  /** Returns the function for `object[key]`; both values are already evaluated. */
-  indexOf(expression: IndexExpression): (object: Value, key: Value) => Value {
-    const { machine, operations } = this;
-    const site = this.site(expression.line);
-    return (object, key) => {
-      machine.chargeRead(key);
-      if (object instanceof LuaTable) {
-        const value = object.get(key);
-        if (value !== undefined || object.metatable === null) return value;
-      }
-      machine.sites[machine.depth] = site;
-      return operations.index(object, key, describe(expression.object));
-    };
-  }
-
-  /** Returns the function that creates the table of a constructor from the evaluated keys and values of its fields. */
-  tableOf(
-    fields: readonly TableField[],
-    line: number,
-  ): (keys: readonly Value[], values: readonly Value[]) => LuaTable {
-    const { machine, operations } = this;
-    const site = this.site(line);
-    const keyCount = fields.filter(field => field.key !== null).length;
-    return (keys, values) => {
-      machine.takeSteps(TABLE_STEPS);
-      machine.takeBytes(TABLE_BYTES + SLOT_BYTES * values.length);
-      if (keyCount === 0) return new LuaTable(values as Value[]);
-      machine.sites[machine.depth] = site;
-      if (machine.isRevised && values.length > keyCount) return this.#mixedTable(fields, keys, values);
-      const array: Value[] = [];
-      const table = new LuaTable(array);
-      for (let at = 0; at < values.length; at++) {
-        const key = keys[at];
-        if (at >= fields.length || fields[at]?.key === null) array.push(values[at]);
-        else operations.rawSet(table, key, values[at]);
-      }
-      return table;
-    };
-  }
-
-  /** Lua stores the items without keys in groups. So an item replaces a field with the same index, unless that field comes after the item's group. */
-  #mixedTable(fields: readonly TableField[], keys: readonly Value[], values: readonly Value[]): LuaTable {
-    const isItem = (at: number): boolean => at >= fields.length || fields[at]?.key === null;
-    const items = values.filter((_, at) => isItem(at));
-    const table = new LuaTable(items.slice());
-    let itemsBefore = 0;
-    for (let at = 0; at < values.length; at++) {
-      const key = keys[at];
-      const stored = itemsBefore - (itemsBefore % ITEMS_A_GROUP);
-      const isReplaced =
-        typeof key === 'number' && Number.isInteger(key) && key > stored && key <= items.length;
-      if (isItem(at)) itemsBefore++;
-      else if (!isReplaced) this.operations.rawSet(table, key, values[at]);
-    }
-    return table;
+    const site = this.site(expression.line, [expression.operand]);
+    return kind === 'negate' ? frame => site.negate(operand(frame)) : frame => site.length(operand(frame));
   }
 
   #table(fields: readonly TableField[], line: number): Evaluate {
-    const build = this.tableOf(fields, line);
+    const site = this.site(line);
     if (fields.every(field => field.key === null)) {
       const values = this.compileList(fields.map(field => field.value));
-      return frame => build([], values(frame));
+      return frame => site.list(values(frame));
     }
     // If the last field has a key, only the first value of its expression counts.
     const last = fields.at(-1);
@@ -523,46 +322,25 @@ export class ExpressionCompiler {
         if (at === keys.length - 1 && tail !== null) joinArguments(found, tail(frame));
         else found.push(evaluateAt[at]?.(frame));
       }
-      return build(foundKeys, found);
+      return site.table(fields, foundKeys, found);
     };
-  }
-
-  #equals(a: Value, b: Value, site: CallSite): boolean {
-    this.machine.sites[this.machine.depth] = site;
-    return this.operations.equals(a, b);
   }
 
   #global(name: string, line: number): Evaluate {
-    const { machine, operations, globals } = this;
+    const { globals } = this;
     const site = this.site(line);
-    return () => {
-      const { table } = globals;
-      machine.chargeRead(name);
-      const value = table.get(name);
-      if (value !== undefined || table.metatable === null) return value;
-      machine.sites[machine.depth] = site;
-      return operations.index(table, name, null);
-    };
+    return () => site.index(globals.table, name);
   }
 
   #index(expression: IndexExpression): Evaluate {
     const object = this.compile(expression.object);
-    const index = this.indexOf(expression);
+    const site = this.site(expression.line, [expression.object]);
     const { key } = expression;
-    if (key.kind === 'constant') {
-      const { value } = key;
-      if (typeof value !== 'number' || !Number.isInteger(value) || value < 1)
-        return frame => index(object(frame), value);
-      // Most scripts read their input like this: KEYS[1], ARGV[2].
-      const at = value - 1;
-      return frame => {
-        const table = object(frame);
-        const item = table instanceof LuaTable && at < table.array.length ? table.array[at] : undefined;
-        return item === undefined ? index(table, value) : item;
-      };
-    }
+    const itemKey = itemKeyOf(key);
+    if (itemKey !== null) return frame => site.item(object(frame), itemKey);
+    if (key.kind === 'constant') return frame => site.index(object(frame), key.value);
     const keyOf = this.compile(key);
-    return frame => index(object(frame), keyOf(frame));
+    return frame => site.index(object(frame), keyOf(frame));
   }
 
   #logical(kind: 'and' | 'or', left: Evaluate, right: Evaluate): Evaluate {

@@ -3,28 +3,12 @@
  *
  * @module
  */
-import { BREAK, boxAt, type Evaluate, type ExecuteBlock, type StackFrame } from './closures.ts';
+import { BREAK, boxAt, type Evaluate, type ExecuteBlock, resultAt, type StackFrame } from './closures.ts';
 import type { ExpressionCompiler } from './compile-expressions.ts';
 import { isTrue } from './operations.ts';
 import { isMultiple } from './parser.ts';
-import {
-  type Assignable,
-  type Block,
-  describe,
-  type Expression,
-  type Statement,
-  type Variable,
-} from './syntax.ts';
-import {
-  type CallSite,
-  first,
-  isList,
-  LuaFunction,
-  LuaTable,
-  ONE_NIL,
-  type Result,
-  type Value,
-} from './value.ts';
+import type { Assignable, Block, Expression, Statement, Variable } from './syntax.ts';
+import { first, ONE_NIL, type Result, type Value } from './value.ts';
 
 /** Stores a value in the frame slot of a variable. */
 export type StoreVariable = (frame: StackFrame, value: Value) => void;
@@ -125,7 +109,6 @@ export class StatementCompiler {
 
   /** Assigns to a variable or field whose table and key are already evaluated. */
   store(target: Assignable): (frame: StackFrame, object: Value, key: Value, value: Value) => void {
-    const { machine, operations, globals } = this.expressions;
     if (target.kind === 'local') {
       const { slot, isCaptured } = target.variable;
       if (isCaptured) {
@@ -137,32 +120,13 @@ export class StatementCompiler {
         frame[slot] = value;
       };
     }
-    const site = this.expressions.site(target.line);
     if (target.kind === 'global') {
-      return (_frame, _object, _key, value) => {
-        machine.sites[machine.depth] = site;
-        operations.setIndex(globals.table, target.name, value, null);
-      };
+      const { globals } = this.expressions;
+      const site = this.expressions.site(target.line);
+      return (_frame, _object, _key, value) => site.setGlobal(globals.table, target.name, value);
     }
-    return (_frame, object, key, value) => {
-      machine.sites[machine.depth] = site;
-      if (object instanceof LuaTable && object.metatable === null) operations.rawSet(object, key, value);
-      else operations.setIndex(object, key, value, describe(target.object));
-    };
-  }
-
-  /** Checks a number that controls a numeric loop. */
-  loopNumber(value: Value, what: 'initial' | 'limit' | 'step', site: CallSite): number {
-    const number = this.expressions.operations.toNumber(value);
-    if (number !== undefined) return number;
-    const { machine } = this.expressions;
-    machine.sites[machine.depth] = site;
-    throw machine.error(`'for' ${what === 'initial' ? 'initial value' : what} must be a number`);
-  }
-
-  /** Lua subtracts the step from the start, and adds it again. That can change the last digit of a fraction. */
-  loopStart(start: number, step: number): number {
-    return this.expressions.machine.isRevised ? start - step + step : start;
+    const site = this.expressions.site(target.line, [target.object]);
+    return (_frame, object, key, value) => site.setIndex(object, key, value);
   }
 
   #local(variables: readonly Variable[], values: readonly Expression[]): ExecuteBlock {
@@ -251,7 +215,7 @@ export class StatementCompiler {
     const { machine } = this.expressions;
     return frame => {
       while (isTrue(condition(frame))) {
-        if (--machine.steps < 0) machine.refill(0);
+        machine.takeStep();
         const signal = block(frame);
         if (signal !== undefined) return signal === BREAK ? undefined : signal;
       }
@@ -263,7 +227,7 @@ export class StatementCompiler {
     const { machine } = this.expressions;
     return frame => {
       do {
-        if (--machine.steps < 0) machine.refill(0);
+        machine.takeStep();
         const signal = block(frame);
         if (signal !== undefined) return signal === BREAK ? undefined : signal;
       } while (!isTrue(condition(frame)));
@@ -298,11 +262,11 @@ export class StatementCompiler {
     const { slot, isCaptured } = statement.variable;
     return frame => {
       const values = [from(frame), to(frame), by(frame)];
-      const start = this.loopNumber(values[0], 'initial', site);
-      const limit = this.loopNumber(values[1], 'limit', site);
-      const step = this.loopNumber(values[2], 'step', site);
-      for (let at = this.loopStart(start, step); step > 0 ? at <= limit : limit <= at; at += step) {
-        if (--machine.steps < 0) machine.refill(0);
+      const start = site.loopNumber(values[0], 'initial value');
+      const limit = site.loopNumber(values[1], 'limit');
+      const step = site.loopNumber(values[2], 'step');
+      for (let at = site.loopStart(start, step); step > 0 ? at <= limit : limit <= at; at += step) {
+        machine.takeStep();
         frame[slot] = isCaptured ? { value: at } : at;
         const signal = block(frame);
         if (signal !== undefined) return signal === BREAK ? undefined : signal;
@@ -312,28 +276,20 @@ export class StatementCompiler {
   }
 
   #genericFor(statement: Extract<Statement, { readonly kind: 'generic-for' }>): ExecuteBlock {
-    const { machine, operations } = this.expressions;
-    const { site } = statement;
+    const site = this.expressions.callSite(statement);
     const list = this.expressions.compileList(statement.values);
     const block = this.compileBlock(statement.block);
     const stores = statement.variables.map(variable => this.declare(variable));
-    const [storeFirst, storeSecond] = stores as [StoreVariable, StoreVariable | undefined];
+    const [storeFirst] = stores as [StoreVariable];
     return frame => {
       const [iterator, state, initial] = list(frame);
       let control = initial;
       for (;;) {
-        if (--machine.steps < 0) machine.refill(0);
-        machine.sites[machine.depth] = site;
-        const args = [state, control];
-        const callee = iterator instanceof LuaFunction ? iterator : operations.functionOf(iterator, args);
-        const found = callee.call(args);
+        const found = site.iterate(iterator, state, control);
         control = first(found);
         if (control === undefined) return undefined;
         storeFirst(frame, control);
-        if (storeSecond !== undefined) {
-          if (isList(found)) for (let at = 1; at < stores.length; at++) stores[at]?.(frame, found[at]);
-          else for (let at = 1; at < stores.length; at++) stores[at]?.(frame, undefined);
-        }
+        for (let at = 1; at < stores.length; at++) stores[at]?.(frame, resultAt(found, at));
         const signal = block(frame);
         if (signal !== undefined) return signal === BREAK ? undefined : signal;
       }

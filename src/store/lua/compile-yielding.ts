@@ -9,13 +9,14 @@ import {
   type EvaluateYielding,
   joinArguments,
   type RunYielding,
+  resultAt,
   type StackFrame,
 } from './closures.ts';
 import type { ExpressionCompiler } from './compile-expressions.ts';
 import { returned, type StatementCompiler, type StoreVariable } from './compile-statements.ts';
 import { isTrue } from './operations.ts';
 import type { Assignable, Block, CallExpression, Expression, MethodCall, Statement } from './syntax.ts';
-import { first, isList, LuaFunction, NOTHING, type Running, type Value } from './value.ts';
+import { first, LuaFunction, NOTHING, type Running, type Value } from './value.ts';
 
 /** Number of steps charged for calls and loop iterations, because generators are slower than plain calls. */
 const CALL_STEPS = 20;
@@ -134,10 +135,10 @@ export class YieldingCompiler {
       }
       case 'index': {
         const list = this.#list([expression.object, expression.key]);
-        const index = expressions.indexOf(expression);
+        const site = expressions.site(expression.line, [expression.object]);
         return function* (frame) {
           const [object, key] = yield* list(frame);
-          return index(object, key);
+          return site.index(object, key);
         };
       }
       case 'binary': {
@@ -158,9 +159,9 @@ export class YieldingCompiler {
       }
       case 'concat': {
         const list = this.#list(expression.parts.map(single));
-        const concat = expressions.concat(expression);
+        const site = expressions.site(expression.line, expression.parts);
         return function* (frame) {
-          return concat(yield* list(frame));
+          return site.concat(yield* list(frame));
         };
       }
       case 'table':
@@ -184,7 +185,8 @@ export class YieldingCompiler {
 
   #table(expression: Extract<Expression, { readonly kind: 'table' }>): EvaluateYielding {
     const { fields } = expression;
-    const build = this.#expressions.tableOf(fields, expression.line);
+    const site = this.#expressions.site(expression.line);
+    const isList = fields.every(field => field.key === null);
     const keys = fields.map(field => (field.key === null ? null : this.#compile(field.key)));
     const values = fields.map((field, at) => {
       const isLast = at === fields.length - 1 && field.key === null;
@@ -199,7 +201,7 @@ export class YieldingCompiler {
         const value = values[at];
         if (value) for (const each of yield* value(frame)) found.push(each);
       }
-      return build(foundKeys, found);
+      return isList ? site.list(found) : site.table(fields, foundKeys, found);
     };
   }
 
@@ -219,11 +221,11 @@ export class YieldingCompiler {
     }
     const head = expressions.slice(0, -1).map(expression => this.#compile(expression));
     const tail = this.#all(last);
-    const compiler = this.#expressions;
+    const { machine } = this.#expressions;
     return function* (frame) {
       const found: Value[] = [];
       for (const each of head) found.push(yield* each(frame));
-      return compiler.counted(joinArguments(found, yield* tail(frame)));
+      return machine.counted(joinArguments(found, yield* tail(frame)));
     };
   }
 
@@ -244,12 +246,12 @@ export class YieldingCompiler {
     this.#enter(1);
     const args = this.#list(call.args);
     const target = this.#leave(1, this.#compile(call.kind === 'call' ? call.callee : call.object));
-    const method = call.kind === 'call' ? null : this.#expressions.method(call);
+    const lookUp = this.#expressions.callSite(call);
     return function* (frame): Running {
       const object = yield* target(frame);
-      const callee = method === null ? object : method(object);
+      const callee = call.kind === 'call' ? object : lookUp.method(object, call.name);
       const found = yield* args(frame);
-      const values = method === null ? found : [object, ...found];
+      const values = call.kind === 'call' ? found : [object, ...found];
       machine.takeSteps(CALL_STEPS);
       machine.sites[machine.depth] = site;
       const known =
@@ -340,10 +342,10 @@ export class YieldingCompiler {
     const block = this.compileBlock(statement.block);
     return function* (frame) {
       const found = yield* list(frame);
-      const start = statements.loopNumber(found[0], 'initial', site);
-      const limit = statements.loopNumber(found[1], 'limit', site);
-      const step = statements.loopNumber(found[2], 'step', site);
-      for (let at = statements.loopStart(start, step); step > 0 ? at <= limit : limit <= at; at += step) {
+      const start = site.loopNumber(found[0], 'initial value');
+      const limit = site.loopNumber(found[1], 'limit');
+      const step = site.loopNumber(found[2], 'step');
+      for (let at = site.loopStart(start, step); step > 0 ? at <= limit : limit <= at; at += step) {
         machine.takeSteps(TURN_STEPS);
         store(frame, at);
         const signal = yield* block(frame);
@@ -369,7 +371,7 @@ export class YieldingCompiler {
         control = first(found);
         if (control === undefined) return undefined;
         stores[0]?.(frame, control);
-        for (let at = 1; at < stores.length; at++) stores[at]?.(frame, isList(found) ? found[at] : undefined);
+        for (let at = 1; at < stores.length; at++) stores[at]?.(frame, resultAt(found, at));
         const signal = yield* block(frame);
         if (signal !== undefined) return signal === BREAK ? undefined : signal;
       }

@@ -18,6 +18,7 @@ import { tableLibrary } from './libraries/tables.ts';
 import { type Edition, type Limits, Machine } from './machine.ts';
 import { Operations } from './operations.ts';
 import { MAX_TOKENS, parse } from './parser.ts';
+import { Translations } from './translations.ts';
 import type { LuaFunction, Value } from './value.ts';
 import { LuaTable } from './value.ts';
 
@@ -40,6 +41,7 @@ const TOKEN_STEPS = 10;
 export class Interpreter {
   readonly machine: Machine;
   readonly operations: Operations;
+  readonly translations = new Translations();
   readonly #random = new RandomNumbers();
   readonly #json: JsonLibrary;
   readonly globals = new LuaTable();
@@ -95,7 +97,7 @@ export class Interpreter {
       chunk,
       this.machine.isLegacy ? Number.POSITIVE_INFINITY : MAX_TOKENS,
     );
-    return { main: compileChunk(this.operations, globals, body), tokens };
+    return { main: compileChunk(this.operations, this.translations, globals, body), tokens };
   }
 
   /** Makes everything that programs share read-only. */

@@ -177,6 +177,11 @@ export class Machine {
     return this.overflow;
   }
 
+  /** Charges a call, or an iteration of a loop. */
+  takeStep(): void {
+    if (--this.steps < 0) this.refill(0);
+  }
+
   takeSteps(count: number): void {
     if (count > this.steps) this.refill(count);
     this.steps -= count;
@@ -241,6 +246,12 @@ export class Machine {
     if (typeof value !== 'string' || value.length < LONG_STRING) return;
     this.chargeFlattening(value);
     this.chargeSteps(value.length >>> 7);
+  }
+
+  /** Charges for a list of values that was copied. */
+  counted(values: Value[]): Value[] {
+    if (values.length >= 16) this.chargeSteps(values.length >>> 4);
+    return values;
   }
 
   /** Charges the time to convert `value` to a text, if it is a number with a fraction or an exponent. */

@@ -126,11 +126,13 @@ export class ScriptRunner {
   forgetScripts(): void {
     this.#compiled.clear();
     this.#names.clear();
+    this.#interpreter.translations.clear();
   }
 
   /** Frees the memory of compiled libraries. */
   forgetLibraries(): void {
     this.#compiledLibraries.clear();
+    this.#interpreter.translations.clear();
   }
 
   /** Returns null if the text compiles, otherwise Redis's error reply. */
