@@ -73,7 +73,10 @@ export function scriptCost(words: readonly string[], level = RELEASED_LEVEL): st
   const context = { store, runner: { machine }, commandNamed, isPartial: false, valueLimit: 1e6, level };
   try {
     const call = { name: 'script', keys: [], args: [], isReadOnly: false, userMayWrite: true };
-    const reply = new ScriptCalls(context as unknown as Context, false, call).run(words);
+    const reply = new ScriptCalls(context as unknown as Context, false, call).run(
+      words[0] ?? '',
+      words.slice(1),
+    );
     return isErrorReply(reply) ? reply.text : 'free';
   } catch (error) {
     if (!(error instanceof Cost)) throw error;

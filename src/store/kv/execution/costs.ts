@@ -319,11 +319,14 @@ export const ANY_RANGE: Cost = { estimate: searchingByOption, reach: withinKeys(
 export const STORED_RANGE = timed(wholeValues(searchingByOption, ALL_ELEMENTS));
 
 /** Each change of a stream measures and hashes all its consumer groups. */
-const workOfGroups: Estimate = (context, args, command) =>
-  keysOf(command, args).reduce((sum, key) => {
+const workOfGroups: Estimate = (context, args, command) => {
+  let groups = 0;
+  for (const key of keysOf(command, args)) {
     const value = valueAt(context, key);
-    return sum + (typeof value === 'object' && value.type === 'stream' ? value.groupCount : 0);
-  }, 0);
+    if (typeof value === 'object' && value.type === 'stream') groups += value.groupCount;
+  }
+  return groups;
+};
 
 export const STREAM: Cost = {
   ...estimated(workOfGroups),

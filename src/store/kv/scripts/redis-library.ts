@@ -25,10 +25,11 @@ const LOG_LEVELS = ['LOG_DEBUG', 'LOG_VERBOSE', 'LOG_NOTICE', 'LOG_WARNING'];
 const REDIS_VERSION = '7.0.15';
 const REDIS_VERSION_NUMBER = 0x07000f;
 
-/** Runs the commands that a script calls. `words` begins with the command name. */
+/** Runs the commands that a script calls. */
 export interface ScriptCommands {
-  run(words: readonly string[]): Reply;
-  /** Returns null if the command does not exist. */
+  /** Takes `args` over. */
+  run(name: string, args: string[]): Reply;
+  /** Returns null if the command does not exist. `words` begins with its name. */
   mayRun(words: readonly string[]): boolean | null;
 }
 
@@ -52,7 +53,7 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
     machine.takeSteps(CALL_STEPS);
     // The older editions charge only the arguments of a valid call.
     if (!machine.isRevised) for (const value of args) chargeWord(machine, value);
-    const reply = running().commands.run(words);
+    const reply = running().commands.run(words.shift() ?? '', words);
     const bytes = replySize(reply);
     machine.takeBytes(bytes);
     machine.takeSteps(bytes >>> 6);

@@ -4,6 +4,7 @@
  * @module
  */
 import { assert } from '../assert.ts';
+import { ownText } from '../bytes/latin1.ts';
 import { ExpiringHash } from '../values/expiring-hash.ts';
 import { SortedSetValue } from '../values/sorted-set-value.ts';
 import type { Value } from '../values/value-types.ts';
@@ -79,7 +80,8 @@ export class FieldExpiry {
   watch(key: string, value: Value): void {
     const deadlineMs = value instanceof ExpiringHash ? value.nextDeadlineMs : null;
     if (deadlineMs === null) this.forget(key);
-    else if (this.#keys.scoreOf(key) !== deadlineMs) this.#keys.set(key, deadlineMs);
+    // The key may be a part of a much longer string of a script.
+    else if (this.#keys.scoreOf(key) !== deadlineMs) this.#keys.set(ownText(key), deadlineMs);
   }
 
   forget(key: string): void {

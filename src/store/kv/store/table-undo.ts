@@ -46,7 +46,8 @@ export class TableUndo implements ChangedKeys {
     this.#changeCount = changeCount;
   }
 
-  keep(slot: number): void {
+  /** @param key of the entry, if the caller knows it */
+  keep(slot: number, key?: string): void {
     if (this.unclear !== null || slot >= this.#size || this.#kept.has(slot)) return;
     const { table } = this;
     const ref = table.slots.get(slot);
@@ -57,7 +58,7 @@ export class TableUndo implements ChangedKeys {
       slot,
       version,
       deadlineMs: table.deadlineOf(ref),
-      key: table.keyOf(ref),
+      key: key ?? table.keyOf(ref),
       value: typeof value === 'string' ? value : value.track(),
     });
   }

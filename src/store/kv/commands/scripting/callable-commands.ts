@@ -1,0 +1,75 @@
+/**
+ * Finds the command that a script names, and caches what is the same in all its calls.
+ *
+ * @module
+ */
+import { ownText } from '../../bytes/latin1.ts';
+import type { Command, Context, Cost } from '../../execution/command.ts';
+import { levelOfOpcode } from '../../level.ts';
+
+/** Commands that concern the gateway or the connection, which a script does not have. */
+export const NOT_FROM_SCRIPTS: ReadonlySet<string> = new Set(
+  (
+    'acl auth backup bgsave blmove blpop brpop brpoplpush bzpopmax bzpopmin client cluster config debug discard ' +
+    'eval eval_ro evalsha evalsha_ro exec fcall fcall_ro function hello monitor multi psubscribe punsubscribe quit ' +
+    'raft reset save script shutdown slowlog subscribe unsubscribe unwatch wait watch'
+  ).split(' '),
+);
+
+/** As in Redis, a script has written after one of these commands, even if the command has removed nothing. */
+const STREAM_CLEANUPS: ReadonlySet<string> = new Set(['xtrim', 'xdelex', 'xackdel']);
+
+interface Callable {
+  readonly command: Command;
+  /** Format level from which scripts know the command. */
+  readonly level: number;
+  readonly isStreamRead: boolean;
+  readonly isCleanup: boolean;
+}
+
+/** By the name as a script writes it, such as `HGET`. Scripts use few spellings, so a full cache only stops growing. */
+const callables = new Map<string, Callable>();
+const MAX_CALLABLES = 1024;
+
+/** Whether scripts may not call the command. That includes commands that only replicas use. */
+export function isForbidden(name: string): boolean {
+  return NOT_FROM_SCRIPTS.has(name) || name.startsWith('raft.');
+}
+
+/** Returns null unless the command table has this command at the context's level, and scripts may call it. */
+export function callableOf(context: Context, word: string): Callable | null {
+  const known = callables.get(word);
+  if (known !== undefined) return known.level > context.level ? null : known;
+  const name = word.toLowerCase();
+  const row = isForbidden(name) ? undefined : context.commandNamed(name);
+  if (row === undefined) return null;
+  const callable = {
+    command: withOneShape(row),
+    level: levelOfOpcode(row.opcode),
+    isStreamRead: name.startsWith('xread'),
+    isCleanup: STREAM_CLEANUPS.has(name),
+  };
+  // The word may be a part of a large string, which the cache would keep alive.
+  if (callables.size < MAX_CALLABLES) callables.set(ownText(word), callable);
+  return callable;
+}
+
+// biome-ignore format: only the names matter
+const NO_FIELDS: Record<keyof Command, undefined> = {
+  name: undefined, opcode: undefined, arity: undefined, access: undefined, keys: undefined, cost: undefined,
+  execute: undefined, begin: undefined, growth: undefined, traits: undefined, family: undefined,
+  variantName: undefined, keyFlags: undefined, hasSubcommands: undefined, reading: undefined, events: undefined,
+  removalEvent: undefined, waiting: undefined, summary: undefined, difference: undefined, takes: undefined,
+  stores: undefined, increment: undefined, ttlMs: undefined, readsPending: undefined,
+};
+
+// biome-ignore format: only the names matter
+const NO_COST_FIELDS: Record<keyof Cost, undefined> = {
+  estimate: undefined, reach: undefined, weight: undefined, revisedWeight: undefined, setupSteps: undefined,
+  resultSteps: undefined, amplifies: undefined, repeats: undefined, sizedBelowLevel: undefined, wasAlwaysTimed: undefined,
+};
+
+/** Rows have many shapes, so the engine must search for each field of a row. These copies all have the same fields in the same order. */
+function withOneShape(row: Command): Command {
+  return Object.assign({ ...NO_FIELDS }, row, { cost: Object.assign({ ...NO_COST_FIELDS }, row.cost) });
+}
