@@ -14,4 +14,7 @@ const PROFILING = process.execArgv.filter(flag => /^--cpu-prof(-(dir|interval)=.
  */
 const PRELOAD = '--require=node:path';
 
-export const THREAD_FLAGS = [PRELOAD, ...PROFILING];
+/** `vm.measureMemory` and `node:ffi` (`idle-collector.ts`) would write such warnings into the server's log. */
+const NO_WARNING = '--disable-warning=ExperimentalWarning';
+
+export const THREAD_FLAGS = [PRELOAD, NO_WARNING, ...PROFILING];

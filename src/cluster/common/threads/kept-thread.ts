@@ -15,6 +15,7 @@ import {
   type Worker,
   workerData,
 } from 'node:worker_threads';
+import { collectWhenIdle } from '../../../base/system/idle-collector.ts';
 import { collectSharedFiles, trackSharedFiles } from './shared-garbage.ts';
 import { type StartTask, startThread, type TaskListeners, type TaskOptions } from './thread-task.ts';
 
@@ -124,6 +125,7 @@ export const isKeptThread = (): boolean => workerData === KEPT;
 export function serveTasks<Data>(run: (data: Data, port: MessagePort) => EndTask): void {
   const owner = parentPort;
   if (owner === null) throw new Error('this program runs as a worker thread');
+  collectWhenIdle();
   if (!isKeptThread()) {
     run(workerData as Data, owner);
     return;

@@ -1,7 +1,9 @@
 /**
- * Tells V8 when to optimize the code of the nodes. With V8's defaults, each node's thread compiles the path of a write too late with Maglev,
- * and soon afterwards again with TurboFan, whose threads then take a third of the processors. So TurboFan waits until the run proves long.
- * A higher threshold for TurboFan is no alternative: many functions would never reach it, and a long run would lose a tenth of its speed.
+ * Tells V8 when to optimize the code of the nodes, and to keep that code through a pause.
+ *
+ * With V8's defaults, each node's thread compiles the path of a write too late with Maglev, and soon afterwards again with TurboFan, whose threads then
+ * take a third of the processors. So with many threads, TurboFan waits until the run proves long. A higher threshold for TurboFan is no alternative
+ * there: many functions would never reach it, and a long run would lose a tenth of its speed.
  *
  * The flags hold for the whole process, so only `serve` sets them. The library must leave its caller's process alone, and the checker and the
  * simulator gain from early optimization.
@@ -9,16 +11,22 @@
  * @module
  */
 import { setFlagsFromString } from 'node:v8';
+import { replaceMemoryReducer } from '../../base/system/idle-collector.ts';
 
 /** V8 prints an error for a flag that it does not know. */
 const MEASURED_VERSIONS: readonly string[] = ['26'];
 /** With fewer threads, TurboFan has less to compile, and pays off sooner. */
-const MIN_NODE_THREADS = 5;
+const MANY_NODE_THREADS = 5;
 
-const COLD_FLAGS = [
+const COMMON_FLAGS = [
+  // V8 stores texts in more than four forms. With its default of four shapes, even `text.length` becomes a search in a table.
+  '--max-valid-polymorphic-map-count=12',
   // The default is 400 calls.
   '--invocation-count-for-maglev=120',
-  // By default, a function waits for 500 more calls after each new type that it sees. That would cancel the first flag.
+].join(' ');
+// By default, a function waits for 500 more calls after each new type that it sees. That would cancel the earlier start of Maglev.
+const FEW_THREADS_FLAGS = '--minimum-invocations-after-ic-update=100 --invocation-count-for-turbofan=10000';
+const COLD_FLAGS = [
   '--minimum-invocations-after-ic-update=30',
   '--no-turbofan',
   // Maglev's code must keep counting its calls, or TurboFan would never take it over.
@@ -32,8 +40,8 @@ const COMPILER_FLAG = /jitless|lite.mode|maglev|turbofan|no.opt\b|optimizing.com
 const COLD_CPU_MS = 30_000;
 const CHECK_MS = 1_000;
 
-export const needsTiers = (nodeVersion: string, nodeThreads: number): boolean =>
-  nodeThreads >= MIN_NODE_THREADS && MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '');
+export const isMeasured = (nodeVersion: string): boolean =>
+  MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '');
 
 /** The user's own choice of compilers counts. With `--jitless`, TurboFan would even crash the process. */
 const hasUsualCompilers = (): boolean =>
@@ -41,9 +49,12 @@ const hasUsualCompilers = (): boolean =>
   !COMPILER_FLAG.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '));
 
 /** Call this before any thread starts. */
-export function setCompilerTiers(nodeThreads: number, coldCpuMs = COLD_CPU_MS): void {
-  if (!needsTiers(process.versions.node, nodeThreads) || !hasUsualCompilers()) return;
-  setFlagsFromString(COLD_FLAGS);
+export function setEngineFlags(nodeThreads: number, coldCpuMs = COLD_CPU_MS): void {
+  if (!isMeasured(process.versions.node) || !hasUsualCompilers()) return;
+  replaceMemoryReducer();
+  const isMany = nodeThreads >= MANY_NODE_THREADS;
+  setFlagsFromString(`${COMMON_FLAGS} ${isMany ? COLD_FLAGS : FEW_THREADS_FLAGS}`);
+  if (!isMany) return;
   const check = setInterval(() => {
     const { user, system } = process.cpuUsage();
     if (user + system < coldCpuMs * 1000) return;

@@ -5,18 +5,16 @@ import { buildSync } from 'esbuild';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.ts';
-import { needsTiers } from '../../src/cli/serve/compiler-tiers.ts';
+import { isMeasured } from '../../src/cli/serve/engine-flags.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
 import { startServer, workspace } from '../helpers/serve.ts';
 
 test('only a measured version of Node.js gets flags', () =>
   assert.equal(
-    ['26.10.0', '28.0.0', '260.0.0'].map(each => needsTiers(each, 5)),
+    ['26.10.0', '28.0.0', '260.0.0'].map(each => isMeasured(each)),
     [true, false, false],
   ));
-
-test('a host with few nodes keeps the defaults of V8', () => assert.not(needsTiers('26.10.0', 3)));
 
 /** Runs `code`, and returns whether it has changed a flag of V8, and what it has printed to standard error. */
 function run(code: string, flags: readonly string[] = [], NODE_OPTIONS = ''): readonly string[] {
@@ -30,16 +28,17 @@ function run(code: string, flags: readonly string[] = [], NODE_OPTIONS = ''): re
 }
 const load = (path: string): string => `(await import('${new URL(`../../src/${path}`, import.meta.url)}'))`;
 
-test('this version of Node.js knows its flags', () =>
-  assert.equal(run(`${load('cli/serve/compiler-tiers.ts')}.setCompilerTiers(5)`), [
-    String(needsTiers(process.versions.node, 5)),
-    '',
-  ]));
+test('this version of Node.js knows its flags', () => {
+  for (const threads of [3, 5]) {
+    const result = run(`${load('cli/serve/engine-flags.ts')}.setEngineFlags(${threads})`);
+    assert.equal(result, [String(isMeasured(process.versions.node)), '']);
+  }
+});
 
-if (needsTiers(process.versions.node, 5)) {
+if (isMeasured(process.versions.node)) {
   test("the user's choice of compilers stays", () => {
     // With --jitless, Node.js cannot strip types.
-    const entryPoints = [shippedFile('src/cli/serve/compiler-tiers.ts')];
+    const entryPoints = [shippedFile('src/cli/serve/engine-flags.ts')];
     const [bundle] = buildSync({
       entryPoints,
       bundle: true,
@@ -48,13 +47,13 @@ if (needsTiers(process.versions.node, 5)) {
       write: false,
     }).outputFiles;
     const url = `data:text/javascript;base64,${Buffer.from(bundle?.text ?? '').toString('base64')}`;
-    const code = `(await import('${url}')).setCompilerTiers(5)`;
+    const code = `(await import('${url}')).setEngineFlags(5)`;
     const runs = [run(code, [], '--jitless'), run(code, ['--no-opt']), run(code, ['--no-maglev'])];
     for (const [hasChanged] of runs) assert.is(hasChanged, 'false');
     assert.is(run(code, ['--max-old-space-size=500'])[0], 'true');
   });
 
-  test('serve sets the flags for five node threads, and not for five nodes in one thread', async () => {
+  test('serve sets the flags, also for nodes in one thread', async () => {
     const { folder, config, remove } = workspace(5, await freePorts(5));
     const probe = join(folder, 'probe.cjs');
     writeFileSync(
@@ -69,14 +68,14 @@ if (needsTiers(process.versions.node, 5)) {
       return /^changed: (\w+)/m.exec(server.output())?.[1];
     };
     try {
-      assert.equal([await hasChanged(), await hasChanged('--threads', 'one')], ['true', 'false']);
+      assert.equal([await hasChanged(), await hasChanged('--threads', 'one')], ['true', 'true']);
     } finally {
       remove();
     }
   });
 
   test('TurboFan takes a hot function over, but only when the run has proved long', () => {
-    const program = `${load('cli/serve/compiler-tiers.ts')}.setCompilerTiers(5, 0);
+    const program = `${load('cli/serve/engine-flags.ts')}.setEngineFlags(5, 0);
       const hot = n => n * 2 + 1;
       const call = () => { for (let n = 0; n < 100_000; n++) hot(n); };
       %NeverOptimizeFunction(call);

@@ -1,0 +1,57 @@
+/**
+ * Returns the memory of an idle thread, and keeps its optimized code.
+ *
+ * V8's memory reducer also drops the shapes of all classes that have no instance at that moment, such as those of a script's run or of a connection.
+ * V8 then discards each function that was optimized for them, so the next burst runs cold. An ordinary collection keeps these shapes.
+ *
+ * @module
+ */
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { measureMemory } from 'node:vm';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { trimMalloc } from './trim-malloc.ts';
+
+const HAS_NO_REDUCER = 'raftkv:no-memory-reducer';
+const CHECK_MS = 4_000;
+/** Share of the time between two checks below which a thread is idle. */
+const IDLE_UTILIZATION = 0.1;
+/** Growth since the last collections from which a thread collects again. */
+const MIN_GROWTH_BYTES = 8 * 2 ** 20;
+const MIN_GROWTH_FACTOR = 1.1;
+/** V8 shrinks the young generation only if it has allocated little since the previous collection. */
+const COLLECTIONS = 3;
+
+/** Turns the memory reducer off in all threads that start from now on. Each of them that lives long must call `collectWhenIdle`. */
+export function replaceMemoryReducer(): void {
+  setFlagsFromString('--no-memory-reducer');
+  setEnvironmentData(HAS_NO_REDUCER, true);
+}
+
+/** Does nothing in a thread that has V8's memory reducer. */
+export function collectWhenIdle(checkMs = CHECK_MS): void {
+  if (getEnvironmentData(HAS_NO_REDUCER) !== true) return;
+  let lastUse = performance.eventLoopUtilization();
+  let lowestBytes = heldBytes();
+  let collectionsLeft = 0;
+  const check = async (): Promise<void> => {
+    const isIdle = performance.eventLoopUtilization(lastUse).utilization < IDLE_UTILIZATION;
+    const bytes = heldBytes();
+    lowestBytes = Math.min(lowestBytes, bytes);
+    if (bytes > MIN_GROWTH_FACTOR * lowestBytes + MIN_GROWTH_BYTES) collectionsLeft = COLLECTIONS;
+    if (isIdle && collectionsLeft > 0) {
+      collectionsLeft--;
+      // This starts an incremental collection. `gc()` would stop a node with a large heap for so long that it loses its leadership.
+      await measureMemory({ execution: 'eager' });
+      trimMalloc();
+      lowestBytes = heldBytes();
+    }
+    lastUse = performance.eventLoopUtilization();
+    timer.refresh();
+  };
+  const timer = setTimeout(() => void check(), checkMs).unref();
+}
+
+function heldBytes(): number {
+  const heap = getHeapStatistics();
+  return heap.total_physical_size + heap.external_memory;
+}

@@ -1,0 +1,36 @@
+import { spawnSync } from 'node:child_process';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
+
+const MODULE = new URL('../../../src/base/system/idle-collector.ts', import.meta.url);
+
+/** Optimizes a function for a class without instances, runs `start`, and leaves garbage. Returns what the program has printed. */
+function afterBurst(start: string): readonly string[] {
+  const program = `import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
+    class ShortLived { count = 1; }
+    const hot = each => each.count;
+    const burst = () => { hot(new ShortLived()); hot(new ShortLived()); };
+    %PrepareFunctionForOptimization(hot); burst(); %OptimizeFunctionOnNextCall(hot); burst();
+    const heapMb = () => process.memoryUsage().heapUsed / 1e6;
+    ${start};
+    globalThis.data = Array.from({ length: 1_000_000 }, (_, at) => [at]);
+    const fullMb = heapMb();
+    globalThis.data = null;
+    while (heapMb() > fullMb / 2) await new Promise(resolve => setTimeout(resolve, 50));
+    console.log(%ActiveTierIsTurbofan(hot) ? 'optimized' : 'cold');`;
+  // The flag stands for a thread that has started after `replaceMemoryReducer`.
+  const flags = ['--no-memory-reducer', '--allow-natives-syntax', '--expose-gc', '--input-type=module'];
+  const words = [...THREAD_FLAGS, ...flags, '-e', program];
+  const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', timeout: HANG_MS });
+  return [stdout.trim(), stderr];
+}
+
+test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () =>
+  assert.equal(afterBurst('replaceMemoryReducer(); collectWhenIdle(50)'), ['optimized', '']));
+
+test("V8's own way to reduce memory would discard that code", () =>
+  assert.equal(afterBurst("setTimeout(gc, 0, { type: 'major', flavor: 'last-resort' })"), ['cold', '']));
+
+test.run();
