@@ -71,7 +71,9 @@ function buildEarlier(reference: string): EarlierBuild {
   const { path: root, remove } = scratchFolder('earlier');
   try {
     execFileSync('sh', ['-c', 'git archive --format=tar "$0" | tar -x -C "$1"', commit, root], { cwd: ROOT });
-    symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
+    const hasSamePackages = git(['diff', '--quiet', commit, '--', 'package-lock.json']) !== null;
+    if (hasSamePackages) symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
+    else execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: root });
     execFileSync(process.execPath, [join(root, 'scripts/build.js')]);
     return { commit: commit.slice(0, 12), folder: join(root, 'dist'), remove };
   } catch (error) {

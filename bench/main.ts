@@ -41,6 +41,7 @@ import { benchOwnNodes } from './modes/own-nodes.ts';
 import { benchAssertions, benchDepartures } from './modes/own-process.ts';
 import { benchPeers } from './modes/peers.ts';
 import { benchPubSub } from './modes/pubsub.ts';
+import { benchQueues } from './modes/queues.ts';
 import { benchRdbExport } from './modes/rdb-export.ts';
 import { benchRelay } from './modes/relay.ts';
 import { benchRest } from './modes/rest.ts';
@@ -104,6 +105,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   'own-nodes': benchOwnNodes,
   course: benchCourse,
   pubsub: benchPubSub,
+  queues: benchQueues,
   'rdb-export': benchRdbExport,
   relay: benchRelay,
   scaling: benchScaling,
@@ -185,6 +187,7 @@ async function benchTargets(all: BenchFlags): Promise<void> {
   const ofServers = [
     benchStores,
     benchPeers,
+    benchQueues,
     benchFresh,
     benchCalls,
     benchPubSub,

@@ -16,6 +16,7 @@ export const PAGES = {
   stores: 'docs/performance.md',
   'fresh-goals': 'bench/figures.md',
   'stores-goals': 'bench/figures.md',
+  queues: 'docs/performance.md',
   work: 'bench/figures.md',
   drops: 'bench/figures.md',
   model: 'bench/figures.md',

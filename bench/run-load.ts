@@ -6,13 +6,13 @@
 
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { JobsOptions, JobsResult } from './loads/bullmq-jobs.ts';
 import { ClosedLoop, type LoadOptions, type LoadResult } from './loads/closed-loop.ts';
+import type { JobsOptions, JobsResult } from './loads/queue-jobs.ts';
 import { EtcdLoad } from './peers/etcd-load.ts';
 import { usageOf } from './process-usage.ts';
 
 const LOAD_PROGRAM = fileURLToPath(new URL('./load.ts', import.meta.url));
-const JOBS_PROGRAM = fileURLToPath(new URL('./loads/bullmq-jobs.ts', import.meta.url));
+const JOBS_PROGRAM = fileURLToPath(new URL('./loads/queue-jobs.ts', import.meta.url));
 const START_WITHIN_MS = 20_000;
 const JOBS_WITHIN_MS = 600_000;
 
@@ -46,7 +46,7 @@ export interface QueueRun extends Run {
   readonly operations: number;
 }
 
-/** Runs jobs through BullMQ. @param pids process IDs of the store */
+/** Runs jobs through a queue. @param pids process IDs of the store */
 export async function measureJobs(pids: readonly number[], options: JobsOptions): Promise<Run> {
   const before = usageOf(pids).cpuSeconds;
   const { perSecond } = (await runProgram(JOBS_PROGRAM, options, JOBS_WITHIN_MS)) as JobsResult;

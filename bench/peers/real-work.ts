@@ -1,5 +1,6 @@
 /**
- * Compares this store with Redis at the work that programs do: the jobs of BullMQ, which are Lua scripts, and values of real sizes.
+ * Compares this store with Redis at the work that programs do: the CPU time of BullMQ's scripts, and values of real sizes. The mode `queues`
+ * has the throughput of job queues.
  *
  * Each row has new servers, which take turns. `--build DIR` measures another build, and `peers work NAME…` only the rows with these words.
  *
@@ -66,7 +67,6 @@ const sets =
   };
 
 const WORKS: readonly Work[] = [
-  { name: 'BullMQ jobs', figure: 'throughput', goal: 0.6, run: runJobs },
   { name: 'CPU time per job', figure: 'cpu', goal: 1.8, run: runJobs },
   { name: 'SET of 100 KB', figure: 'throughput', goal: 1, run: sets(100_000, 1_000) },
   { name: 'SET of 10 KB', figure: 'throughput', goal: 1.3, run: sets(10_000, 10_000) },
