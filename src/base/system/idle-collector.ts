@@ -2,7 +2,7 @@
  * Returns the memory of an idle thread, and keeps its optimized code.
  *
  * V8's memory reducer also drops the shapes of all classes that have no instance at that moment, such as those of a script's run or of a connection.
- * V8 then discards each function that was optimized for them, so the next burst runs cold. An ordinary collection keeps these shapes.
+ * V8 then discards each function that was optimized for them, so the next burst runs cold. An ordinary collection can keep these shapes.
  *
  * @module
  */
@@ -23,7 +23,8 @@ const COLLECTIONS = 3;
 
 /** Turns the memory reducer off in all threads that start from now on. Each of them that lives long must call `collectWhenIdle`. */
 export function replaceMemoryReducer(): void {
-  setFlagsFromString('--no-memory-reducer');
+  // By default, V8 keeps the shapes that optimized code uses for only two collections.
+  setFlagsFromString('--no-memory-reducer --retain-maps-for-n-gc=1000');
   setEnvironmentData(HAS_NO_REDUCER, true);
 }
 

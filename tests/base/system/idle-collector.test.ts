@@ -6,9 +6,10 @@ import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 const MODULE = new URL('../../../src/base/system/idle-collector.ts', import.meta.url);
 
-/** Optimizes a function for a class without instances, runs `start`, and leaves garbage. Returns what the program has printed. */
-function afterBurst(start: string): readonly string[] {
-  const program = `import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
+/** Optimizes a function for a class without instances, runs `start`, and leaves garbage. Returns what the program prints after that many full collections. */
+function afterBurst(start: string, collections: number): readonly string[] {
+  const program = `import { constants } from 'node:perf_hooks';
+    import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
     class ShortLived { count = 1; }
     const hot = each => each.count;
     const burst = () => { hot(new ShortLived()); hot(new ShortLived()); };
@@ -18,7 +19,11 @@ function afterBurst(start: string): readonly string[] {
     globalThis.data = Array.from({ length: 1_000_000 }, (_, at) => [at]);
     const fullMb = heapMb();
     globalThis.data = null;
-    while (heapMb() > fullMb / 2) await new Promise(resolve => setTimeout(resolve, 50));
+    let collections = 0;
+    const isFull = ({ startTime, detail }) => startTime > endMs && detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
+    const endMs = performance.now();
+    new PerformanceObserver(list => (collections += list.getEntries().filter(isFull).length)).observe({ type: 'gc' });
+    while (heapMb() > fullMb / 2 || collections < ${collections}) await new Promise(resolve => setTimeout(resolve, 50));
     console.log(%ActiveTierIsTurbofan(hot) ? 'optimized' : 'cold');`;
   // The flag stands for a thread that has started after `replaceMemoryReducer`.
   const flags = ['--no-memory-reducer', '--allow-natives-syntax', '--expose-gc', '--input-type=module'];
@@ -28,9 +33,9 @@ function afterBurst(start: string): readonly string[] {
 }
 
 test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () =>
-  assert.equal(afterBurst('replaceMemoryReducer(); collectWhenIdle(50)'), ['optimized', '']));
+  assert.equal(afterBurst('replaceMemoryReducer(); collectWhenIdle(50)', 3), ['optimized', '']));
 
 test("V8's own way to reduce memory would discard that code", () =>
-  assert.equal(afterBurst("setTimeout(gc, 0, { type: 'major', flavor: 'last-resort' })"), ['cold', '']));
+  assert.equal(afterBurst("setTimeout(gc, 0, { type: 'major', flavor: 'last-resort' })", 1), ['cold', '']));
 
 test.run();
