@@ -75,6 +75,7 @@ const rowsFor = (earlier: string): readonly Row[] => [
     floor: 1.1,
     better: 'lower',
   },
+  { measure: `BullMQ in ${earlier} ÷ Redis`, figures: pair => [pair.earlier.warm, pair.earlier.redis] },
   { measure: 'BullMQ ÷ Redis', figures: ({ own }) => [own.warm, own.redis] },
   {
     measure: 'BullMQ ÷ Redis that waits for its replica',
@@ -104,7 +105,7 @@ async function measurePairs(earlierProgram: string, flags: BenchFlags): Promise<
   const load = async (program: string): Promise<{ readonly whenIdle: Promise<BuildRun> }> => {
     portStart += NODES;
     const server = servers.use(await serve({ nodes: NODES, durable: true, portStart, program }));
-    const speeds = await runBursts(server, sizes, program === THIS_BUILD ? flags.port : null);
+    const speeds = await runBursts(server, sizes, flags.port);
     say(
       `  ${program}: ${JSON.stringify(speeds, (_, value) => (typeof value === 'number' ? Math.round(value) : value))}`,
     );
@@ -127,11 +128,11 @@ async function measurePairs(earlierProgram: string, flags: BenchFlags): Promise<
   return await Promise.all(pairs);
 }
 
-/** @param redisPort null if Redis does not run in the pause */
+/** Redis runs in the pause. */
 async function runBursts(
   server: Served,
   sizes: typeof FULL,
-  redisPort: number | null,
+  redisPort: number,
 ): Promise<Omit<BuildRun, 'idleMb'>> {
   const burst = async (jobs: number, more: Partial<JobsOptions> = {}): Promise<number> =>
     speedOf({ port: await leaderPort(server.ports), jobs, ...more });
@@ -144,12 +145,9 @@ async function runBursts(
   return { first, warm, afterPause, bull: await burst(sizes.burstJobs, { library: 'bull' }), ...redis };
 }
 
-async function measureRedis(
-  port: number | null,
-  jobs: number,
-): Promise<Pick<BuildRun, 'redis' | 'waitingRedis'>> {
+async function measureRedis(port: number, jobs: number): Promise<Pick<BuildRun, 'redis' | 'waitingRedis'>> {
   const version = versionNumberOf('redis-server');
-  if (port === null || version === undefined) return { redis: null, waitingRedis: null };
+  if (version === undefined) return { redis: null, waitingRedis: null };
   const server = await startReplicatedRedis(port);
   try {
     const redis = await speedOf({ port, jobs });
