@@ -41,6 +41,7 @@ const TOKEN_STEPS = 10;
 export class Interpreter {
   readonly machine: Machine;
   readonly operations: Operations;
+  /** A translation keeps its whole program in memory. So clear them when you drop compiled programs. */
   readonly translations = new Translations();
   readonly #random = new RandomNumbers();
   readonly #json: JsonLibrary;
@@ -57,7 +58,8 @@ export class Interpreter {
     this.machine.begin({ steps: 0, bytes: 0 });
     addBase(globals, reader, {
       load: (source, chunk) => {
-        const { main, tokens } = this.compileCounted(source, chunkName(chunk));
+        // Such a chunk ends with the run, and a translation would keep it in memory.
+        const { main, tokens } = this.#compile(source, chunkName(chunk), this.#names, null);
         this.machine.chargeBytes(TOKEN_BYTES * tokens);
         this.machine.chargeSteps(TOKEN_STEPS * (tokens + 5));
         return main;
@@ -92,12 +94,16 @@ export class Interpreter {
 
   /** Like `compile`, and also returns the number of tokens, which is a measure of the memory that the compiled program needs. */
   compileCounted(source: string, chunk: string, globals: Globals = this.#names): Compiled {
+    return this.#compile(source, chunk, globals, this.translations);
+  }
+
+  #compile(source: string, chunk: string, globals: Globals, translations: Translations | null): Compiled {
     const { body, tokens } = parse(
       source,
       chunk,
       this.machine.isLegacy ? Number.POSITIVE_INFINITY : MAX_TOKENS,
     );
-    return { main: compileChunk(this.operations, this.translations, globals, body), tokens };
+    return { main: compileChunk(this.operations, translations, globals, body), tokens };
   }
 
   /** Makes everything that programs share read-only. */

@@ -135,6 +135,11 @@ export class Machine {
     return this.#limits.steps - this.stepsLeft;
   }
 
+  /** Memory taken since `begin`. */
+  get bytesTaken(): number {
+    return this.#limits.bytes - this.bytes;
+  }
+
   get stepsLeft(): number {
     return this.steps + this.#laterSteps;
   }

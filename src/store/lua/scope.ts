@@ -29,6 +29,7 @@ export class FunctionScope {
   readonly #blocks: OpenBlock[] = [];
   #varargs: Variable | null = null;
   #argumentTable: Variable | null = null;
+  #fillsArgumentTable = true;
   #slots = 0;
   #firstLevel = 0;
   #deepestLevel = 0;
@@ -82,7 +83,7 @@ export class FunctionScope {
 
   /** A function that uses `...` gets no table `arg`. The name `arg` is still a local variable, with the value nil. */
   dropArgumentTable(): void {
-    this.#argumentTable = null;
+    this.#fillsArgumentTable = false;
   }
 
   /** Returns null for a global variable. */
@@ -103,6 +104,7 @@ export class FunctionScope {
       parameters: this.#parameters,
       varargs: this.#varargs,
       argumentTable: this.#argumentTable,
+      fillsArgumentTable: this.#fillsArgumentTable,
       captures: this.#captures,
       block,
       slots: this.#slots,

@@ -29,6 +29,8 @@ export interface FunctionBody {
   varargs: Variable | null;
   /** Local variable `arg`, which holds these arguments as a table, as in Lua 5.0; null if there is none. */
   argumentTable: Variable | null;
+  /** False if `arg` is nil, because the function uses `...`. */
+  readonly fillsArgumentTable: boolean;
   readonly captures: Capture[];
   block: Block;
   /** Number of slots in a frame. */

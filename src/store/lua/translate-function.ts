@@ -93,15 +93,17 @@ class Translator {
     return { source, constants: this.#constants, variables: variables.length };
   }
 
-  #entry({ parameters, captures, varargs, argumentTable }: FunctionBody): string {
+  #entry({ parameters, captures, varargs, argumentTable, fillsArgumentTable }: FunctionBody): string {
     const parts = [
       ...parameters.map((parameter, at) => declare(parameter, `args[${at}]`)),
       ...captures.map(({ inner }, at) => `${slotOf(inner)} = boxes[${at}];`),
     ];
     if (varargs === null) return parts.join('');
     parts.push(`${slotOf(varargs)} = args.slice(${parameters.length});`);
-    if (argumentTable !== null)
-      parts.push(declare(argumentTable, this.#apply(argumentTableOf, this.#machine, slotOf(varargs))));
+    if (argumentTable !== null) {
+      const table = this.#apply(argumentTableOf, this.#machine, slotOf(varargs));
+      parts.push(declare(argumentTable, fillsArgumentTable ? table : 'undefined'));
+    }
     return parts.join('');
   }
 

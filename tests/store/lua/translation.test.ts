@@ -200,13 +200,19 @@ test('very long and very wide functions keep their results', () => {
 });
 
 test('the translated code has a limit, and functions beyond it return to their closures', () => {
-  const source = `local functions, sum = {}, 0
-    for n = 1, 4000 do functions[n] = loadstring('return ' .. n) end
+  const functions = Array.from({ length: 4000 }, (_, at) => `function() return ${at + 1} end`);
+  const source = `local functions, sum = {${functions.join()}}, 0
     for round = 1, 2 do for _, f in ipairs(functions) do for _ = 1, 101 do sum = sum + f() end end end print(sum)`;
   const program = new Program(source, 'usual');
   assert.is(program.run({ steps: 10_000_000, bytes: 2 ** 28 }).output, `${202 * 2000 * 4001}\n`);
   assert.is(program.sources.length, 4000, 'each function was translated, and none a second time');
   assert.ok(program.lua.translations.size < 3000);
+});
+
+test('an inner function finds nil in the `arg` of a function that uses `...`', () => {
+  const source = `local function f(...) local x = ... return function() local was = arg arg = x return was end end
+    local g = f(7) print(g(), g())`;
+  assert.is(compare(source, () => []).output, 'nil\t7\n');
 });
 
 test.run();

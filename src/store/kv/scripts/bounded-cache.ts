@@ -17,7 +17,12 @@ shrinkable(size => {
 
 export class BoundedCache<Value> {
   readonly #values = new Map<string, Value>();
+  readonly #onClear: (() => void) | undefined;
   #bytes = 0;
+
+  constructor(onClear?: () => void) {
+    this.#onClear = onClear;
+  }
 
   get(text: string): Value | undefined {
     return this.#values.get(text);
@@ -34,5 +39,6 @@ export class BoundedCache<Value> {
   clear(): void {
     this.#values.clear();
     this.#bytes = 0;
+    this.#onClear?.();
   }
 }

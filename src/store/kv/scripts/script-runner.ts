@@ -84,8 +84,8 @@ const RUN_NAMES = ['KEYS', 'ARGV'];
 export class ScriptRunner {
   readonly #interpreter: Interpreter;
   #running: RunningScript | null = null;
-  readonly #compiled = new BoundedCache<Compiled>();
-  readonly #compiledLibraries = new BoundedCache<Compiled>();
+  readonly #compiled = new BoundedCache<Compiled>(() => this.#interpreter.translations.clear());
+  readonly #compiledLibraries = new BoundedCache<Compiled>(() => this.#interpreter.translations.clear());
   readonly #names = new BoundedCache<string>();
   /** Globals of functions. While their library is loaded, functions see other globals than when they run. */
   readonly #functionGlobals: Globals;
@@ -126,13 +126,11 @@ export class ScriptRunner {
   forgetScripts(): void {
     this.#compiled.clear();
     this.#names.clear();
-    this.#interpreter.translations.clear();
   }
 
   /** Frees the memory of compiled libraries. */
   forgetLibraries(): void {
     this.#compiledLibraries.clear();
-    this.#interpreter.translations.clear();
   }
 
   /** Returns null if the text compiles, otherwise Redis's error reply. */
@@ -197,7 +195,7 @@ export class ScriptRunner {
       const bytes = replySize(reply);
       if (bytes > run.limits.bytes)
         throw new LimitReached('bytes', `reply is larger than ${run.limits.bytes} bytes`);
-      const seenBytes = run.args.reduce((sum, arg) => sum + arg.length, run.limits.bytes - machine.bytes);
+      const seenBytes = run.args.reduce((sum, arg) => sum + arg.length, machine.bytesTaken);
       return seenBytes > MAX_KEPT_FACTOR * bytes + MAX_KEPT_BYTES ? ownReply(reply) : reply;
     } catch (problem) {
       return failure(problem, run, interpreter.machine);

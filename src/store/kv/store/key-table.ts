@@ -238,7 +238,6 @@ export class KeyTable {
    */
   tidy(max: number): void {
     this.hash.goOn();
-    this.index.recent.clear();
     for (let left = max; left > 0; left--) {
       const ref = this.log.nextToMove();
       if (ref === NO_REF) return;

@@ -27,7 +27,6 @@ export class RecentKeys {
   }));
   /** For each group of hashes, how often the index has added, moved or removed an entry. */
   readonly #changes = new Float64Array(PLACES);
-  #isEmpty = true;
 
   /** Returns the place of `key`. It may hold another key. The keys of one script differ mostly in their length and at their end. */
   placeOf(key: string): RecentKey {
@@ -46,21 +45,10 @@ export class RecentKeys {
     place.hash = hash;
     place.ref = ref;
     place.changes = this.#changes[hash & MASK] ?? NEVER;
-    this.#isEmpty = false;
   }
 
   /** Call this when the index adds, moves or removes an entry with this hash. */
   changed(hash: number): void {
     this.#changes[hash & MASK] = (this.#changes[hash & MASK] ?? 0) + 1;
-  }
-
-  /** Releases the keys, because a key may be a part of a much longer string of a script. */
-  clear(): void {
-    if (this.#isEmpty) return;
-    this.#isEmpty = true;
-    for (const place of this.#places) {
-      place.key = '';
-      place.changes = NEVER;
-    }
   }
 }

@@ -45,6 +45,24 @@ test('a stored part of a long string, and a part in a reply or an error, need on
   assert.is(await lastReply([...commands, ['lindex', 'l', '-1']]), `"${TEXT}"`);
 });
 
+test('a key that is a part of a long string does not keep that string', async () => {
+  const script = (at: number): string => `${PART}local key = s:sub(1, ${20 + at}) `;
+  const reads = each(at => [['eval', `${script(at)}redis.call('exists', key)`, '0']], 28);
+  const expiring = "redis.call('hset', key, 'f', 'v') redis.call('hexpire', key, 100, 'fields', 1, 'f')";
+  const writes = each(at => [['eval', script(at) + expiring, '0']]);
+  assert.is(await lastReply([...reads, ...writes, ['dbsize']]), '14');
+});
+
+test('a function that was translated keeps neither an evicted script nor the text of `loadstring`', async () => {
+  const callOften = 'for i = 1, 200 do f() end';
+  const loading = `${PART}local f = loadstring("return '${TEXT}' --" .. s) ${callOften}`;
+  assert.is(await lastReply([...each(() => [['eval', loading, '0']]), ['dbsize']]), '0');
+  // The cache of compiled scripts holds about six of these.
+  const long = (at: number): string =>
+    `local function f() end ${callOften} local x = ${at} ${'x = x + 1 '.repeat(4000)}`;
+  assert.is(await lastReply([...each(at => [['eval', long(at), '0']], 60), ['dbsize']], 64), '0');
+});
+
 test('the reply of GETRANGE does not keep a replaced value', async () => {
   const commands = each(
     () => [
