@@ -6,16 +6,16 @@ import { HANG_MS } from '../../helpers/hang-limit.ts';
 
 const MODULE = new URL('../../../src/base/system/idle-collector.ts', import.meta.url);
 
-/** Optimizes a function for a class without instances, runs `start`, and leaves garbage. Returns what the program prints after that many full collections. */
+/** Runs `start`, optimizes a function for a class without instances, and leaves garbage. Returns what the program prints after that many full collections. */
 function afterBurst(start: string, collections: number): readonly string[] {
   const program = `import { constants } from 'node:perf_hooks';
     import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
+    ${start};
     class ShortLived { count = 1; }
     const hot = each => each.count;
     const burst = () => { hot(new ShortLived()); hot(new ShortLived()); };
     %PrepareFunctionForOptimization(hot); burst(); %OptimizeFunctionOnNextCall(hot); burst();
     const heapMb = () => process.memoryUsage().heapUsed / 1e6;
-    ${start};
     globalThis.data = Array.from({ length: 1_000_000 }, (_, at) => [at]);
     const fullMb = heapMb();
     globalThis.data = null;
