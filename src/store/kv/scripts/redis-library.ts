@@ -29,8 +29,8 @@ const REDIS_VERSION_NUMBER = 0x07000f;
 export interface ScriptCommands {
   /** Takes `args` over. */
   run(name: string, args: string[]): Reply;
-  /** Returns null if the command does not exist. `words` begins with its name. */
-  mayRun(words: readonly string[]): boolean | null;
+  /** Returns null if the command does not exist. */
+  mayRun(name: string): boolean | null;
 }
 
 /** The script that is running. */
@@ -48,12 +48,13 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
     new LuaError(tableOf('err', `ERR ${message}`), machine.siteAt(1));
 
   const perform = (args: Args): Reply => {
-    const words = wordsOf(machine, args);
-    if (typeof words === 'string') return error(`ERR ${words}`);
+    const name = args.length === 0 ? null : wordOf(machine, args[0]);
+    const words = name === null ? null : wordsAfterName(machine, args);
+    if (name === null || words === null) return error(`ERR ${complaintAbout(args)}`);
     machine.takeSteps(CALL_STEPS);
     // The older editions charge only the arguments of a valid call.
     if (!machine.isRevised) for (const value of args) chargeWord(machine, value);
-    const reply = running().commands.run(words.shift() ?? '', words);
+    const reply = running().commands.run(name, words);
     const bytes = replySize(reply);
     machine.takeBytes(bytes);
     machine.takeSteps(bytes >>> 6);
@@ -109,10 +110,10 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
       return NOTHING;
     },
     acl_check_cmd: args => {
-      const words = wordsOf(machine, args);
-      if (typeof words === 'string') throw fail(words);
-      machine.chargeRead(words[0]);
-      const answer = running().commands.mayRun(words);
+      const name = args.length === 0 ? null : wordOf(machine, args[0]);
+      if (name === null || wordsAfterName(machine, args) === null) throw fail(complaintAbout(args));
+      machine.chargeRead(name);
+      const answer = running().commands.mayRun(name);
       if (answer === null) throw fail('Invalid command passed to redis.acl_check_cmd()');
       return answer;
     },
@@ -146,21 +147,28 @@ export function addLog(library: LuaTable, { machine, operations }: Interpreter):
   library.set('REDIS_VERSION_NUM', REDIS_VERSION_NUMBER);
 }
 
-/**
- * Converts the arguments of a call to texts. Numbers get 17 digits, so that no precision is lost. Returns an error text if an argument is invalid.
- */
-function wordsOf(machine: Machine, args: Args): string[] | string {
-  if (args.length === 0) return 'Please specify at least one argument for this redis lib call';
-  const words: string[] = new Array(args.length);
-  for (let at = 0; at < args.length; at++) {
-    const value = args[at];
-    if (machine.isRevised) chargeWord(machine, value);
-    if (typeof value === 'string') words[at] = value;
-    else if (typeof value === 'number') words[at] = formatGeneral(value, 17);
-    else return 'Lua redis lib command arguments must be strings or integers';
+/** Converts an argument of a call to a text, or returns null. A number gets 17 digits, so that no precision is lost. */
+function wordOf(machine: Machine, value: Value): string | null {
+  if (machine.isRevised) chargeWord(machine, value);
+  if (typeof value === 'string') return value;
+  return typeof value === 'number' ? formatGeneral(value, 17) : null;
+}
+
+/** Returns null if an argument is invalid. */
+function wordsAfterName(machine: Machine, args: Args): string[] | null {
+  const words: string[] = new Array(args.length - 1);
+  for (let at = 1; at < args.length; at++) {
+    const word = wordOf(machine, args[at]);
+    if (word === null) return null;
+    words[at - 1] = word;
   }
   return words;
 }
+
+const complaintAbout = (args: Args): string =>
+  args.length === 0
+    ? 'Please specify at least one argument for this redis lib call'
+    : 'Lua redis lib command arguments must be strings or integers';
 
 function chargeWord(machine: Machine, value: Value): void {
   machine.chargeRead(value);

@@ -12,7 +12,7 @@ export const NO_DEADLINE = 0;
 export const UNKNOWN_HASH = 0;
 
 /** An entry without its value. */
-export class EntryHead {
+export interface EntryHead {
   readonly key: string;
   /** Hash of the key for the index, or `UNKNOWN_HASH`. */
   readonly hash: number;
@@ -23,31 +23,9 @@ export class EntryHead {
   readonly version: number;
   /** Log time in ms from which the key no longer exists, or `NO_DEADLINE`. A deadline given as Unix time carries a mark (`unix-deadline.ts`). */
   readonly deadlineMs: number;
-
-  constructor(key: string, hash: number, ref: number, slot: number, version: number, deadlineMs: number) {
-    this.key = key;
-    this.hash = hash;
-    this.ref = ref;
-    this.slot = slot;
-    this.version = version;
-    this.deadlineMs = deadlineMs;
-  }
 }
 
-export class Entry extends EntryHead {
+export interface Entry extends EntryHead {
   /** The value. A collection is not a copy: it changes in place, between `beforeChange` and `afterChange`. */
   readonly value: Value;
-
-  constructor(
-    key: string,
-    hash: number,
-    ref: number,
-    slot: number,
-    version: number,
-    deadlineMs: number,
-    value: Value,
-  ) {
-    super(key, hash, ref, slot, version, deadlineMs);
-    this.value = value;
-  }
 }

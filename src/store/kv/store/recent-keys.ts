@@ -5,7 +5,8 @@
  * @module
  */
 
-const PLACES = 32;
+const PLACE_BITS = 7;
+const PLACES = 2 ** PLACE_BITS;
 const MASK = PLACES - 1;
 /** A count that no group of hashes ever has. */
 const NEVER = -1;
@@ -19,20 +20,18 @@ export interface RecentKey {
 }
 
 export class RecentKeys {
-  readonly #places: readonly RecentKey[] = Array.from({ length: PLACES }, () => ({
-    key: '',
-    hash: 0,
-    ref: 0,
-    changes: NEVER,
-  }));
+  /** Filled on demand, because many stores live for one command only. */
+  readonly #places = new Array<RecentKey | null>(PLACES).fill(null);
   /** For each group of hashes, how often the index has added, moved or removed an entry. */
-  readonly #changes = new Float64Array(PLACES);
+  readonly #changes = new Array<number>(PLACES).fill(0);
 
   /** Returns the place of `key`. It may hold another key. The keys of one script differ mostly in their length and at their end. */
   placeOf(key: string): RecentKey {
     const { length } = key;
-    const end = length < 2 ? 0 : 3 * key.charCodeAt(length - 1) + key.charCodeAt(length - 2);
-    return this.#places[(end + 5 * length) & MASK] as RecentKey;
+    const end = length < 2 ? 0 : (key.charCodeAt(length - 1) << 8) | key.charCodeAt(length - 2);
+    const at = Math.imul((length << 16) | end, 0x9e3779b1) >>> (32 - PLACE_BITS);
+    this.#places[at] ??= { key: '', hash: 0, ref: 0, changes: NEVER };
+    return this.#places[at];
   }
 
   /** Whether `place` has the result that the index would give for `key` now. */

@@ -5,7 +5,9 @@
  */
 import { ownText } from '../../bytes/latin1.ts';
 import type { Command, Context, Cost } from '../../execution/command.ts';
-import { levelOfOpcode } from '../../level.ts';
+import { growsIncidentally } from '../../execution/growth-ceiling.ts';
+import { hasTrait } from '../../execution/usage.ts';
+import { levelOfOpcode, NEWEST_LEVEL } from '../../level.ts';
 
 /** Commands that concern the gateway or the connection, which a script does not have. */
 export const NOT_FROM_SCRIPTS: ReadonlySet<string> = new Set(
@@ -19,12 +21,15 @@ export const NOT_FROM_SCRIPTS: ReadonlySet<string> = new Set(
 /** As in Redis, a script has written after one of these commands, even if the command has removed nothing. */
 const STREAM_CLEANUPS: ReadonlySet<string> = new Set(['xtrim', 'xdelex', 'xackdel']);
 
-interface Callable {
+export interface Callable {
   readonly command: Command;
   /** Format level from which scripts know the command. */
   readonly level: number;
   readonly isStreamRead: boolean;
   readonly isCleanup: boolean;
+  readonly movesElement: boolean;
+  /** False if `growthCeiling` returns null at every level. */
+  readonly mayHaveCeiling: boolean;
 }
 
 /** By the name as a script writes it, such as `HGET`. Scripts use few spellings, so a full cache only stops growing. */
@@ -48,6 +53,8 @@ export function callableOf(context: Context, word: string): Callable | null {
     level: levelOfOpcode(row.opcode),
     isStreamRead: name.startsWith('xread'),
     isCleanup: STREAM_CLEANUPS.has(name),
+    movesElement: hasTrait(row, 'moves-element'),
+    mayHaveCeiling: growsIncidentally(row, NEWEST_LEVEL),
   };
   // The word may be a part of a large string, which the cache would keep alive.
   if (callables.size < MAX_CALLABLES) callables.set(ownText(word), callable);
