@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS } from '../../../../src/store/kv/limits.ts';
 import { isLimitError } from '../../../../src/store/kv/replies/limit-errors.ts';
 import { Replica } from '../replica.ts';
 
-const LIMITS = { ...DEFAULT_LIMITS, script: { ...DEFAULT_LIMITS.script, steps: 100_000 } };
+const LIMITS = { ...DEFAULT_LIMITS, script: { steps: 100_000, bytes: 2 ** 24 } };
 const append = (count: number): string => `for i = 1, ${count} do redis.call('xadd', 's', '9-*', 'f', i) end`;
 
 function figuresOf({ machine }: Replica): readonly number[] {
