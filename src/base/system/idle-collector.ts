@@ -15,11 +15,15 @@ const HAS_NO_REDUCER = 'raftkv:no-memory-reducer';
 const CHECK_MS = 4_000;
 /** Share of the time between two checks below which a thread is idle. */
 const IDLE_UTILIZATION = 0.1;
-/** Growth since the last collections from which a thread collects again. */
-const MIN_GROWTH_BYTES = 8 * 2 ** 20;
-const MIN_GROWTH_FACTOR = 1.1;
+/** Growth of the heap, or loss of data, from which a thread collects again. */
+const MIN_CHANGE_BYTES = 8 * 2 ** 20;
+const MIN_CHANGE_FACTOR = 1.1;
 /** V8 shrinks the young generation only if it has allocated little since the previous collection. */
 const COLLECTIONS = 3;
+
+let collectionsLeft = 0;
+
+const isMuchMore = (bytes: number, than: number): boolean => bytes > MIN_CHANGE_FACTOR * than + MIN_CHANGE_BYTES;
 
 /** Turns the memory reducer off in all threads that start from now on. Each of them that lives long must call `collectWhenIdle`. */
 export function replaceMemoryReducer(): void {
@@ -33,12 +37,11 @@ export function collectWhenIdle(checkMs = CHECK_MS): void {
   if (getEnvironmentData(HAS_NO_REDUCER) !== true) return;
   let lastUse = performance.eventLoopUtilization();
   let lowestBytes = heldBytes();
-  let collectionsLeft = 0;
   const check = async (): Promise<void> => {
     const isIdle = performance.eventLoopUtilization(lastUse).utilization < IDLE_UTILIZATION;
     const bytes = heldBytes();
     lowestBytes = Math.min(lowestBytes, bytes);
-    if (bytes > MIN_GROWTH_FACTOR * lowestBytes + MIN_GROWTH_BYTES) collectionsLeft = COLLECTIONS;
+    if (isMuchMore(bytes, lowestBytes)) collectionsLeft = COLLECTIONS;
     if (isIdle && collectionsLeft > 0) {
       collectionsLeft--;
       // This starts an incremental collection. `gc()` would stop a node with a large heap for so long that it loses its leadership.
@@ -50,6 +53,17 @@ export function collectWhenIdle(checkMs = CHECK_MS): void {
     timer.refresh();
   };
   const timer = setTimeout(() => void check(), checkMs).unref();
+}
+
+/** Returns a function to which a store reports the size of its data. A deletion leaves garbage although the heap does not grow. */
+export function watchDeletions(): (dataBytes: number) => void {
+  let highestBytes = 0;
+  return dataBytes => {
+    highestBytes = Math.max(highestBytes, dataBytes);
+    if (!isMuchMore(highestBytes, dataBytes)) return;
+    highestBytes = dataBytes;
+    collectionsLeft = COLLECTIONS;
+  };
 }
 
 function heldBytes(): number {

@@ -40,6 +40,6 @@ export interface Computer {
     progress: Pick<NodeDriver, 'isCatchingUp'>,
   ): NodeLimit;
   idleCores(setting: ClusterConfig['idleCores'], onFailure: (why: string) => void): IdleCores | null;
-  /** Returns a function that measures the thread since its previous call. */
-  watchThread(): () => ThreadUsage;
+  /** Returns a function that measures the thread since its previous call, and frees the memory of deleted data later. */
+  watchThread(): (dataBytes: number) => ThreadUsage;
 }

@@ -61,7 +61,7 @@ export class NodeReporter {
   readonly #flags: NodeFlags;
   /** Report interval of a busy node. */
   readonly #intervalMs: number;
-  readonly #threadUsage: () => ThreadUsage;
+  readonly #threadUsage: (dataBytes: number) => ThreadUsage;
   #mark = '';
   #lookedAtMs = 0;
   #reportedAtMs = 0;
@@ -178,7 +178,7 @@ export class NodeReporter {
     this.#hashIfDue();
     const { raft, mailboxDepth, keys, dataBytes } = this.#driver.status();
     this.#isTimerRunningOut = raft.role !== 'leader' && raft.electionElapsedMs >= TIMER_REPORT_MS;
-    const { heapBytes, busy } = this.#threadUsage();
+    const { heapBytes, busy } = this.#threadUsage(dataBytes);
     const syncs = this.#parts.disk.syncs.sample(this.#reportedAtMs);
     return {
       raft,

@@ -6,6 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { addressSpaceLimit } from '../../base/system/address-space.ts';
+import { watchDeletions } from '../../base/system/idle-collector.ts';
 import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.ts';
 import { noteSharedFile } from '../common/threads/shared-garbage.ts';
 import { THIS_SYSTEM } from '../common/threads/this-system.ts';
@@ -50,7 +51,9 @@ export const THIS_COMPUTER: Computer = {
   idleCores: (setting, onFailure) => IdleCores.open(setting, onFailure),
   watchThread() {
     let last = performance.eventLoopUtilization();
-    return () => {
+    const noteData = watchDeletions();
+    return dataBytes => {
+      noteData(dataBytes);
       const now = performance.eventLoopUtilization();
       const busy = performance.eventLoopUtilization(now, last).utilization;
       last = now;
