@@ -45,7 +45,8 @@ export async function askBeforeElection(
   if (isRaft() && !isOpen) return (await waitFor(election)) ?? ask();
   let hasSent = false;
   const look = setTimeout(() => {
-    hasSent = control.status().links.some(({ counters }) => counters.sent > 0);
+    // The link from a node to itself counts the messages of clients.
+    hasSent = control.status().links.some(({ from, to, counters }) => from !== to && counters.sent > 0);
   }, PASSED_ON_MS);
   const answer = await ask().finally(() => clearTimeout(look));
   const { reply, unknown = false } = answer.result ?? {};
