@@ -54,7 +54,15 @@ export function deployableBuild(commit: string): string | null {
   if (main === null) return null;
   const file = join(main.slice(0, -MAIN.length), 'package.json');
   const manifest = JSON.parse(readFileSync(file, 'utf8')) as { readonly dependencies: object };
-  const dependencies = { ...manifest.dependencies, commander: '*', comlink: '*' };
+  const bundled = [
+    'commander',
+    'comlink',
+    '@exodus/bytes',
+    'damerau-levenshtein',
+    'denque',
+    'get-east-asian-width',
+  ];
+  const dependencies = { ...manifest.dependencies, ...Object.fromEntries(bundled.map(name => [name, '*'])) };
   // Other tests may read the manifest meanwhile.
   writeFileSync(`${file}.new`, JSON.stringify({ ...manifest, files: ['dist'], dependencies }));
   renameSync(`${file}.new`, file);

@@ -23,7 +23,8 @@ const COLLECTIONS = 3;
 
 let collectionsLeft = 0;
 
-const isMuchMore = (bytes: number, than: number): boolean => bytes > MIN_CHANGE_FACTOR * than + MIN_CHANGE_BYTES;
+const isMuchMore = (bytes: number, than: number): boolean =>
+  bytes > MIN_CHANGE_FACTOR * than + MIN_CHANGE_BYTES;
 
 /** Turns the memory reducer off in all threads that start from now on. Each of them that lives long must call `collectWhenIdle`. */
 export function replaceMemoryReducer(): void {

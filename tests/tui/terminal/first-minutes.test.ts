@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { programPath } from '../../../src/base/system/entries.ts';
-import { SCENE_NAMES } from '../../../src/explain/tour/scenes.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
 import { casesOf } from '../../helpers/long-form.ts';
@@ -32,14 +31,12 @@ async function findOwnScript(terminal: TmuxTerminal, folder: string): Promise<vo
   await terminal.waitFor('the panels', screen => screen.includes('q quit'), HANG_MS);
 }
 
-/** Plays the scene from the menu to its end with the keys that the screen suggests. */
+/** Plays the scene to its end with the keys that the screen suggests. */
 async function playFigure8(terminal: TmuxTerminal): Promise<void> {
-  terminal.type('T');
-  await terminal.waitFor('the menu', screen => screen.includes('enter play it'), HANG_MS);
-  for (const name of SCENE_NAMES.slice(0, SCENE_NAMES.indexOf('old-term') + 1)) {
-    terminal.press('Down');
-    await terminal.waitFor(name, screen => screen.includes(`▶ ${name} `), HANG_MS);
-  }
+  terminal.type(':');
+  await terminal.waitFor('the prompt', screen => !screen.includes('Press : to begin'), HANG_MS);
+  terminal.type('scene old-term');
+  await terminal.waitFor('the command', screen => screen.includes('scene old-term'), HANG_MS);
   terminal.press('Enter');
   const said: string[] = [];
   const isNew = (screen: string): boolean => {
