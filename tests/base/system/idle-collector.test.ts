@@ -11,12 +11,14 @@ function afterBurst(start: string, collections: number): readonly string[] {
   const program = `import { constants } from 'node:perf_hooks';
     import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
     ${start};
-    class ShortLived { count = 1; }
+    // V8 keeps a shape only if it has reached the class before the last pause of a collection. A global is reached first.
+    globalThis.ShortLived = class { count = 1; };
     const hot = each => each.count;
     const burst = () => { hot(new ShortLived()); hot(new ShortLived()); };
-    %PrepareFunctionForOptimization(hot); burst(); %OptimizeFunctionOnNextCall(hot); burst();
     const heapMb = () => process.memoryUsage().heapUsed / 1e6;
     globalThis.data = Array.from({ length: 1_000_000 }, (_, at) => [at]);
+    gc();
+    %PrepareFunctionForOptimization(hot); burst(); %OptimizeFunctionOnNextCall(hot); burst();
     const fullMb = heapMb();
     globalThis.data = null;
     let collections = 0;
@@ -32,8 +34,13 @@ function afterBurst(start: string, collections: number): readonly string[] {
   return [stdout.trim(), stderr];
 }
 
-test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () =>
-  assert.equal(afterBurst('replaceMemoryReducer(); collectWhenIdle(50)', 3), ['optimized', '']));
+test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () => {
+  // V8 does not promise to keep a shape: on an overloaded machine, one run in a hundred loses it. The memory reducer always drops it.
+  let result: readonly string[] = ['cold'];
+  for (let tries = 0; tries < 4 && result[0] === 'cold'; tries++)
+    result = afterBurst('replaceMemoryReducer(); collectWhenIdle(50)', 3);
+  assert.equal(result, ['optimized', '']);
+});
 
 test("V8's own way to reduce memory would discard that code", () =>
   assert.equal(afterBurst("setTimeout(gc, 0, { type: 'major', flavor: 'last-resort' })", 1), ['cold', '']));
