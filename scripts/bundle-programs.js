@@ -28,12 +28,12 @@ const THREADS = [
   'load',
   'own-nodes',
   'redis-target',
-  'replay',
+  'replay-log',
   'series',
   'script-seed',
   'simulate',
   'try-draft',
-  'undo',
+  'undo-worker',
 ];
 const LICENCES = 'LICENCES.txt';
 

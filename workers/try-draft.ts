@@ -6,7 +6,7 @@
 import './pass-bugs.ts';
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../src/base/text/errors.ts';
-import type { Draft } from '../src/cluster/chaos/language/recording.ts';
+import type { Draft } from '../src/cluster/chaos/language/session-recording.ts';
 import { scriptWorkloadOf } from '../src/sim/cluster/simulated-cluster.ts';
 import { tryDraft } from '../src/sim/cluster/try-draft.ts';
 

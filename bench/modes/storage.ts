@@ -15,7 +15,7 @@ import { scratchFolder } from '../scratch.ts';
 import type { CatchUp } from '../storage/catch-up.ts';
 import type { SnapshotMade } from '../storage/make-snapshot.ts';
 import type { Recovery } from '../storage/recover.ts';
-import type { UndoTimes } from '../storage/undo.ts';
+import type { UndoTimes } from '../storage/undo-times.ts';
 
 const MILLION = 1_000_000;
 const LIMIT_MS = 180_000;

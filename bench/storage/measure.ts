@@ -8,7 +8,7 @@ import { measureCatchUp } from './catch-up.ts';
 import { fillLog } from './directory.ts';
 import { makeSnapshot } from './make-snapshot.ts';
 import { recover } from './recover.ts';
-import { measureUndo } from './undo.ts';
+import { measureUndo } from './undo-times.ts';
 
 /** Ratio of log entries to keys. */
 const ENTRIES_PER_KEY = 10;

@@ -11,7 +11,7 @@ import { commandLine, textOfArgument, wordOf } from '../cluster/data/stored-entr
 import { markerIn } from '../ops/undo/marker.ts';
 import type { Conflicts, Listed, LoggedCommand, UndoPlan } from '../ops/undo/plan.ts';
 import type { ConflictRule } from '../ops/undo/restoration.ts';
-import type { UndoResult } from '../ops/undo/undo.ts';
+import type { UndoResult } from '../ops/undo/run-undo.ts';
 import { keyJson, keyLines, keyText, restLines } from './key-lines.ts';
 
 const LATER_COMMANDS = 3;

@@ -9,7 +9,7 @@ import { plainCount } from '../base/text/count.ts';
 import { printableLine } from '../base/text/printable.ts';
 import type { CheckResult } from './check.ts';
 import { endingsText } from './conversations/endings.ts';
-import { isConversation } from './conversations/recording.ts';
+import { isConversation } from './conversations/history-lines.ts';
 import { tableJson } from './experiment-tables.ts';
 import { MAX_LOST } from './guarantees/key-histories.ts';
 import { guaranteesText } from './guarantees/verdict-text.ts';

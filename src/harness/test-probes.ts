@@ -6,7 +6,7 @@
 
 import type { ClusterUnderTest } from './cluster-under-test.ts';
 import type { TimedEnding } from './conversations/endings.ts';
-import { endingOf } from './conversations/recording.ts';
+import { endingOf } from './conversations/history-lines.ts';
 import { GUARANTEES, type GuaranteeVerdict } from './guarantees/guarantees.ts';
 import { HistoryWriter } from './history/history-file.ts';
 import { runNote } from './history/run-notes.ts';

@@ -16,7 +16,7 @@ import { type CheckResult, HistoryError, ModelError } from './check.ts';
 import { type CheckFileOptions, checkHistoryFile, judgeChecked } from './check-file.ts';
 import type { ClusterUnderTest } from './cluster-under-test.ts';
 import { type ConversationCounts, countEndings, doubtAboutEndings } from './conversations/endings.ts';
-import { isConversation } from './conversations/recording.ts';
+import { isConversation } from './conversations/history-lines.ts';
 import { Deadline, unlessAborted } from './deadline.ts';
 import type { GuaranteeVerdict } from './guarantees/guarantees.ts';
 import { brokenIn } from './guarantees/verdict-text.ts';

@@ -17,11 +17,15 @@ import type { Fault, FaultName } from './plan/plan.ts';
 
 const RETRY_MS = 400;
 
-/**
- * Result of an attempt. A function: the fault is active, and the function ends it. `impossible`: the fault cannot happen now. `begun`: the fault has
- * been started and handles its own result.
- */
-type Attempt = (() => void) | 'impossible' | 'begun';
+/** A `requested` fault handles its own result. */
+type Attempt =
+  | { readonly kind: 'active'; readonly end: () => void }
+  | { readonly kind: 'impossible' }
+  | { readonly kind: 'requested' };
+
+const active = (end: () => void): Attempt => ({ kind: 'active', end });
+const IMPOSSIBLE: Attempt = { kind: 'impossible' };
+const REQUESTED: Attempt = { kind: 'requested' };
 
 const OK = { kind: 'ok' } as const;
 const RIGHT_CLOCK = { offsetMs: 0, rate: 1 };
@@ -54,11 +58,11 @@ export class FaultRunner {
     const again = (): void => this.#attempt(fault, tries + 1);
     for (const target of this.#choices(fault, tries)) {
       const attempt = this.#begin(target, again);
-      if (attempt === 'impossible') continue;
-      if (attempt === 'begun') return;
+      if (attempt.kind === 'impossible') continue;
+      if (attempt.kind === 'requested') return;
       this.#happened(fault);
       queue.after(fault.forMs, () => {
-        if (!this.#over) attempt();
+        if (!this.#over) attempt.end();
       });
       return;
     }
@@ -134,21 +138,21 @@ export class FaultRunner {
       case 'partition':
         return this.#partition(fault.groups);
       case 'one-way':
-        return network.block('cut', fault.from, fault.to);
+        return active(network.block('cut', fault.from, fault.to));
       case 'clog':
-        return network.block('clogged', fault.from, fault.to);
+        return active(network.block('clogged', fault.from, fault.to));
       case 'drop':
         network.extraDrop = fault.probability;
-        return () => {
+        return active(() => {
           network.extraDrop = 0;
-        };
+        });
       default: {
         const node = group.nodes[fault.node];
-        if (node === undefined) return 'impossible';
+        if (node === undefined) return IMPOSSIBLE;
         if (fault.kind === 'add') return this.#add(fault, node, again);
         if (fault.kind === 'remove') return this.#remove(fault, node, again);
         if (fault.kind === 'transfer') return this.#transfer(fault, node, again);
-        return node.driver === null ? 'impossible' : this.#troubleNode(fault, node, again);
+        return node.driver === null ? IMPOSSIBLE : this.#troubleNode(fault, node, again);
       }
     }
   }
@@ -158,23 +162,23 @@ export class FaultRunner {
     switch (fault.kind) {
       case 'timeout':
         void this.#perform({ kind: 'request', node, request: { kind: 'campaign' } });
-        return () => undefined;
+        return active(() => undefined);
       case 'slow-disk':
         target.disk.setSyncMs(fault.hangs ? Number.POSITIVE_INFINITY : fault.syncMs);
-        return () => target.disk.setSyncMs(null);
+        return active(() => target.disk.setSyncMs(null));
       case 'disk-full':
         void this.#perform({ kind: 'disk', node, fault: { kind: 'full' } });
-        return () => void this.#perform({ kind: 'disk', node, fault: OK });
+        return active(() => void this.#perform({ kind: 'disk', node, fault: OK }));
       case 'disk-error':
         void this.#perform({ kind: 'disk', node, fault: { kind: 'eio' } });
-        return () => void this.#powerCycle(target);
+        return active(() => void this.#powerCycle(target));
       case 'bit-flip':
         return this.#machine.group.mayLose(node)
           ? this.#await(fault, again, this.#flipBit(target, fault.forMs))
-          : 'impossible';
+          : IMPOSSIBLE;
       case 'clock':
         void this.#perform({ kind: 'clock', node, offsetMs: fault.offsetMs, rate: fault.rate });
-        return () => void this.#perform({ kind: 'clock', node, ...RIGHT_CLOCK });
+        return active(() => void this.#perform({ kind: 'clock', node, ...RIGHT_CLOCK }));
       case 'snapshot':
         return this.#await(
           fault,
@@ -182,7 +186,7 @@ export class FaultRunner {
           this.#perform({ kind: 'request', node, request: { kind: 'snapshot' } }),
         );
       default:
-        return 'impossible';
+        return IMPOSSIBLE;
     }
   }
 
@@ -202,20 +206,20 @@ export class FaultRunner {
 
   #crash(targets: readonly SimulatedNode[]): Attempt {
     const hit = targets.filter(({ running }) => running !== null);
-    if (hit.length === 0) return 'impossible';
+    if (hit.length === 0) return IMPOSSIBLE;
     for (const { index } of hit) void this.#perform({ kind: 'kill', node: index });
-    return () => {
+    return active(() => {
       for (const node of hit) this.#revive(node);
-    };
+    });
   }
 
   #pause(targets: readonly SimulatedNode[]): Attempt {
     const hit = targets.filter(({ life }) => life === 'up');
-    if (hit.length === 0) return 'impossible';
+    if (hit.length === 0) return IMPOSSIBLE;
     for (const { index } of hit) void this.#perform({ kind: 'pause', node: index });
-    return () => {
+    return active(() => {
       for (const { index } of hit) void this.#perform({ kind: 'resume', node: index });
-    };
+    });
   }
 
   #partition(groups: readonly (readonly number[])[]): Attempt {
@@ -224,9 +228,9 @@ export class FaultRunner {
       const apart = all.filter(to => !groups.some(group => group.includes(from) && group.includes(to)));
       return this.#machine.network.block('cut', [from], apart);
     });
-    return () => {
+    return active(() => {
       for (const end of ends) end();
-    };
+    });
   }
 
   /** The fault counts if its request succeeds. Otherwise it is retried. */
@@ -235,15 +239,15 @@ export class FaultRunner {
       if (isDone) this.#happened(fault);
       else this.#machine.time.queue.after(RETRY_MS, again);
     });
-    return 'begun';
+    return REQUESTED;
   }
 
   #transfer(fault: Fault, node: SimulatedNode, again: () => void): Attempt {
     const { group } = this.#machine;
     const leader = group.leader();
-    if (leader === null || !group.hasMember(node)) return 'impossible';
+    if (leader === null || !group.hasMember(node)) return IMPOSSIBLE;
     // The node is the leader already, as planned, but this does not count as a transfer.
-    if (leader === node) return this.#fired.has('transfer') ? 'begun' : 'impossible';
+    if (leader === node) return this.#fired.has('transfer') ? REQUESTED : IMPOSSIBLE;
     return this.#await(fault, again, this.#perform({ kind: 'transfer', node: node.index }));
   }
 
@@ -251,14 +255,14 @@ export class FaultRunner {
     const { runtime } = this.#machine;
     const { roster } = runtime;
     const isFree = roster.has(index) ? roster.get(index).record.isRemoved : index === roster.size;
-    if (!isFree || runtime.view.leader() === null) return 'impossible';
+    if (!isFree || runtime.view.leader() === null) return IMPOSSIBLE;
     return this.#await(fault, again, this.#changeMembers(runtime.inTurn(() => addNode(runtime, index))));
   }
 
   #remove(fault: Fault, node: SimulatedNode, again: () => void): Attempt {
     const { group, runtime } = this.#machine;
     if (!group.hasMember(node) || !group.mayLose(node.index) || runtime.view.leader() === null)
-      return 'impossible';
+      return IMPOSSIBLE;
     return this.#await(fault, again, this.#changeMembers(removeNode(runtime, node.index, false)));
   }
 

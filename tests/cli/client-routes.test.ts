@@ -13,7 +13,7 @@ import { runLine } from '../../src/cli/remote/command-line.ts';
 import { type LocatedCluster, runOnControl } from '../../src/cli/remote/connection.ts';
 import { runKeyOperation } from '../../src/cli/remote/key-operation.ts';
 import type { KvAction } from '../../src/cluster/chaos/language/kv-action.ts';
-import type { Recording } from '../../src/cluster/chaos/language/recording.ts';
+import type { Recording } from '../../src/cluster/chaos/language/session-recording.ts';
 import { type Cluster, startCluster } from '../../src/index.ts';
 import { freePorts } from '../helpers/free-ports.ts';
 import { LASTING_LEADER, PATIENT_REQUESTS, workspace } from '../helpers/serve.ts';

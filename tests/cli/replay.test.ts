@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Recording } from '../../src/explain/page/recording/recording.ts';
+import type { Recording } from '../../src/explain/page/recording/page-recording.ts';
 import { FIGURE_8 } from '../explain/page/figure-8.ts';
 import { raftkv } from '../helpers/serve.ts';
 

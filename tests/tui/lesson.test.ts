@@ -8,7 +8,7 @@ import { readTrace } from '../../src/explain/replay/trace-events.ts';
 import { type Cluster, startCluster } from '../../src/index.ts';
 import { pageOfSession } from '../../tui/activities/page/session-page.ts';
 import { ownPlays } from '../../tui/activities/plays.ts';
-import { Replay } from '../../tui/activities/replay/replay.ts';
+import { Replay } from '../../tui/activities/replay/trace-replay.ts';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.ts';
 import { LiveScreen } from './live-screen.ts';
 

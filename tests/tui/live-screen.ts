@@ -85,7 +85,7 @@ export class LiveScreen {
     const event = { kind: 'key', name, text: name.length === 1 ? name : '' } as const;
     this.#happen({ kind: 'input', event, nowMs: Date.now() });
     this.#happen({ kind: 'typing-paused', nowMs: Date.now() });
-    this.#live.rest.wake();
+    this.#live.idleDetector.wake();
   }
 
   /** Chooses an entry in the menu of scenes and scripts. */

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseTrace } from '../../src/explain/replay/trace-events.ts';
 import { ReplayPlayer } from '../../tui/activities/replay/recorded-cluster.ts';
-import { Replay } from '../../tui/activities/replay/replay.ts';
+import { Replay } from '../../tui/activities/replay/trace-replay.ts';
 import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 import { LiveScreen } from './live-screen.ts';
 import { User } from './user.ts';

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../src/base/random.ts';
 import { rowOf } from '../../src/cluster/chaos/language/command-table.ts';
-import type { Recording } from '../../src/cluster/chaos/language/recording.ts';
+import type { Recording } from '../../src/cluster/chaos/language/session-recording.ts';
 import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
 import { parseScript } from '../../src/cluster/chaos/script/script.ts';
 import type { ClusterHandle } from '../../src/cluster/control/handle.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { Script, Statement } from '../../src/cluster/chaos/script/script.ts';
-import { undoLines } from '../../src/cluster/common/actions/undo.ts';
+import { healLines } from '../../src/cluster/common/actions/heal-node.ts';
 import type { Cluster } from '../../src/cluster/library/cluster.ts';
 
 /** Thrown if the cluster cannot be reset. */
@@ -84,7 +84,7 @@ export class StoreReset {
 
   async #repair(): Promise<void> {
     const { nodes } = await this.#cluster.status();
-    for (const line of ['heal', ...nodes.flatMap(undoLines), 'wait until converged within 20s'])
+    for (const line of ['heal', ...nodes.flatMap(healLines), 'wait until converged within 20s'])
       await this.#execute(line);
   }
 

@@ -23,7 +23,7 @@ import { EMPTY_LINE } from '../state/prompt/line-editor.ts';
 import { send, sendUndoable, withoutEndedLesson } from '../state/send.ts';
 import { digitOf, LINK_METRICS, PANELS, type State } from '../state/state.ts';
 import { type ActionHandler, note, only, type ReplayMove, withEffect } from '../state/step.ts';
-import { linesBack } from '../state/undo.ts';
+import { linesBack } from '../state/undoable-commands.ts';
 import { openCalls } from './calls-input.ts';
 import { copy } from './copy-action.ts';
 import { dropFilter, openFilter, withQuery } from './filter-input.ts';

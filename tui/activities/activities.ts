@@ -29,7 +29,7 @@ import type { GuestFacts } from '../state/guest.ts';
 import type { LocalCommand } from '../state/local-command.ts';
 import type { PanelId, Toast } from '../state/state.ts';
 import type { ScriptMove } from '../state/step.ts';
-import { linkLines } from '../state/undo.ts';
+import { linkLines } from '../state/undoable-commands.ts';
 import { watchClients } from './client-watch.ts';
 import { type FateWatchContext, watchFates } from './fate-watch.ts';
 import { watchFlights } from './flight-watch.ts';

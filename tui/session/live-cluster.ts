@@ -28,8 +28,8 @@ import { hasOverviewRoom } from '../state/overview.ts';
 import type { SessionEvent } from '../state/session-event.ts';
 import type { Activities as ActivityViews } from '../state/state.ts';
 import type { Cause, StateStore } from '../state/store.ts';
+import { IdleDetector } from './idle-detector.ts';
 import { followInterestOf, replaysElections, wantedFatesOf, watchedKeysOf } from './interests.ts';
-import { Rest } from './rest.ts';
 import type { SessionOptions } from './session-options.ts';
 import { Silence } from './silence.ts';
 
@@ -72,7 +72,7 @@ const isPolled = ({ check, flights, replicas, following }: Partial<ActivityViews
 
 export class LiveCluster {
   readonly activities: Activities;
-  readonly rest = new Rest(isResting => this.#setResting(isResting));
+  readonly idleDetector = new IdleDetector(isIdle => this.#setResting(isIdle));
   readonly #handle: ClusterHandle;
   readonly #context: LiveClusterContext;
   readonly #captions: CaptionTrace | null;
@@ -194,7 +194,7 @@ export class LiveCluster {
     this.#bugs.look(status);
     if (this.#bugs.first !== null) this.#context.showBug(this.#bugs.first);
     this.#commit = status.commit;
-    this.rest.heard(status, this.#isInUse());
+    this.idleDetector.onStatus(status, this.#isInUse());
     if (status.atMs > (this.#readAtMs ?? 0)) this.#paceLoad(status);
     if (this.#guest === null) this.#showSnapshot(status);
     if (this.#hasServed || !isServing(status)) return;

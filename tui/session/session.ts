@@ -116,7 +116,7 @@ export class UiSession {
     this.#terminal = new Terminal(this.#screen, {
       onInput: events => {
         this.#store.together(() => this.#input.take(events));
-        if (!this.#isEnding) this.#live?.rest.wake();
+        if (!this.#isEnding) this.#live?.idleDetector.wake();
       },
       onResize: () => this.#onResize(),
       onEnd: code => this.#requestEnd(code),

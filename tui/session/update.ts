@@ -66,7 +66,7 @@ import { setLine } from '../state/prompt/line-editor.ts';
 import type { SessionEvent } from '../state/session-event.ts';
 import type { Activities, Phase, State, Toast } from '../state/state.ts';
 import { andThen, only, type Surroundings, type Transition, withEffect } from '../state/step.ts';
-import { forgetFailed } from '../state/undo.ts';
+import { forgetFailed } from '../state/undoable-commands.ts';
 import { withFates } from '../state/write-fates.ts';
 import { withWriteAt } from '../state/write-replay.ts';
 import type { TerminalAnswer } from '../terminal/answers.ts';

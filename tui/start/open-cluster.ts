@@ -20,7 +20,7 @@ import type { Script } from '../../src/cluster/chaos/script/script.ts';
 import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
 import type { ClusterOptions } from '../../src/cluster/library/cluster-options.ts';
 import { readTrace } from '../../src/explain/replay/trace-events.ts';
-import { Replay } from '../activities/replay/replay.ts';
+import { Replay } from '../activities/replay/trace-replay.ts';
 import { changeOf } from '../state/command-changes.ts';
 import { READ_ONLY } from '../state/send.ts';
 import type { Arguments } from './arguments.ts';

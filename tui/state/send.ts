@@ -14,7 +14,7 @@ import { withoutFinishedRecord } from './following.ts';
 import { actionOf, isKeyCommand, type Job, plannedMs } from './jobs.ts';
 import type { State } from './state.ts';
 import type { Effect, Transition } from './step.ts';
-import { rememberBefore } from './undo.ts';
+import { rememberBefore } from './undoable-commands.ts';
 import { readKey, withoutCommittedWrite, withWrite, writtenKey } from './write-replay.ts';
 
 /** Maximum number of commands without a reply. Further commands are rejected with a message. */

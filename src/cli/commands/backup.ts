@@ -16,7 +16,7 @@ import { localTime } from '../../base/text/local-time.ts';
 import { isDisputed, otherClusterText } from '../../cluster/control/status/other-clusters.ts';
 import { DirectoryLocked } from '../../cluster/data/directory-lock.ts';
 import { type LogPlace, type Moment, placeText } from '../../cluster/data/log-place.ts';
-import { isUndo } from '../../cluster/data/replay.ts';
+import { isUndo } from '../../cluster/data/log-replay.ts';
 import { EntryCrashes } from '../../cluster/data/replayed-state.ts';
 import { entryLines } from '../../cluster/data/stored-entry.ts';
 import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.ts';

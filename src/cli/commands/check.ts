@@ -18,7 +18,7 @@ import { TextError } from '../../base/text/text-error.ts';
 import { wholeNumber } from '../../flags/arguments.ts';
 import { type CheckResult, HistoryError, ModelError } from '../../harness/check.ts';
 import { judgeHistoryFile } from '../../harness/check-file.ts';
-import { isConversation } from '../../harness/conversations/recording.ts';
+import { isConversation } from '../../harness/conversations/history-lines.ts';
 import { brokenIn, guaranteesText, namedProofs } from '../../harness/guarantees/verdict-text.ts';
 import { findsUnwrittenZero } from '../../harness/history/initial-value.ts';
 import type { Judgement } from '../../harness/judge.ts';

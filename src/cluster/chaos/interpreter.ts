@@ -41,8 +41,8 @@ import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/sto
 import { helpOf, helpText } from './language/help.ts';
 import { damagesLinks, parse, wordsOf } from './language/parse.ts';
 import { quoteText } from './language/quote.ts';
-import type { Recording, TryDraft } from './language/recording.ts';
 import { remarkOn, remarkOnNames } from './language/remark.ts';
+import type { Recording, TryDraft } from './language/session-recording.ts';
 import { CommandSyntaxError } from './language/syntax-error.ts';
 import { LineReport, logKindOf } from './line-report.ts';
 import {

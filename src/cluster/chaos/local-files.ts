@@ -13,7 +13,7 @@ import type { ParseContext } from './language/argument-reader.ts';
 import type { Action } from './language/command-table.ts';
 import { parse } from './language/parse.ts';
 import { print } from './language/print.ts';
-import { type Recording, writtenText } from './language/recording.ts';
+import { type Recording, writtenText } from './language/session-recording.ts';
 import { CommandSyntaxError } from './language/syntax-error.ts';
 import { DRAFT_REQUEST } from './owner-requests.ts';
 

@@ -10,7 +10,6 @@ import { loadMachine } from '../../store/node/load-machine.ts';
 import type { DataDirectory } from './data-directory.ts';
 import { HostLog } from './host-log.ts';
 import { type LogPlace, type Moment, placeText } from './log-place.ts';
-import { historyRanges, indexAt, rangesText } from './log-timeline.ts';
 import {
   cutOf,
   Replay,
@@ -18,7 +17,8 @@ import {
   StateDiffers,
   type StoredState,
   skippedPlaces,
-} from './replay.ts';
+} from './log-replay.ts';
+import { historyRanges, indexAt, rangesText } from './log-timeline.ts';
 import { storedEntries } from './stored-entry.ts';
 import type { HashEvidence } from './stored-hashes.ts';
 

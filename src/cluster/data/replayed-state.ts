@@ -14,7 +14,7 @@ import type { StateMachine } from '../../store/kv/state-machine.ts';
 import { THREAD_STACK_MB } from '../../store/lua/machine.ts';
 import { planMemory } from '../common/threads/memory-plan.ts';
 import { DataDirectory } from './data-directory.ts';
-import { APPLYING, isUndo, type StoredState } from './replay.ts';
+import { APPLYING, isUndo, type StoredState } from './log-replay.ts';
 import { entryLines, type StoredEntry, storedEntry } from './stored-entry.ts';
 import { storedState } from './stored-state.ts';
 
@@ -67,7 +67,7 @@ export async function replayedState(...[path, options]: ReplayTask): Promise<Rep
   const nodes =
     options?.node === undefined ? [] : DataDirectory.existing(path).nodes.filter(node => !node.isRemoved);
   const { heapMb, processMb } = planMemory(Math.max(nodes.length, 1));
-  const worker = new Worker(threadEntry('replay'), {
+  const worker = new Worker(threadEntry('replay-log'), {
     workerData: [path, { ...options, applying }] satisfies ReplayTask,
     execArgv: THREAD_FLAGS,
     resourceLimits: { stackSizeMb: THREAD_STACK_MB, maxOldGenerationSizeMb: heapMb },

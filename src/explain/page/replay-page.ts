@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { embeddedJson, escapeHtml, sentenceHtml, wordsHtml } from '../../harness/report/html.ts';
 import { pageAsset } from '../../harness/report/page-asset.ts';
 import { PALETTE_CSS } from '../../harness/report/palette.ts';
-import type { LogLine, Recording, Verdict } from './recording/recording.ts';
+import type { LogLine, Recording, Verdict } from './recording/page-recording.ts';
 
 export interface PageFacts {
   readonly title: string;

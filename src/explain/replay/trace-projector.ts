@@ -10,7 +10,7 @@ import { joinFacts } from '../../cluster/common/history/history.ts';
 import type { Fact } from '../../cluster/common/reasons/fact.ts';
 import { longestDelayMs } from '../../contract/link-faults.ts';
 import { PlaybackRecorder } from '../page/recorder/recorder.ts';
-import type { FlightMessage, Note, Verdict } from '../page/recording/recording.ts';
+import type { FlightMessage, Note, Verdict } from '../page/recording/page-recording.ts';
 import { factLine, isAboutPreVote, isToldAsFact } from '../view/fact-lines.ts';
 import { messagePoints, numberOf } from '../view/messages.ts';
 import { describeEvent } from './describe-event.ts';

@@ -10,7 +10,7 @@ import { readLines } from '../../base/text/read-lines.ts';
 import { nameOfFile } from '../../base/text/read-text.ts';
 import { beginningOf } from '../../base/text/shorten.ts';
 import type { PlaybackRecorder } from '../page/recorder/recorder.ts';
-import type { LogLine, Verdict } from '../page/recording/recording.ts';
+import type { LogLine, Verdict } from '../page/recording/page-recording.ts';
 import { parseLine, runsInOrder, type TracedEvent, TraceError } from './trace-events.ts';
 import { TraceProjector } from './trace-projector.ts';
 

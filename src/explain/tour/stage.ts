@@ -6,8 +6,8 @@
 
 import { messageOf } from '../../base/text/errors.ts';
 import { shorten } from '../../base/text/shorten.ts';
+import { healLines } from '../../cluster/common/actions/heal-node.ts';
 import { isFailed, isWon, type RecordedElection } from '../../cluster/common/actions/recorded-election.ts';
-import { undoLines } from '../../cluster/common/actions/undo.ts';
 import type { ClusterHandle, CommandResult } from '../../cluster/control/handle.ts';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
 import type { TourPanel, VisiblePart } from '../view/activity-views.ts';
@@ -213,7 +213,7 @@ export class Stage {
   /** Repairs the cluster: all nodes run, disks and clocks are correct, all links are perfect, and all logs are equal, also after `lines`. */
   async restore(...lines: readonly string[]): Promise<void> {
     const { nodes } = await this.status();
-    await this.run('heal', ...nodes.flatMap(undoLines));
+    await this.run('heal', ...nodes.flatMap(healLines));
     await this.settle();
     if (lines.length === 0) return;
     await this.run(...lines);

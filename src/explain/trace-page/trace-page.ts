@@ -6,7 +6,7 @@
 
 import { basename } from 'node:path';
 import { withProofTimes } from '../../harness/history/proof-text.ts';
-import type { Verdict } from '../page/recording/recording.ts';
+import type { Verdict } from '../page/recording/page-recording.ts';
 import { replayPage } from '../page/replay-page.ts';
 import { recordTrace } from '../replay/trace-recording.ts';
 import { aboutText } from './about.ts';

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { CONVERSATION_SCENE } from '../conversations/recording.ts';
+import { CONVERSATION_SCENE } from '../conversations/history-lines.ts';
 import type { AnyWorkloadName, ProbeWorkloadName } from '../workloads/workload-names.ts';
 import { RETIRED_CHECKS } from './old-histories/retired-checks.ts';
 import { RACE_SCENE } from './races/check-race.ts';

@@ -8,7 +8,7 @@ import { plainCount } from '../../base/text/count.ts';
 import { shellCommand } from '../../base/text/shell.ts';
 import type { Violation } from '../check.ts';
 import { endingsText } from '../conversations/endings.ts';
-import { isConversation } from '../conversations/recording.ts';
+import { isConversation } from '../conversations/history-lines.ts';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.ts';
 import { CLIENT_STEP, clientText, READS } from '../history/history.ts';
 import { intervalsOf, operationText } from '../history/picture.ts';

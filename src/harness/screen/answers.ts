@@ -5,7 +5,7 @@
  * @module
  */
 import { count, grouped } from '../../base/text/count.ts';
-import { isConversation } from '../conversations/recording.ts';
+import { isConversation } from '../conversations/history-lines.ts';
 import {
   GUARANTEES,
   type GuaranteeName,

@@ -7,7 +7,12 @@
 import { codeOf } from '../../base/text/errors.ts';
 import { DirectoryLock, DirectoryUnusable } from '../../cluster/data/directory-lock.ts';
 import { HostLog } from '../../cluster/data/host-log.ts';
-import { isUndo, type ReplayOptions, type StoredState, skippedPlaces } from '../../cluster/data/replay.ts';
+import {
+  isUndo,
+  type ReplayOptions,
+  type StoredState,
+  skippedPlaces,
+} from '../../cluster/data/log-replay.ts';
 import { replayedState } from '../../cluster/data/replayed-state.ts';
 import { type StoredEntry, storedEntries } from '../../cluster/data/stored-entry.ts';
 import type { BackupDescription } from './backup-file.ts';

@@ -12,8 +12,8 @@ import { OperationFailed } from '../../base/console/cli-error.ts';
 import type { StoredRecord } from '../migrate/moving-key.ts';
 import type { CommandWords } from '../migrate/store-end.ts';
 import { commandsFor } from '../migrate/stored-record.ts';
-import type { ClusterLine } from './cluster-line.ts';
 import { FINISHED } from './marker.ts';
+import type { RetryingConnection } from './retrying-connection.ts';
 
 export interface Replacement {
   readonly key: string;
@@ -44,7 +44,7 @@ export const bytesOf = (words: readonly string[]): number =>
   words.reduce((sum, { length }) => sum + WORD_BYTES + length, 0);
 
 export class KeyWriter {
-  readonly #line: ClusterLine;
+  readonly #line: RetryingConnection;
   readonly #marker: string;
   /** Name under which a large collection is built. */
   readonly #draft: string;
@@ -52,7 +52,7 @@ export class KeyWriter {
   /** Whether a transaction may have taken effect whose keys `replace` has not returned. */
   isInDoubt = false;
 
-  constructor(line: ClusterLine, marker: string) {
+  constructor(line: RetryingConnection, marker: string) {
     this.#line = line;
     this.#marker = marker;
     this.#draft = `${marker}:draft`;

@@ -11,9 +11,9 @@ import { planMemory } from '../../cluster/common/threads/memory-plan.ts';
 import { startThread } from '../../cluster/common/threads/thread-task.ts';
 import { limitsOfNodes } from '../../cluster/supervisor/node-limits.ts';
 import type { UndoPlan } from './plan.ts';
-import type { UndoListener, UndoResult, UndoTask } from './undo.ts';
+import type { UndoListener, UndoResult, UndoTask } from './run-undo.ts';
 
-const ENTRY = threadEntry('undo');
+const ENTRY = threadEntry('undo-worker');
 
 export interface UndoThreadData {
   readonly task: UndoTask;

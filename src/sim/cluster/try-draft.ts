@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Draft, LineTrial, Trial } from '../../cluster/chaos/language/recording.ts';
+import type { Draft, LineTrial, Trial } from '../../cluster/chaos/language/session-recording.ts';
 import { runOnCluster } from '../../cluster/chaos/script/run-on-cluster.ts';
 import { parseScript, ScriptError } from '../../cluster/chaos/script/script.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';

@@ -36,9 +36,9 @@ import type { ExecutionProgress } from './progress.ts';
 import { DATA_FULL, transactionAborted, WRONG_TYPE, wrongArity } from './replies/error-replies.ts';
 import { isLimitError } from './replies/limit-errors.ts';
 import { type ErrorReply, NIL, NULL_ARRAY, OK, type Reply } from './replies/reply.ts';
+import { RollbackLog } from './store/rollback-log.ts';
 import { KEPT_DEADLINE } from './store/store.ts';
 import { TextBytes } from './store/text-bytes.ts';
-import { Undo } from './store/undo.ts';
 
 /** A transaction pauses when its commands have taken this many steps since the last pause. */
 let STEPS_AT_ONCE = 1_000_000;
@@ -212,7 +212,7 @@ export class Records {
     const { context, databases } = this.#state;
     context.budget.beginRecord();
     this.#seed = context.seed;
-    if (isTracked) Undo.begin(databases.shared);
+    if (isTracked) RollbackLog.begin(databases.shared);
   }
 
   /** Ends the record that `#open` has started. Undoes it if `reply` says that a limit has stopped it. */

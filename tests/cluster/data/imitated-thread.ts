@@ -1,7 +1,7 @@
 /** @module Replaces the thread of a replay, so that a test decides how the thread ends. */
 import { EventEmitter } from 'node:events';
 import threads, { type WorkerOptions } from 'node:worker_threads';
-import { APPLYING } from '../../../src/cluster/data/replay.ts';
+import { APPLYING } from '../../../src/cluster/data/log-replay.ts';
 import type { ReplayTask } from '../../../src/cluster/data/replayed-state.ts';
 import { patch } from './patches.ts';
 

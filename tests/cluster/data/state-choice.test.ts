@@ -2,7 +2,7 @@
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
-import type { ReplayOptions } from '../../../src/cluster/data/replay.ts';
+import type { ReplayOptions } from '../../../src/cluster/data/log-replay.ts';
 import { storedState } from '../../../src/cluster/data/stored-state.ts';
 import { folderForEach } from './patches.ts';
 import {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.ts';
-import { APPLYING } from '../../../src/cluster/data/replay.ts';
+import { APPLYING } from '../../../src/cluster/data/log-replay.ts';
 import { entryLines, storedEntry } from '../../../src/cluster/data/stored-entry.ts';
 import { storedState } from '../../../src/cluster/data/stored-state.ts';
 import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.ts';

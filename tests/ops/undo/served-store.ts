@@ -4,8 +4,8 @@ import type { PlainReply } from '../../../src/base/client/reply.ts';
 import type { LogPlace } from '../../../src/cluster/data/log-place.ts';
 import type { UndoPlan } from '../../../src/ops/undo/plan.ts';
 import type { ConflictRule } from '../../../src/ops/undo/restoration.ts';
+import { type UndoResult, undo } from '../../../src/ops/undo/run-undo.ts';
 import type { Selection } from '../../../src/ops/undo/selection.ts';
-import { type UndoResult, undo } from '../../../src/ops/undo/undo.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
 import {

@@ -9,7 +9,7 @@ import { parse } from '../../../src/cluster/chaos/language/parse.ts';
 import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
 import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 import { raceIn } from '../../../tools/try/search/race.ts';
-import { replayFaults } from '../../../tools/try/search/replay.ts';
+import { replayFaults } from '../../../tools/try/search/replay-faults.ts';
 import { Recording } from './verdict/findings/recording.ts';
 
 function faultsOf(line: string): readonly ClientFault[] {

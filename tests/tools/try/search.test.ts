@@ -10,7 +10,7 @@ import { print } from '../../../src/cluster/chaos/language/print.ts';
 import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 import { coverageText, partialText } from '../../../tools/try/search/coverage.ts';
 import { FAULT_KINDS, type FaultKind } from '../../../tools/try/search/fault-kinds.ts';
-import { replayFaults } from '../../../tools/try/search/replay.ts';
+import { replayFaults } from '../../../tools/try/search/replay-faults.ts';
 import { Search } from '../../../tools/try/search/search.ts';
 import { Sites } from '../../../tools/try/search/sites.ts';
 import { repeatCommand } from '../../../tools/try/session/repeat-command.ts';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { parseTrace } from '../../../src/explain/replay/trace-events.ts';
 import { changesOf } from '../../../tools/challenge/state/node-trace.ts';
 import { type ReportedState, readReportedState } from '../../../tools/challenge/state/reported-state.ts';
-import { Replay } from '../../../tui/activities/replay/replay.ts';
+import { Replay } from '../../../tui/activities/replay/trace-replay.ts';
 
 const SECOND_NS = 1e9;
 

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { parseTrace, readTrace } from '../../../src/explain/replay/trace-events.ts';
 import { startCluster } from '../../../src/index.ts';
 import { ReplayPlayer } from '../../../tui/activities/replay/recorded-cluster.ts';
-import { Replay } from '../../../tui/activities/replay/replay.ts';
+import { Replay } from '../../../tui/activities/replay/trace-replay.ts';
 import { update } from '../../../tui/session/update.ts';
 import type { SessionEvent } from '../../../tui/state/session-event.ts';
 import { initialState, type State } from '../../../tui/state/state.ts';

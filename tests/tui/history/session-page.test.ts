@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Moments } from '../../../src/explain/page/recording/moments.ts';
-import type { Recording } from '../../../src/explain/page/recording/recording.ts';
+import type { Recording } from '../../../src/explain/page/recording/page-recording.ts';
 import { captionAt } from '../../../src/explain/page/recording/words.ts';
 import type { TourView } from '../../../src/explain/view/activity-views.ts';
 import { pageOfPast } from '../../../tui/activities/page/past-page.ts';

@@ -4,12 +4,12 @@
  * @module
  */
 import type { Arrow } from '../../../src/explain/page/recording/arrows.ts';
-import type { PageRole } from '../../../src/explain/page/recording/recording.ts';
+import type { PageRole } from '../../../src/explain/page/recording/page-recording.ts';
 import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.ts';
 import type { Failure } from '../scenes/challenge-result.ts';
 import type { Delivery } from '../scenes/diagnosis/exchanges.ts';
 import { Reading } from '../scenes/diagnosis/reading.ts';
-import type { NodeEvent } from '../scenes/diagnosis/recording.ts';
+import type { NodeEvent } from '../scenes/diagnosis/scene-recording.ts';
 import type { ShownMessage } from '../scenes/diagnosis/shown-message.ts';
 import { isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.ts';
 import type { Frame } from './figure-frames.ts';

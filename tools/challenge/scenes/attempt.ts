@@ -5,7 +5,7 @@
  */
 import { OwnNodeError } from '../own-node-error.ts';
 import { withTerms } from '../traffic/traffic.ts';
-import type { SceneRecording, TimedLine } from './diagnosis/recording.ts';
+import type { SceneRecording, TimedLine } from './diagnosis/scene-recording.ts';
 import { Director, type Knowledge } from './director.ts';
 import { BUSY_SHARE, STALL_MS } from './node-host.ts';
 import type { Play } from './scene.ts';

@@ -4,8 +4,8 @@
  * @module
  */
 import type { Diagnosis } from './diagnosis/diagnose.ts';
-import type { SceneRecording, TimedLine } from './diagnosis/recording.ts';
 import { RULES, type Rule, type RuleId } from './diagnosis/rules.ts';
+import type { SceneRecording, TimedLine } from './diagnosis/scene-recording.ts';
 import type { ShownMessage } from './diagnosis/shown-message.ts';
 import { type LabPart, SCENE_LEVELS, type SceneLevel } from './levels.ts';
 

@@ -14,7 +14,7 @@ import { type ReportedState, readReportedState } from '../state/reported-state.t
 import { flatFieldsOf, termOf } from '../traffic/fields.ts';
 import { LeaderReader } from '../traffic/leader-reader.ts';
 import { kindOf, type Moment, type PeerMessage } from '../traffic/traffic.ts';
-import type { Harm, NodeEvent, SceneRecording, StoryLine, TimedLine } from './diagnosis/recording.ts';
+import type { Harm, NodeEvent, SceneRecording, StoryLine, TimedLine } from './diagnosis/scene-recording.ts';
 import type { SceneLevel } from './levels.ts';
 import type { Evidence, NodeHost, OpenHost } from './node-host.ts';
 import { type KvRequest, type SceneCall, SceneClients } from './scene-clients.ts';

@@ -13,8 +13,8 @@ import {
   type SceneResult,
   verdictOf,
 } from './challenge-result.ts';
-import type { TimedLine } from './diagnosis/recording.ts';
 import { RULES, type Rule } from './diagnosis/rules.ts';
+import type { TimedLine } from './diagnosis/scene-recording.ts';
 import type { ShownMessage } from './diagnosis/shown-message.ts';
 import type { SceneLevel } from './levels.ts';
 import {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PageRole } from '../../../src/explain/page/recording/recording.ts';
+import type { PageRole } from '../../../src/explain/page/recording/page-recording.ts';
 import type { ViolationKind } from '../../../src/sim/checks/violation.ts';
 import type { Setting } from '../experiment/experiment.ts';
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RoleChange } from '../../../src/explain/page/recording/recording.ts';
+import type { RoleChange } from '../../../src/explain/page/recording/page-recording.ts';
 import { Timeline } from '../../../src/explain/page/viewer/timeline.ts';
 import type { Act } from '../experiment/experiment.ts';
 import type { LabView } from '../session/lab-view.ts';

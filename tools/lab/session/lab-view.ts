@@ -5,13 +5,13 @@
  */
 
 import { shorten } from '../../../src/base/text/shorten.ts';
-import { undoLines } from '../../../src/cluster/common/actions/undo.ts';
+import { healLines } from '../../../src/cluster/common/actions/heal-node.ts';
 import { explainedCommandText } from '../../../src/cluster/common/events/event-text.ts';
 import { voteCount } from '../../../src/cluster/common/history/history.ts';
 import type { LoggedEvent } from '../../../src/contract/status/event-detail.ts';
 import type { ClusterEvent, RaftStatus } from '../../../src/contract/status/status.ts';
 import { faultOf } from '../../../src/explain/page/recorder/recorder.ts';
-import type { RoleChange } from '../../../src/explain/page/recording/recording.ts';
+import type { RoleChange } from '../../../src/explain/page/recording/page-recording.ts';
 import type { LinkView, NodeView, View } from '../../../src/explain/page/recording/view.ts';
 import { replyOnScreen } from '../../../src/explain/texts/reply-on-screen.ts';
 import { factLine, isAboutPreVote, isToldAsFact } from '../../../src/explain/view/fact-lines.ts';
@@ -288,7 +288,7 @@ export class Projector {
       voters: known.voters,
       snapshot: known.snapshotIndex,
       trouble: this.#troubleOf(index),
-      undo: undoLines({
+      undo: healLines({
         ...this.#faultsOf(index),
         node: index,
         state: this.#session.machine.runtime.supervisor.describe(index).state,

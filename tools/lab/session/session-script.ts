@@ -8,7 +8,7 @@ import type { ClientReply } from '../../../src/base/client/reply.ts';
 import { count } from '../../../src/base/text/count.ts';
 import type { Interpreter } from '../../../src/cluster/chaos/interpreter.ts';
 import { quoteBytes, words } from '../../../src/cluster/chaos/language/quote.ts';
-import type { Draft, Recording } from '../../../src/cluster/chaos/language/recording.ts';
+import type { Draft, Recording } from '../../../src/cluster/chaos/language/session-recording.ts';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
 import { withHistoryCheck } from '../../../src/cluster/chaos/script/finish-recording.ts';
 import { recordingOf } from '../../../src/cluster/chaos/script/recorded-script.ts';

@@ -20,7 +20,7 @@ import type { RecordedEvent } from '../../../src/contract/calls/recorded-call.ts
 import { isMove, type KeyChange, movesIn, nameOf, pairsOf, typeOf } from './findings/change.ts';
 import { isSoon } from './findings/designs/lease.ts';
 import { isExecuted, isLost, operationsIn, type ProgramOperation } from './findings/operation.ts';
-import { effectsOf } from './findings/replay.ts';
+import { effectsOf } from './findings/operation-effects.ts';
 import { settleUnknown } from './findings/unknown-outcomes.ts';
 import { type Fact, keyOf } from './outcome.ts';
 

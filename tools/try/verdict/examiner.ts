@@ -5,7 +5,7 @@
  */
 import { expiryOf, startsSecondRequest } from '../../../src/contract/calls/client-fault.ts';
 import { linesOf, scheduleOf } from '../schedule.ts';
-import { replayFaults } from '../search/replay.ts';
+import { replayFaults } from '../search/replay-faults.ts';
 import { acceptanceFor, accepts } from './acceptance.ts';
 import { BASELINE_RUNS, type CheckRuns, type Origin, patternsIn } from './check-runs.ts';
 import { crashesIn, hasCrashed } from './crashes.ts';

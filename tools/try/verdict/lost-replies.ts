@@ -30,10 +30,10 @@ import {
   isTaken,
   type ProgramOperation,
 } from './findings/operation.ts';
+import { effectsOf } from './findings/operation-effects.ts';
 import { cureOf, PENDING_ADVICE } from './findings/patterns/sent-twice.ts';
 import { TAKEN_ADVICE } from './findings/patterns/taken.ts';
 import type { ProgramRecord } from './findings/record.ts';
-import { effectsOf } from './findings/replay.ts';
 import { keyFormOf } from './findings/text-form.ts';
 import {
   differencesOf,

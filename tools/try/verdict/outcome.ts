@@ -9,7 +9,7 @@ import { groupBy, memoized } from '../search/grouping.ts';
 import { nameOf, pairsOf, withoutDatabase } from './findings/change.ts';
 import { valueText } from './findings/describe.ts';
 import { operationsIn } from './findings/operation.ts';
-import { type KeptKey, storeAfter } from './findings/replay.ts';
+import { type KeptKey, storeAfter } from './findings/operation-effects.ts';
 import { formOf, keyFormOf } from './findings/text-form.ts';
 import { settleUnknown } from './findings/unknown-outcomes.ts';
 import type { ObservedRun } from './run.ts';

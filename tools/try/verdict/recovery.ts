@@ -25,8 +25,8 @@ import {
   shareKey,
   waits,
 } from './findings/operation.ts';
+import { storeAfter } from './findings/operation-effects.ts';
 import { ONE_STEP } from './findings/patterns/half-done.ts';
-import { storeAfter } from './findings/replay.ts';
 import { firedFaultsIn, hasFailed, hasHung, type ObservedRun } from './run.ts';
 
 /** A program that ends this much later than without faults has waited for something. */

@@ -9,7 +9,7 @@ import { logKindOf } from '../../../src/cluster/chaos/line-report.ts';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
 import { CallNotes, causesFirst } from '../../../src/explain/page/recorder/call-notes.ts';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.ts';
-import type { Note, Verdict } from '../../../src/explain/page/recording/recording.ts';
+import type { Note, Verdict } from '../../../src/explain/page/recording/page-recording.ts';
 import { isCaption } from '../../../src/explain/page/recording/words.ts';
 import { replayPage } from '../../../src/explain/page/replay-page.ts';
 import { aboutText } from '../../../src/explain/trace-page/about.ts';

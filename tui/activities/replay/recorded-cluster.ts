@@ -10,7 +10,7 @@ import type { ClusterStatus } from '../../../src/contract/status/status.ts';
 import type { LinkAt } from '../../../src/explain/view/selected.ts';
 import type { SessionEvent } from '../../state/session-event.ts';
 import { Player } from './player.ts';
-import type { Replay } from './replay.ts';
+import type { Replay } from './trace-replay.ts';
 
 const REFUSAL: CommandResult = {
   kind: 'failed',

@@ -7,7 +7,7 @@
 import { OperationFailed } from '../../../base/console/cli-error.ts';
 import { threadEntry } from '../../../base/system/entries.ts';
 import { startThread } from '../../common/threads/thread-task.ts';
-import { TRIAL_LIMIT_MS, type Trial, type TryDraft } from '../language/recording.ts';
+import { TRIAL_LIMIT_MS, type Trial, type TryDraft } from '../language/session-recording.ts';
 
 /** With more memory than this, the script is written without a check. */
 const HEAP_MB = 512;

@@ -9,7 +9,7 @@ import { ControlError } from '../../common/rpc/control-error.ts';
 import { checkHistory } from '../language/execution/check-history.ts';
 import type { ExecutionContext } from '../language/execution/execution-context.ts';
 import type { Caller } from '../language/execution/session-clients.ts';
-import type { Draft, DraftLine, Recording, TryDraft } from '../language/recording.ts';
+import type { Draft, DraftLine, Recording, TryDraft } from '../language/session-recording.ts';
 import { recordingOf } from './recorded-script.ts';
 
 const LINEARIZABLE = 'expect linearizable';

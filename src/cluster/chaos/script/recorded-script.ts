@@ -5,7 +5,7 @@
  */
 
 import { count } from '../../../base/text/count.ts';
-import type { Draft, DraftLine, LineTrial, Recording, Trial } from '../language/recording.ts';
+import type { Draft, DraftLine, LineTrial, Recording, Trial } from '../language/session-recording.ts';
 
 type Outcome = 'command' | 'holds' | 'fails' | 'comment';
 

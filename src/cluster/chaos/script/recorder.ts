@@ -14,7 +14,7 @@ import { type Action, isCommandName, rowOf, withoutTry } from '../language/comma
 import type { ExecutionContext } from '../language/execution/execution-context.ts';
 import { print } from '../language/print.ts';
 import { quoteBytes } from '../language/quote.ts';
-import type { Draft, Recording } from '../language/recording.ts';
+import type { Draft, Recording } from '../language/session-recording.ts';
 import { parseQuietly } from '../local-files.ts';
 import { draftLines, type RanCommand, type Situation, transferLine } from './recorded-lines.ts';
 import { callReplyOf } from './recorded-replies.ts';

@@ -6,7 +6,7 @@
 import { count } from '../../../base/text/count.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import { callEventText } from '../../texts/client-lines.ts';
-import type { Note } from '../recording/recording.ts';
+import type { Note } from '../recording/page-recording.ts';
 
 interface TimedNote {
   readonly atMs: number;

@@ -26,7 +26,7 @@ import {
   type Recording,
   ROLES,
   type SentMessage,
-} from '../recording/recording.ts';
+} from '../recording/page-recording.ts';
 import { isText } from '../recording/words.ts';
 import { TourNotes } from './tour-notes.ts';
 import { type DraftMoment, withinLimits } from './within-limits.ts';

@@ -4,7 +4,7 @@
  * @module
  */
 import type { TourView } from '../../view/activity-views.ts';
-import type { Note } from '../recording/recording.ts';
+import type { Note } from '../recording/page-recording.ts';
 
 export class TourNotes {
   #step = '';

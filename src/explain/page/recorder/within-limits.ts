@@ -14,7 +14,7 @@ import {
   type Note,
   ownerOf,
   type SentMessage,
-} from '../recording/recording.ts';
+} from '../recording/page-recording.ts';
 
 /** A moment with absolute times and values. */
 export interface DraftMoment {

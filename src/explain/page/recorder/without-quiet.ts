@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { cellOf, QUORUM, type SentMessage } from '../recording/recording.ts';
+import { cellOf, QUORUM, type SentMessage } from '../recording/page-recording.ts';
 import type { DraftMoment } from './within-limits.ts';
 
 /** Minimum length of a period that is removed. Shorter ones give the viewer time to look. */

@@ -6,7 +6,7 @@
  */
 import { termIn } from '../../view/log-columns.ts';
 import { type Moments, ROUNDED_MS } from './moments.ts';
-import type { Flight } from './recording.ts';
+import type { Flight } from './page-recording.ts';
 import type { NodeView, View } from './view.ts';
 
 export interface Arrow {

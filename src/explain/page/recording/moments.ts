@@ -11,7 +11,7 @@ import {
   type Recording,
   ROLES,
   type RoleChange,
-} from './recording.ts';
+} from './page-recording.ts';
 import { type View, viewOf } from './view.ts';
 
 const KEEP_EVERY = 100;

@@ -13,7 +13,7 @@ import {
   QUORUM,
   type Recording,
   ROLES,
-} from './recording.ts';
+} from './page-recording.ts';
 
 export interface NodeView {
   readonly node: number;

@@ -6,7 +6,7 @@
 
 import { termIn } from '../../view/log-columns.ts';
 import type { Moments } from './moments.ts';
-import type { Note } from './recording.ts';
+import type { Note } from './page-recording.ts';
 import { namesOf, partsOf } from './split.ts';
 import type { NodeView, View } from './view.ts';
 

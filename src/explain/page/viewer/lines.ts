@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LogLine } from '../recording/recording.ts';
+import type { LogLine } from '../recording/page-recording.ts';
 import { foreignText, html } from './elements.ts';
 
 /** Number of lines before and after the current one that are in the page. More would make it slow. */

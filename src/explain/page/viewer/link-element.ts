@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LinkFault } from '../recording/recording.ts';
+import type { LinkFault } from '../recording/page-recording.ts';
 import { svg } from './elements.ts';
 import { between, type Point, type Way, wayOf } from './geometry.ts';
 

@@ -7,7 +7,7 @@
 import { directionOf } from '../../../base/text/direction.ts';
 import { arrowsOf } from '../recording/arrows.ts';
 import { Moments, ROUNDED_MS } from '../recording/moments.ts';
-import type { CallLine, LogLine, Recording } from '../recording/recording.ts';
+import type { CallLine, LogLine, Recording } from '../recording/page-recording.ts';
 import type { View } from '../recording/view.ts';
 import {
   activityAt,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PageRole } from '../recording/recording.ts';
+import type { PageRole } from '../recording/page-recording.ts';
 import { svg } from './elements.ts';
 import { type Box, LABEL, type LabelPlace, type Point } from './geometry.ts';
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { PageRole, RoleChange } from '../recording/recording.ts';
+import type { PageRole, RoleChange } from '../recording/page-recording.ts';
 import { html } from './elements.ts';
 import { clock } from './event-list.ts';
 

@@ -7,8 +7,8 @@
 import type { ChangeObserver } from './change-observer.ts';
 import type { KeyTable } from './key-table.ts';
 import type { ReadHorizon } from './read-horizon.ts';
+import type { RollbackLog } from './rollback-log.ts';
 import type { Tally } from './tally.ts';
-import type { Undo } from './undo.ts';
 import type { WaitedKeys } from './waited-keys.ts';
 import type { WatchVersions } from './watch-versions.ts';
 
@@ -36,7 +36,7 @@ export interface Shared {
   /** The snapshot in progress, or null. */
   capture: EntryCapture | null;
   /** Tracks the changes of the record being executed. Null if no limit can stop that record half way. */
-  undo: Undo | null;
+  undo: RollbackLog | null;
   readonly watchVersions: WatchVersions;
   readonly horizon: ReadHorizon;
   readonly tally: Tally;

@@ -11,7 +11,7 @@ import type { ByteReader } from '../bytes/byte-reader.ts';
 import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { hashBytes, hashText, mix, mixNumber } from '../values/content-hash.ts';
 import type { KeyTable } from './key-table.ts';
-import type { Undo } from './undo.ts';
+import type { RollbackLog } from './rollback-log.ts';
 
 /**
  * Memory of all marks. Above it, the marks that were watched longest ago are dropped, and their transactions abort. UNWATCH removes no mark,
@@ -88,7 +88,7 @@ export class WatchVersions {
   }
 
   /** Call this when the entry `ref` is created. */
-  created(database: number, table: KeyTable, ref: number, undo: Undo | null): void {
+  created(database: number, table: KeyTable, ref: number, undo: RollbackLog | null): void {
     if (this.#marks.size === 0) return;
     const { log } = table;
     if (!this.#hashes.has(hashBytes(log.chunkOf(ref).bytes, log.keyStart(ref), log.valueStart(ref)))) return;
@@ -97,12 +97,12 @@ export class WatchVersions {
   }
 
   /** Removes the marks of the keys that a swap of databases has brought. */
-  endExisting(exists: KeyExists, undo: Undo | null): void {
+  endExisting(exists: KeyExists, undo: RollbackLog | null): void {
     for (const mark of this.#marks.values()) if (exists(mark.database, mark.key)) this.#end(mark, undo);
   }
 
   /** Gives all existing keys of a database the version `change`. */
-  swapped(database: number, change: number, undo: Undo | null): void {
+  swapped(database: number, change: number, undo: RollbackLog | null): void {
     undo?.save(this);
     this.#swaps.set(database, change);
   }
@@ -150,7 +150,7 @@ export class WatchVersions {
       this.add({ database: input.u16(), key: input.text(), version: input.f64(), watchNumber: input.f64() });
   }
 
-  #end(mark: Mark, undo: Undo | null): void {
+  #end(mark: Mark, undo: RollbackLog | null): void {
     undo?.save({ save: () => () => this.add(mark) });
     this.#remove(mark);
   }

@@ -21,8 +21,8 @@
  */
 import { assert } from '../assert.ts';
 import { NO_DEADLINE } from '../store/entry.ts';
+import type { Saveable } from '../store/rollback-log.ts';
 import type { Store } from '../store/store.ts';
-import type { Saveable } from '../store/undo.ts';
 import type { ListEdit } from '../values/list-edit.ts';
 import { type Positioned, Positions } from './positions.ts';
 

@@ -3,7 +3,12 @@ import '../../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createInterpreter, type InterpreterOptions } from '../../../../src/cluster/chaos/interpreter.ts';
-import type { Draft, LineTrial, Recording, Trial } from '../../../../src/cluster/chaos/language/recording.ts';
+import type {
+  Draft,
+  LineTrial,
+  Recording,
+  Trial,
+} from '../../../../src/cluster/chaos/language/session-recording.ts';
 import { recordingOf } from '../../../../src/cluster/chaos/script/recorded-script.ts';
 import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';

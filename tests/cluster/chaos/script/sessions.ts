@@ -1,6 +1,6 @@
 /** Plays sessions of the terminal UI in the simulator, and exports them. */
 import { createInterpreter } from '../../../../src/cluster/chaos/interpreter.ts';
-import type { Recording } from '../../../../src/cluster/chaos/language/recording.ts';
+import type { Recording } from '../../../../src/cluster/chaos/language/session-recording.ts';
 import { withHistoryCheck } from '../../../../src/cluster/chaos/script/finish-recording.ts';
 import { recordingOf } from '../../../../src/cluster/chaos/script/recorded-script.ts';
 import { OWN_SESSION } from '../../../../src/cluster/chaos/script/recorder.ts';

@@ -5,8 +5,8 @@ import { scenesOf } from '../../../../tools/challenge/commands/scene-options.ts'
 import { scenesPage } from '../../../../tools/challenge/report/scenes-page.ts';
 import { challengeResultOf, type SceneResult } from '../../../../tools/challenge/scenes/challenge-result.ts';
 import type { Diagnosis } from '../../../../tools/challenge/scenes/diagnosis/diagnose.ts';
-import type { SceneRecording } from '../../../../tools/challenge/scenes/diagnosis/recording.ts';
 import { RULES } from '../../../../tools/challenge/scenes/diagnosis/rules.ts';
+import type { SceneRecording } from '../../../../tools/challenge/scenes/diagnosis/scene-recording.ts';
 import { scenesSummary, scenesText } from '../../../../tools/challenge/scenes/scenes-report.ts';
 import { StateChecks } from '../../../../tools/challenge/scenes/state-checks.ts';
 import { CHAPTERS } from '../../../../tools/lab/essay/chapters.ts';

@@ -7,9 +7,9 @@
  */
 import { contradictionIn, proofOf } from './proof.ts';
 import { Reading } from './reading.ts';
-import type { Harm, SceneRecording } from './recording.ts';
 import { requestProgress } from './request-progress.ts';
 import type { RuleId } from './rules.ts';
+import type { Harm, SceneRecording } from './scene-recording.ts';
 import { type ShownMessage, shownMessage } from './shown-message.ts';
 import type { Detector, Step } from './step.ts';
 import { earlyCommits } from './steps/commits.ts';

@@ -7,7 +7,7 @@ import { brief, isOk } from '../../checkers/call.ts';
 import type { SceneCall } from '../scene-clients.ts';
 import { writeText } from '../wording.ts';
 import { writtenValue } from './reading.ts';
-import type { Harm, SceneRecording } from './recording.ts';
+import type { Harm, SceneRecording } from './scene-recording.ts';
 
 /** A reply that contradicts what clients had been told. */
 export interface Contradiction {

@@ -9,7 +9,7 @@ import { bodyOf, type Moment, type PeerMessage, valuesOf } from '../../traffic/t
 import type { SceneCall } from '../scene-clients.ts';
 import { type Append, endOf, readAppends } from './appends.ts';
 import { type Delivery, deliveriesOf, type Pair, pairsOf } from './exchanges.ts';
-import type { SceneRecording } from './recording.ts';
+import type { SceneRecording } from './scene-recording.ts';
 
 export type Role =
   'vote-request' | 'pre-vote' | 'vote-reply' | 'append' | 'snapshot' | 'confirmation' | 'other';

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { PageRole, RoleChange } from '../../../../src/explain/page/recording/recording.ts';
+import type { PageRole, RoleChange } from '../../../../src/explain/page/recording/page-recording.ts';
 import type { SimulatedNode } from '../../../../src/sim/machine/simulated-node.ts';
 
 export function roleOf({ life, driver }: SimulatedNode): PageRole {

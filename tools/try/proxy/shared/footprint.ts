@@ -4,7 +4,7 @@
  * - A command goes to the server only when its undo is proved: the server passes the checks of `preflight.ts`, and everything that the
  *   command can change has a copy on disk. Otherwise the command is refused.
  * - A key is restored or deleted only if the program wrote it and nobody else did. All other keys stay as they are, and are named.
- * - A reset fails unless every key of the start is back (`undo.ts`).
+ * - A reset fails unless every key of the start is back (`key-restorer.ts`).
  *
  * @module
  */
@@ -24,11 +24,11 @@ import { Evictions } from './evictions.ts';
 import { StartKeys } from './final-check.ts';
 import { FingerprintSchedule } from './fingerprint-schedule.ts';
 import { finishEarlier } from './finish-restore.ts';
+import { KeyRestorer } from './key-restorer.ts';
 import { isUsed, type LedgerEntry } from './ledger.ts';
 import { checkRestart, Unprovable } from './preflight.ts';
 import { NO_SCRIPT_TEXT, planText, WAYS_OUT } from './restore-texts.ts';
 import { ServerData } from './server-data.ts';
-import { Undo } from './undo.ts';
 import { WriteEffects } from './write-effect.ts';
 
 /** A command that the server has not answered yet. */
@@ -55,7 +55,7 @@ export class Footprint {
   readonly #runId: string;
   readonly #report: (text: string) => void;
   readonly #data: ServerData;
-  readonly #undo: Undo;
+  readonly #restorer: KeyRestorer;
   readonly #file: CopyFile;
   readonly #coverage: CopyCoverage;
   readonly #copier: Copier;
@@ -107,7 +107,7 @@ export class Footprint {
     this.#fingerprints = new FingerprintSchedule(this.#copier, work => this.#inTurn(work));
     const parts = { copier: this.#copier, data: this.#data, file: this.#file, evictions, startKeys };
     this.#coverage = new CopyCoverage({ ...parts, effects, mayRestart });
-    this.#undo = new Undo({ ...parts, hasSnapshots: !facts.isRaftkv, report });
+    this.#restorer = new KeyRestorer({ ...parts, hasSnapshots: !facts.isRaftkv, report });
   }
 
   /** The file with the copies. It exists only while there is something to restore. */
@@ -200,7 +200,7 @@ export class Footprint {
       // These two commands also reach keys that are created while they are on their way.
       if ('databases' in effect)
         for (const reached of effect.databases ?? ledger.whole) this.#noteScripted(reached);
-      this.#undo.mayHaveFlushed ||=
+      this.#restorer.mayHaveFlushed ||=
         reach === 'server' || reach === 'unseen' || (effect.kind === 'flush' && effect.databases === null);
       if (reach === 'named-keys') continue;
       for (const reached of reach === 'database' ? [database] : ledger.whole) {
@@ -250,7 +250,7 @@ export class Footprint {
         if (start.keys > 0) checkRestart(start);
         // A larger server relies on its persistence. The next reset compares its keys.
         if (start.keys > 0) await this.#coverage.tryWholeServer();
-        await this.#undo.beforeRestart(start);
+        await this.#restorer.beforeRestart(start);
       } catch (error) {
         const refusal = refusalOf('the restart', error);
         this.refused(refusal.message);
@@ -279,7 +279,7 @@ export class Footprint {
 
   /** Resolves when all restored keys are durable and their copies are deleted. */
   async synced(): Promise<void> {
-    await this.#undo.synced;
+    await this.#restorer.synced;
   }
 
   /** Restores nothing. The file stays if it contains copies. */
@@ -307,7 +307,7 @@ export class Footprint {
   async #restore(): Promise<readonly string[]> {
     this.round++;
     await this.#lastAnswers();
-    const problems = await this.#undo.run(this.#coverage.start);
+    const problems = await this.#restorer.run(this.#coverage.start);
     this.#coverage.nextRound();
     return problems;
   }

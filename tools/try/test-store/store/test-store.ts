@@ -7,7 +7,7 @@
 import { parseRedisUrl } from '../../../../src/base/addresses/redis-url.ts';
 import { checkNobodyAccepts } from '../../../../src/base/client/taken-ports.ts';
 import { credentialsFor } from '../../../../src/base/console/store-credentials.ts';
-import { undoActions } from '../../../../src/cluster/common/actions/undo.ts';
+import { healActions } from '../../../../src/cluster/common/actions/heal-node.ts';
 import { ControlError } from '../../../../src/cluster/common/rpc/control-error.ts';
 import type { ClientBoard } from '../../../../src/cluster/control/clients/client-board.ts';
 import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
@@ -197,11 +197,11 @@ async function resetNodes(control: RuntimeControl, founders: number): Promise<nu
   await control.perform({ kind: 'heal' });
   await control.perform({ kind: 'speed', speed: 1 });
   const { nodes, leader } = control.status();
-  const isUntouched = nodes.every(node => node.state === 'up' && undoActions(node).length === 0);
+  const isUntouched = nodes.every(node => node.state === 'up' && healActions(node).length === 0);
   if (isUntouched && nodes.length === founders) return leader;
   await Promise.all(
     nodes.map(async node => {
-      for (const action of undoActions(node)) await control.perform(action);
+      for (const action of healActions(node)) await control.perform(action);
     }),
   );
   // Membership changes run one after the other.

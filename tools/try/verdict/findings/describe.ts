@@ -10,7 +10,7 @@ import type { Value } from '../../../../src/store/kv/values/value-types.ts';
 import { groupBy } from '../../search/grouping.ts';
 import { type KeyChange, MAX_COMPARED, pairsChangedBy, sizeOf } from './change.ts';
 import type { DataCommand, ProgramOperation } from './operation.ts';
-import type { Replayed } from './replay.ts';
+import type { Replayed } from './operation-effects.ts';
 
 /** This many arguments are enough to recognise a command. */
 const MAX_WORDS = 6;

@@ -27,10 +27,10 @@ import {
   type ProgramOperation,
   scriptsIn,
 } from './operation.ts';
+import { effectsOf, storeAfter, temporaryKeys } from './operation-effects.ts';
 import { KEPT_LATER, NO_SOURCE_LINES } from './patterns/half-done.ts';
 import { lacksOrigin } from './patterns/write-pairs.ts';
 import { ProgramRecord, type RecordOptions } from './record.ts';
-import { effectsOf, storeAfter, temporaryKeys } from './replay.ts';
 
 /** The call at which a key has expired. */
 interface Expiry {

@@ -9,7 +9,7 @@
 import type { RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
 import { isSameReply, recordedOver } from '../../../../src/contract/calls/recorded-reply.ts';
 import { operationsIn, type ProgramOperation } from './operation.ts';
-import { effectsOf } from './replay.ts';
+import { effectsOf } from './operation-effects.ts';
 
 /** Maximum number of commands to examine. Each one needs two replays. */
 const MAX_LISTED = 20;

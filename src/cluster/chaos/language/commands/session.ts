@@ -32,9 +32,9 @@ import { resolvePick, withRoles } from '../execution/resolve-nodes.ts';
 import type { Caller } from '../execution/session-clients.ts';
 import { type Measured, printMeasured, readMeasured } from '../measure.ts';
 import { quoteBytes, quoteText, words } from '../quote.ts';
-import { TRIAL_LIMIT_MS } from '../recording.ts';
 import { printReplyOf, readOwner } from '../reply-condition.ts';
 import { type NodePick, printPick, readPick, readPickList, variableIn } from '../selector.ts';
+import { TRIAL_LIMIT_MS } from '../session-recording.ts';
 import { type CommandSpec, command, OTHER } from './command-row.ts';
 import { type RandomFaults, runRandomFaults, stopRandomFaults } from './run-random-faults.ts';
 

@@ -8,8 +8,8 @@ import * as assert from 'uvu/assert';
 import { recordedReply } from '../../../../../src/contract/calls/recorded-reply.ts';
 import { findingsIn, racesIn, rulingsIn } from '../../../../../tools/try/verdict/findings/find.ts';
 import { operationsIn } from '../../../../../tools/try/verdict/findings/operation.ts';
+import { storeAfter } from '../../../../../tools/try/verdict/findings/operation-effects.ts';
 import { writePairsIn } from '../../../../../tools/try/verdict/findings/patterns/write-pairs.ts';
-import { storeAfter } from '../../../../../tools/try/verdict/findings/replay.ts';
 import { reportedLevelOf } from '../../../../../tools/try/verdict/rules.ts';
 import { BEGAN_AT_MS, Recording } from './recording.ts';
 

@@ -7,8 +7,8 @@
 import { isSameReply, recordedReply } from '../../../../../src/contract/calls/recorded-reply.ts';
 import { isEqual, nameOf } from '../change.ts';
 import { isNamed, type ProgramOperation, requestsIn, shareKey } from '../operation.ts';
+import { effectsOf, storeAfter } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { effectsOf, storeAfter } from '../replay.ts';
 
 /** True if the first execution left no trace: no other write depended on it, and the retry alone leads to the same data. */
 export function isLikeLateCommand(

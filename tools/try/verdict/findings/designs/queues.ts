@@ -17,8 +17,8 @@ import {
   storedBy,
   waits,
 } from '../operation.ts';
+import { effectsOf } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { effectsOf } from '../replay.ts';
 import type { Retry, Suspect } from './suspect.ts';
 
 /** True if the program removes elements from all these keys. The entries of a stream stay when a client has read them. */

@@ -4,8 +4,8 @@
  * @module
  */
 import type { ProgramOperation } from '../operation.ts';
+import type { Replayed } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import type { Replayed } from '../replay.ts';
 
 export interface Retry {
   readonly operation: ProgramOperation;

@@ -23,8 +23,8 @@ import {
   shareKey,
   storedBy,
 } from '../operation.ts';
+import { effectsOf } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { effectsOf } from '../replay.ts';
 import { belongTogether } from './write-pairs.ts';
 
 /** A client that found nothing in a key, and wrote the key afterwards. */

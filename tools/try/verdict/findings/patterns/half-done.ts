@@ -13,8 +13,8 @@ import type { Ruling } from '../../rules.ts';
 import { withoutDatabase } from '../change.ts';
 import { commandText } from '../describe.ts';
 import { alikeIn, isDeletion, isExecuted, isLost, isNamed, type ProgramOperation } from '../operation.ts';
+import { MAX_WRITES, storeAfter } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { MAX_WRITES, storeAfter } from '../replay.ts';
 import { stepsOf, undoneBy, type WriteStep } from './write-effects.ts';
 import {
   belongTogether,

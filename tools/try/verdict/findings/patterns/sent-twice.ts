@@ -26,8 +26,8 @@ import {
   shareKey,
   storedBy,
 } from '../operation.ts';
+import { effectsOf, replayAtOnce } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { effectsOf, replayAtOnce } from '../replay.ts';
 
 /** Maximum number of repetitions to examine. Each one needs a replay, and more findings would not help the user. */
 const MAX_LOOKS = 50;

@@ -9,8 +9,8 @@ import type { Ruling } from '../../rules.ts';
 import { commandText } from '../describe.ts';
 import { designOf, weightOf } from '../designs/designs.ts';
 import type { ProgramOperation } from '../operation.ts';
+import { storeAfter } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { storeAfter } from '../replay.ts';
 
 /** Returns reads that may be stale, each with the last write to the same key that another node had acknowledged before. */
 function readsElsewhere(record: ProgramRecord): readonly (readonly [ProgramOperation, ProgramOperation])[] {

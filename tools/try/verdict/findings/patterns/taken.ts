@@ -20,8 +20,8 @@ import {
   shareKey,
   waits,
 } from '../operation.ts';
+import { effectsOf } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
-import { effectsOf } from '../replay.ts';
 
 export const TAKEN_ADVICE =
   'Move elements to a second list with LMOVE, or use a stream with a consumer group, and remove them when the work is done';

@@ -6,7 +6,7 @@
 import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
 import { type KeyChange, membersChangedBy, nameOf, typeOf, valuesChangedBy } from '../change.ts';
 import { isDeletion, isNamed, isOverwrite, type ProgramOperation } from '../operation.ts';
-import { effectsOf, MAX_WRITES } from '../replay.ts';
+import { effectsOf, MAX_WRITES } from '../operation-effects.ts';
 import { keyFormOf } from '../text-form.ts';
 
 /** The keys, elements or amounts that a write has changed, by the kind of change. */

@@ -8,7 +8,7 @@ import { memoized } from '../../../search/grouping.ts';
 import { stackOf } from '../../../search/own-calls.ts';
 import { fileOf } from '../../acceptance.ts';
 import { isExecuted, isSingle, operationsIn, type ProgramOperation, shareKey } from '../operation.ts';
-import { storeAfter, temporaryKeys } from '../replay.ts';
+import { storeAfter, temporaryKeys } from '../operation-effects.ts';
 import { PAIRINGS, type Pairing, stepsOf, undoneBy, type WriteStep } from './write-effects.ts';
 
 /** Two writes of one operation, which a run without faults sends separately. */

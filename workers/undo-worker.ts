@@ -6,7 +6,7 @@
 import './pass-bugs.ts';
 import { parentPort, workerData } from 'node:worker_threads';
 import { describeError } from '../src/cluster/common/rpc/rpc.ts';
-import { undo } from '../src/ops/undo/undo.ts';
+import { undo } from '../src/ops/undo/run-undo.ts';
 import type { UndoMessage, UndoThreadData } from '../src/ops/undo/undo-thread.ts';
 
 const { task, stop } = workerData as UndoThreadData;

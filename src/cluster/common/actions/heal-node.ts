@@ -14,7 +14,7 @@ export interface NodeFaults {
   readonly clockRate?: number;
 }
 
-interface Undo {
+interface Remedy {
   readonly action: AnyAction;
   /** The same in the command language. */
   readonly line: string;
@@ -25,7 +25,7 @@ type NodeActionKind = {
 }[ActionKind];
 
 /** Null: the action leaves no fault behind. The rows are undone in this order, so that a node starts with a sound disk and clock. */
-const UNDO: Readonly<Record<NodeActionKind, ((faults: NodeFaults) => Undo | null) | null>> = {
+const REMEDIES: Readonly<Record<NodeActionKind, ((faults: NodeFaults) => Remedy | null) | null>> = {
   pause: ({ node, state }) =>
     state === 'paused' ? { action: { kind: 'resume', node }, line: `resume ${node}` } : null,
   disk: ({ node, diskFault }) =>
@@ -50,12 +50,12 @@ const UNDO: Readonly<Record<NodeActionKind, ((faults: NodeFaults) => Undo | null
   debug: null,
 };
 
-const undosOf = (faults: NodeFaults): readonly Undo[] =>
-  Object.values(UNDO).flatMap(undo => undo?.(faults) ?? []);
+const remediesOf = (faults: NodeFaults): readonly Remedy[] =>
+  Object.values(REMEDIES).flatMap(undo => undo?.(faults) ?? []);
 
-export const undoActions = (faults: NodeFaults): readonly AnyAction[] =>
-  undosOf(faults).map(({ action }) => action);
+export const healActions = (faults: NodeFaults): readonly AnyAction[] =>
+  remediesOf(faults).map(({ action }) => action);
 
 /** Each line begins with `try`, because the node may have changed since its status was read. */
-export const undoLines = (faults: NodeFaults): readonly string[] =>
-  undosOf(faults).map(({ line }) => `try ${line}`);
+export const healLines = (faults: NodeFaults): readonly string[] =>
+  remediesOf(faults).map(({ line }) => `try ${line}`);

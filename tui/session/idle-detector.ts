@@ -5,15 +5,15 @@
  */
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 
-const REST_AFTER_MS = 60_000;
+const IDLE_AFTER_MS = 60_000;
 
-export class Rest {
-  readonly #onChange: (isResting: boolean) => void;
+export class IdleDetector {
+  readonly #onChange: (isIdle: boolean) => void;
   #usedAtMs = performance.now();
   #mark = '';
-  #isResting = false;
+  #isIdle = false;
 
-  constructor(onChange: (isResting: boolean) => void) {
+  constructor(onChange: (isIdle: boolean) => void) {
     this.#onChange = onChange;
   }
 
@@ -23,18 +23,18 @@ export class Rest {
   }
 
   /** @param isInUse whether something runs that the user may watch without pressing a key */
-  heard({ nodes, events, speed = 1 }: ClusterStatus, isInUse: boolean): void {
+  onStatus({ nodes, events, speed = 1 }: ClusterStatus, isInUse: boolean): void {
     const calls = nodes.filter(({ state }) => state === 'up').map(({ gateway }) => gateway?.lastCallAtMs);
     const mark = `${events.at(-1)?.sequence} ${calls}`;
     // Another program does not report its calls, so it may have clients at any time.
     if (isInUse || speed < 1 || mark !== this.#mark || calls.includes(undefined)) this.wake();
-    else this.#set(performance.now() - this.#usedAtMs >= REST_AFTER_MS);
+    else this.#set(performance.now() - this.#usedAtMs >= IDLE_AFTER_MS);
     this.#mark = mark;
   }
 
-  #set(isResting: boolean): void {
-    if (isResting === this.#isResting) return;
-    this.#isResting = isResting;
-    this.#onChange(isResting);
+  #set(isIdle: boolean): void {
+    if (isIdle === this.#isIdle) return;
+    this.#isIdle = isIdle;
+    this.#onChange(isIdle);
   }
 }

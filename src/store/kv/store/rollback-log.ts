@@ -31,11 +31,11 @@ export interface ChangedKeys {
 interface UndoneState {
   observer: ChangeObserver | null;
   changeCount: number;
-  undo: Undo | null;
+  undo: RollbackLog | null;
   readonly tally: { expired: number };
 }
 
-export class Undo {
+export class RollbackLog {
   readonly #shared: UndoneState;
   readonly #changeCount: number;
   readonly #expired: number;
@@ -46,7 +46,7 @@ export class Undo {
   /** Starts to track changes, and sets `shared.undo`. Its `commit` or `rollBack` ends this. */
   static begin(shared: UndoneState): void {
     assert(shared.undo === null, 'one record is tracked at a time');
-    shared.undo = new Undo(shared);
+    shared.undo = new RollbackLog(shared);
   }
 
   private constructor(shared: UndoneState) {

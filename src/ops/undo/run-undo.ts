@@ -9,7 +9,6 @@ import type { DatabaseKey } from '../../cluster/data/affected-keys.ts';
 import { DataDirectory } from '../../cluster/data/data-directory.ts';
 import { placeText } from '../../cluster/data/log-place.ts';
 import { rangesText } from '../../cluster/data/log-timeline.ts';
-import { type ClusterAddress, ClusterLine } from './cluster-line.ts';
 import { HistoryReplay, HostHistory, ifOutOfReach } from './history-replay.ts';
 import { isAlive } from './key-state.ts';
 import { KeyWriter } from './key-writer.ts';
@@ -26,6 +25,7 @@ import {
   type UndoPlan,
 } from './plan.ts';
 import { type ConflictRule, Restoration, type RestorationListener } from './restoration.ts';
+import { type ClusterAddress, RetryingConnection } from './retrying-connection.ts';
 import type { Selection } from './selection.ts';
 
 export interface UndoTask {
@@ -70,7 +70,8 @@ const ROUNDS = 3;
 /** Returns null if the task has no cluster. @throws OperationFailed before the first write */
 export async function undo(task: UndoTask, listener: UndoListener): Promise<UndoResult | null> {
   const history = new HostHistory(DataDirectory.salvaged(task.directory));
-  const line = task.cluster && new ClusterLine(task.cluster, history.directory.clusterId, listener.isStopped);
+  const line =
+    task.cluster && new RetryingConnection(task.cluster, history.directory.clusterId, listener.isStopped);
   const presentIndex = async (): Promise<number> => {
     const index = line === null ? history.end().last : await line.commitIndex();
     if (await history.reaches(index, line === null ? COMMIT_MS : CATCH_UP_MS)) return index;
@@ -146,7 +147,7 @@ interface Run {
   readonly history: HostHistory;
   readonly replay: HistoryReplay;
   readonly plan: UndoPlan;
-  readonly line: ClusterLine;
+  readonly line: RetryingConnection;
   readonly catchUp: () => Promise<void>;
 }
 

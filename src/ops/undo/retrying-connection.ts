@@ -37,7 +37,7 @@ const TIMEOUTS = 3;
 const LEAST_PATIENCE_MS = 15_000;
 const RETRY_MS = 100;
 
-export class ClusterLine {
+export class RetryingConnection {
   readonly #address: ClusterAddress;
   readonly #clusterId: string;
   readonly #isStopped: () => boolean;
@@ -64,10 +64,10 @@ export class ClusterLine {
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         this.close();
-        const mayPass = isNodesFault({ kind: error.certain ? 'failed' : 'unknown', error });
-        const isPatient =
+        const isTransient = isNodesFault({ kind: error.certain ? 'failed' : 'unknown', error });
+        const shouldRetry =
           repeats && this.#wasConnected && !this.#isStopped() && performance.now() < deadlineMs;
-        if (!mayPass || !isPatient) throw new OperationFailed(failureText(error));
+        if (!isTransient || !shouldRetry) throw new OperationFailed(failureText(error));
         await delay(RETRY_MS);
       }
     }

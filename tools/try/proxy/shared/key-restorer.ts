@@ -41,7 +41,7 @@ interface UndoParts {
 
 const nameOf = ({ database, key }: Place): string => `${database}:${key}`;
 
-export class Undo {
+export class KeyRestorer {
   /** Whether the program may have sent FLUSHALL in this round. */
   mayHaveFlushed = false;
   readonly #parts: UndoParts;

@@ -14,7 +14,7 @@ import { NO_REF } from './entry-log.ts';
 import type { FieldExpiry } from './field-expiry.ts';
 import type { KeyTable, LoadedPlace } from './key-table.ts';
 import { loadEntry } from './loading.ts';
-import type { ChangedKeys } from './undo.ts';
+import type { ChangedKeys } from './rollback-log.ts';
 
 interface KeptEntry extends LoadedPlace {
   readonly key: string;
@@ -29,7 +29,7 @@ interface UndoneStore {
   endUndo(): void;
 }
 
-export class TableUndo implements ChangedKeys {
+export class TableRollback implements ChangedKeys {
   /** The table before the record. After FLUSHDB the store has another one, whose entries need no saving. */
   readonly table: KeyTable;
   readonly #store: UndoneStore;
