@@ -3,8 +3,20 @@
  *
  * @module
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { transpileSources } from './transpile.ts';
@@ -25,10 +37,14 @@ const BUILDS = join(REPOSITORY, 'node_modules', '.cache');
 export function releasedBuild(commit: string): string | null {
   const folder = join(BUILDS, `raftkv-release-${commit}`);
   if (existsSync(join(folder, MAIN))) return join(folder, MAIN);
-  const hasTools = spawnSync('git', ['cat-file', '-e', `${commit}:tools`], { cwd: REPOSITORY }).status === 0;
+  const has = (path: string): boolean =>
+    spawnSync('git', ['cat-file', '-e', `${commit}:${path}`], { cwd: REPOSITORY }).status === 0;
+  // From 0.16.0 on, a release runs only as its source or as its bundles.
+  const needsBundles = has('src/base/system/entries.ts');
+  const parts = ['package.json', 'src', 'workers', ...(has('tools') ? ['tools'] : [])];
   const files = spawnSync(
     'git',
-    ['archive', commit, 'package.json', 'src', 'workers', ...(hasTools ? ['tools'] : [])],
+    ['archive', commit, ...(needsBundles ? ['.', ':!tests', ':!bench'] : parts)],
     {
       cwd: REPOSITORY,
       maxBuffer: 2 ** 28,
@@ -38,7 +54,8 @@ export function releasedBuild(commit: string): string | null {
   mkdirSync(BUILDS, { recursive: true });
   const unfinished = mkdtempSync(`${folder}-`);
   spawnSync('tar', ['x', '-C', unfinished], { input: files.stdout });
-  transpileSources(unfinished);
+  if (needsBundles) bundle(unfinished);
+  else transpileSources(unfinished);
   try {
     renameSync(unfinished, folder);
   } catch {
@@ -48,10 +65,21 @@ export function releasedBuild(commit: string): string | null {
   return join(folder, MAIN);
 }
 
-/** Like `releasedBuild`, for a release that deploys itself. The build has no bundle, so its manifest must list the modules and their packages. */
+/** Runs the release's own build. `npm run pins` also imports the modules of its store. */
+function bundle(root: string): void {
+  // The build takes each file below `node_modules` for a part of a library, so it must run elsewhere.
+  using outside = mkdtempDisposableSync(join(tmpdir(), 'raftkv-release-'));
+  cpSync(root, outside.path, { recursive: true });
+  symlinkSync(join(REPOSITORY, 'node_modules'), join(outside.path, 'node_modules'), 'junction');
+  execFileSync(process.execPath, [join(outside.path, 'scripts', 'build.js')], { encoding: 'utf8' });
+  cpSync(join(outside.path, 'dist'), join(root, 'dist'), { recursive: true });
+  transpileSources(root, ['src/base', 'src/store']);
+}
+
+/** Like `releasedBuild`, for a release that deploys itself. A build without bundles needs a manifest that lists the modules and their packages. */
 export function deployableBuild(commit: string): string | null {
   const main = releasedBuild(commit);
-  if (main === null) return null;
+  if (main === null || existsSync(join(main.slice(0, -MAIN.length), 'dist', 'program'))) return main;
   const file = join(main.slice(0, -MAIN.length), 'package.json');
   const manifest = JSON.parse(readFileSync(file, 'utf8')) as { readonly dependencies: object };
   const bundled = [

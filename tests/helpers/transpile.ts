@@ -7,9 +7,9 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 
-/** Transpiles `src` and `workers` below `root` into `root/dist`. */
-export function transpileSources(root: string): void {
-  const files = ['src', 'tools', 'workers']
+/** Transpiles the folders below `root` into `root/dist`. */
+export function transpileSources(root: string, folders = ['src', 'tools', 'workers']): void {
+  const files = folders
     .filter(folder => existsSync(join(root, folder)))
     .flatMap(folder =>
       readdirSync(join(root, folder), { recursive: true }).map(name => join(folder, String(name))),
@@ -29,6 +29,7 @@ export function transpileSources(root: string): void {
   for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true });
     // This package has been renamed since.
-    writeFileSync(path, text.replace('"prom-client"', '"@prometheus-io/client"'));
+    const renamed = text.replace('"prom-client"', '"@prometheus-io/client"');
+    writeFileSync(path, renamed.replace(/( from "\.[^"]*)\.ts"/g, '$1.js"'));
   }
 }
