@@ -3,12 +3,10 @@
  *
  * @module
  */
-import { chmodSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { buildFiles, writeWhole } from './build-files.js';
 
 const SETTINGS = { bundle: true, charset: 'utf8', sourcemap: true, sourcesContent: false };
-const EXECUTABLE = 0o755;
 const PROGRAMS = { 'src/cli/main': 'raftkv', 'tui/main': 'raftkv-tui' };
 
 /** An old Node.js must be able to read `main.js`, so the program itself stays in its own files. */
@@ -26,8 +24,6 @@ async function bundleMain([main, program]) {
     supported: { 'node-colon-prefix-import': true },
     plugins: [{ name: 'program', setup }],
   });
-  // Links that npx created for an earlier version of this folder point to this file.
-  chmodSync(outfile, EXECUTABLE);
 }
 
 /** The entry for tests is CommonJS, because some test runners have their own module loader. */

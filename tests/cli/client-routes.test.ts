@@ -1,15 +1,12 @@
 /** @module Tests that the operations of `raftkv client` work at every port of a server, and enter its recording. */
 import { rejects } from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
-import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadConfig } from '../../src/base/config/load-config.ts';
-import { runLine } from '../../src/cli/remote/command-line.ts';
 import { type LocatedCluster, runOnControl } from '../../src/cli/remote/connection.ts';
 import { runKeyOperation } from '../../src/cli/remote/key-operation.ts';
 import type { KvAction } from '../../src/cluster/chaos/language/kv-action.ts';
@@ -156,31 +153,6 @@ test('a recording has each operation once', async () => {
       'try redis lpop a',
     ],
   );
-});
-
-test('`record stop` writes its file if the server refuses the request for the draft, as 0.15.0 does', async () => {
-  let refusals = 0;
-  async function* withUnknownRequest(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
-    for await (const chunk of chunks) {
-      if (chunk.includes('--draft')) refusals++;
-      yield Buffer.from(chunk.toString('latin1').replace('--draft', '--other'), 'latin1');
-    }
-  }
-  const proxy = createServer(client => {
-    const server = createConnection(CONTROL, '127.0.0.1');
-    pipeline(client, withUnknownRequest, server, () => server.destroy());
-    pipeline(server, client, () => client.destroy());
-  }).listen(0, '127.0.0.1');
-  await once(proxy, 'listening');
-  try {
-    const old = onlyAt((proxy.address() as AddressInfo).port);
-    const file = join(dirname(space.config), 'old.chaos');
-    for (const line of [`record ${JSON.stringify(file)}`, 'put a 1', 'record stop']) await runLine(old, line);
-    assert.is(refusals, 1);
-    assert.match(readFileSync(file, 'utf8'), 'put a 1');
-  } finally {
-    proxy.close();
-  }
 });
 
 test.run();

@@ -114,12 +114,6 @@ test('the lower bandwidth is the stronger one', () => {
   assert.equal([strongerOf(fast, slow), sharedByBoth(slow, fast)], [slow, fast]);
 });
 
-test('a link in the status of an older version has none of the newer faults', () => {
-  const { bytesPerSecond: _, ...older } = { ...PERFECT_LINK, drop: 0.5 };
-  assert.equal(linesOf(older as LinkFaults, PERFECT_LINK), ['edit 0 1 0.5']);
-  assert.ok(isPerfect({ ...older, drop: 0 } as LinkFaults));
-});
-
 test('a number outside its range is named with its limit', () => {
   assert.is(outOfRange(FAULTY), null);
   assert.equal(outOfRange({ reorder: 1.5 }), { field: 'reorder', max: 1 });

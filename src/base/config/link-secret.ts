@@ -6,18 +6,13 @@
 import { addSecret } from '../text/secrets.ts';
 import type { ClusterConfig } from './cluster-config.ts';
 import { ConfigError } from './config-error.ts';
-import { isComment, linesOf, readAcceptedSecrets, readPassword } from './users.ts';
+import { isComment, linesOf, readAcceptedSecrets } from './users.ts';
 
 const LINK_SECRET_VARIABLE = 'RAFTKV_LINK_SECRET';
 
-const IS_COMMENT =
-  'expected the link secret, found a comment; leave only the secret in this file. ' +
-  'If hosts of 0.14.0 run with this line, it is their secret: change it first with accept: (CHANGELOG.md)';
+const IS_COMMENT = 'expected the link secret, found a comment; leave only the secret in this file';
 
 const LIKE_COMMENT = 'this line looks like a comment, but it is the link secret';
-
-/** Hosts of 0.14.0 have links with such a file, so a host must not ignore this error. */
-export class CommentAsSecret extends ConfigError {}
 
 type LinkConfig = Pick<ClusterConfig, 'linkSecretFile'>;
 
@@ -33,8 +28,6 @@ export const linkSecretSource = (config: LinkConfig, environment: NodeJS.Process
  * Returns `RAFTKV_LINK_SECRET`, or else the first line of the file named by `RAFTKV_LINK_SECRET_FILE` or by `link_secret_file` in the config. Returns
  * null if there is no secret.
  *
- * A comment is refused. Skipping it would split a rolling upgrade, because hosts of 0.14.0 use that line.
- *
  * @throws ConfigError
  */
 export function loadLinkSecret(
@@ -45,14 +38,10 @@ export function loadLinkSecret(
   const file = fileOf(config, environment);
   if (file === '') return environment[LINK_SECRET_VARIABLE] || null;
   const [first = '', ...below] = linesOf(file);
-  if (isComment(first.trimEnd(), below)) throw new CommentAsSecret('bad-config', file, 1, IS_COMMENT);
+  if (isComment(first.trimEnd(), below)) throw new ConfigError('bad-config', file, 1, IS_COMMENT);
   if (first.trimStart().startsWith('#')) warn(`${file}:1: ${LIKE_COMMENT}`);
   return addSecret(first.trimEnd());
 }
-
-/** Returns the secret of a server that is running already, which may be a comment in 0.14.0. @throws ConfigError */
-export const runningLinkSecret = (config: LinkConfig, environment: NodeJS.ProcessEnv): string | null =>
-  environment[LINK_SECRET_VARIABLE] || readPassword(fileOf(config, environment));
 
 /** Returns the other secrets that this host accepts while the secret is being changed: the lines `accept: SECRET` of its file. @throws ConfigError */
 export const loadAcceptedLinkSecrets = (

@@ -91,7 +91,6 @@ export async function saveDraft(
   write: (recording: Recording) => string | null,
 ): Promise<SavedDraft | null> {
   const result = await execute(DRAFT_REQUEST);
-  // A server of 0.15.0 refuses the request. It replies to `record stop` at once.
   if (result.kind !== 'done' || result.data === undefined) return null;
   const recording = result.data as Recording;
   try {

@@ -260,7 +260,7 @@ function readLock(file: string): string | null {
     return isWindows() ? readFileSync(file, 'utf8') : readlinkSync(file);
   } catch (error) {
     if (codeOf(error) === 'ENOENT') return null;
-    // The lock is a regular file, as written by earlier versions.
+    // The lock is a regular file, because the file system has no symbolic links.
     if (codeOf(error) === 'EINVAL') return readFileSync(file, 'utf8');
     throw error;
   }

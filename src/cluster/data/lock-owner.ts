@@ -147,8 +147,8 @@ export function nameOf(owner: LockOwner, directory: string): string {
 }
 
 /**
- * Returns null if the owner's card is missing. An owner of an earlier version has no card and is assumed to run in the
- * same place as this process.
+ * Returns null if the owner's card is missing. A directory of 0.1.0 may hold a lock that names no card. Its owner
+ * counts as a process in the same place as this one.
  */
 function placeOf({ id }: LockOwner, card: string | null): Place | null {
   if (id === undefined) return { ...here(''), directory: '' };

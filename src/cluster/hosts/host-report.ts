@@ -24,6 +24,10 @@ export interface HostReport {
   readonly bugs?: Bugs;
 }
 
+/** Whether a host before 0.16.0 has sent the report. Its greeting does not tell, and this host would misread the faults of its links. */
+export const isOfOlderRelease = ({ links = [] }: HostReport): boolean =>
+  links.some(({ faults }) => !('bytesPerSecond' in faults));
+
 export interface ReportedNode {
   readonly facts: NodeFacts;
   /** Absent if there is no new report from the node. */

@@ -5,12 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  CommentAsSecret,
-  linkSecretSource,
-  loadAcceptedLinkSecrets,
-  loadLinkSecret,
-} from '../../base/config/link-secret.ts';
+import { linkSecretSource, loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.ts';
 import { loadConfig } from '../../base/config/load-config.ts';
 import { OperationFailed } from '../../base/console/cli-error.ts';
 import { noteBug } from '../../base/text/bug-log.ts';
@@ -40,12 +35,11 @@ function readLinks(spec: RuntimeSpec, growth: GrowthSpec): HostsSpec {
   return linkSettingsOf(spec, { ...growth, configFile: null, ...(secret === undefined ? {} : { secret }) });
 }
 
-/** Returns the link settings of a host with data, or null if the host cannot have links. @throws CommentAsSecret */
+/** Returns the link settings of a host with data, or null if the host cannot have links. */
 export function linksAtStart(spec: RuntimeSpec): HostsSpec | null {
   try {
     return spec.growth === undefined ? null : readLinks(spec, spec.growth);
   } catch (error) {
-    if (error instanceof CommentAsSecret) throw error;
     noteBug(error);
     // The data say that this host is alone, so it does not need these files. `hosts add` reports them.
     return null;
@@ -64,7 +58,6 @@ async function usableLinks(spec: RuntimeSpec, growth: GrowthSpec): Promise<Hosts
     linkSecurity(links.secret, null, [], links.acceptedSecrets);
     return links;
   } catch (error) {
-    if (error instanceof CommentAsSecret) throw error;
     throw new OperationFailed(
       `${place}${messageOf(error)}. This host has no data, so it cannot tell whether it belongs to a cluster that still runs. ` +
         'Restore the link secret or certificates. To start a new cluster without them, remove their settings',

@@ -133,7 +133,10 @@ function leaderAt({ nodes: standings, quorum }: ElectionStage, nodes: readonly N
 }
 
 function linksAt(near: ClusterStatus, { nodes, links }: StatusExcerpt): readonly LinkStatus[] {
-  const faulty = new Map(links.map(link => [`${link.from} ${link.to}`, link]));
+  // An older trace lacks the newer faults.
+  const faulty = new Map(
+    links.map(link => [`${link.from} ${link.to}`, { ...link, faults: { ...PERFECT_LINK, ...link.faults } }]),
+  );
   const countersOf = (from: number, to: number): LinkCounters =>
     (nodes.length === near.nodes.length ? near.links[from * nodes.length + to]?.counters : null) ??
     NO_COUNTERS;

@@ -17,7 +17,7 @@ import {
   listenHost,
 } from '../../base/addresses/listen-addresses.ts';
 import { type ClusterConfig, controlEndpointsOf, linkPortOf } from '../../base/config/cluster-config.ts';
-import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../base/config/link-secret.ts';
+import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.ts';
 import { loadConfig } from '../../base/config/load-config.ts';
 import { OperationFailed } from '../../base/console/cli-error.ts';
 import { readProc } from '../../base/system/proc-files.ts';
@@ -166,13 +166,13 @@ async function checkedLinks(
   return links;
 }
 
-/** A server of 0.14.0 may have inherited a link secret from the login. */
+/** Without `link_secret_file`, the server may have inherited a link secret from the login. */
 function runningLinks(config: ClusterConfig, pid: number): LinkSecurity {
   const text = Buffer.from(readProc(`${pid}/environ`), 'latin1').toString();
   const variables = [...text.matchAll(/(?:^|\0)(RAFTKV_LINK_\w+)=([^\0]*)/g)];
   const environment = Object.fromEntries(variables.map(([, name = '', value]) => [name, value]));
   return linkSecurity(
-    runningLinkSecret(config, environment),
+    loadLinkSecret(config, environment),
     linkTlsOf(config),
     [],
     loadAcceptedLinkSecrets(config, environment),

@@ -5,7 +5,7 @@ import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { loadAcceptedLinkSecrets, runningLinkSecret } from '../../../src/base/config/link-secret.ts';
+import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../../src/base/config/link-secret.ts';
 import { shippedFile } from '../../../src/base/config/load-config.ts';
 import { loadUsers } from '../../../src/base/config/users.ts';
 import { Users } from '../../../src/cluster/gateway/config/users.ts';
@@ -33,7 +33,7 @@ test('after each step, exactly the intended secrets are valid', () => {
   for (const [file, password] of FORMS) {
     writeFileSync(config.passwordFile, file.replace('@', 'old'));
     writeFileSync(`${config.passwordFile}.new`, file.replace('@', 'new'));
-    writeFileSync(config.linkSecretFile, '# old\nunused\n');
+    writeFileSync(config.linkSecretFile, 'old\n');
     writeFileSync(`${config.linkSecretFile}.new`, '# links\nnew\n');
     const [old, next] = [password.replace('@', 'old'), password.replace('@', 'new')];
     const valid = steps?.map(step => {
@@ -42,12 +42,11 @@ test('after each step, exactly the intended secrets are valid', () => {
       const passwords = [old, next, '# admin', '#v2', 'given-up', ''].filter(each =>
         users.logIn('default', each),
       );
-      // Version 0.14.0 takes the comment as the secret, and the recipe must lead away from it.
-      return [...passwords, runningLinkSecret(config, {}), ...loadAcceptedLinkSecrets(config, {})];
+      return [...passwords, loadLinkSecret(config, {}), ...loadAcceptedLinkSecrets(config, {})];
     });
     assert.deepEqual(valid, [
-      [old, next, '# old', 'new'],
-      [old, next, 'new', '# old'],
+      [old, next, 'old', 'new'],
+      [old, next, 'new', 'old'],
       [next, 'new'],
     ]);
   }

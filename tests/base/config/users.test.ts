@@ -12,7 +12,7 @@ import * as assert from 'uvu/assert';
 import { clientAccess } from '../../../src/base/config/client-access.ts';
 import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.ts';
 import { ConfigError } from '../../../src/base/config/config-error.ts';
-import { loadLinkSecret, runningLinkSecret } from '../../../src/base/config/link-secret.ts';
+import { loadLinkSecret } from '../../../src/base/config/link-secret.ts';
 import { loadConfig } from '../../../src/base/config/load-config.ts';
 import { loadUsers } from '../../../src/base/config/users.ts';
 import { Users } from '../../../src/cluster/gateway/config/users.ts';
@@ -265,14 +265,13 @@ test('a lone #word that serves as the password or as the link secret gets a warn
   );
 });
 
-test('a comment is refused as the link secret, but deploy can read it from a running server', () => {
+test('a comment is refused as the link secret', () => {
   for (const first of ['# the secret of the links', '#TODO', '####', '#links', '  #v2']) {
     const linkSecretFile = fileOf('link', `${first}\r\nreal\n`);
-    const refusal = /link:1: expected the link secret, found a comment.* accept:/;
+    const refusal = /link:1: expected the link secret, found a comment/;
     assert.throws(() => loadLinkSecret({ linkSecretFile }, {}), refusal, first);
     assert.throws(() => loadLinkSecret(DEFAULT_CONFIG, { RAFTKV_LINK_SECRET_FILE: linkSecretFile }), refusal);
     assert.is(loadLinkSecret({ linkSecretFile }, { RAFTKV_LINK_SECRET: 'given' }), 'given');
-    assert.is(runningLinkSecret({ linkSecretFile }, {}), first);
   }
   const load = (text: string) => loadLinkSecret({ linkSecretFile: fileOf('link', text) }, {});
   assert.throws(() => load('# fill in the secret\n'), /found a comment/);

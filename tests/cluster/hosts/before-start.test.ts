@@ -161,7 +161,7 @@ test(
 );
 
 test(
-  'a single host with a comment as its secret founds no cluster, because it may have had members in 0.14.0',
+  'a single host with a comment as its secret founds no cluster',
   onMemoryNetwork(async ({ folder }) => {
     const { configFile, linkSecretFile } = writeSettings(folder);
     writeFileSync(linkSecretFile, `# of the links\n${SECRET}\n`);

@@ -22,7 +22,8 @@ import { droppedMessage } from './act-kinds.ts';
 import { SimulatedWorkload } from './simulated-workload.ts';
 
 /** A script with the count of its expectations, or why no script can play this run. */
-export type SharedScript = Pick<Recording, 'script' | 'summary'> | { readonly refusal: string };
+export type SharedScript =
+  (Pick<Recording, 'script'> & Partial<Pick<Recording, 'summary'>>) | { readonly refusal: string };
 
 /** These commands change their connection, so a script needs a named client from then on. */
 const KEEPS_STATE = /^(?:watch|multi|select|readonly|[ps]?subscribe|client|hello)$/i;

@@ -56,10 +56,10 @@ export interface Recording {
   readonly path: string;
   readonly script: string;
   readonly lines: number;
-  /** Counts the expectations and the comments, and says what limits the script. Absent in the reply of a server of 0.15.0. */
-  readonly summary?: string;
+  /** Counts the expectations and the comments, and says what limits the script. */
+  readonly summary: string;
 }
 
 /** Says what has been written to a file. */
 export const writtenText = ({ lines, summary }: Recording, file: string): string =>
-  `${count(lines, 'line')} written to ${file}${summary === undefined ? '' : `: ${summary}`}`;
+  `${count(lines, 'line')} written to ${file}: ${summary}`;

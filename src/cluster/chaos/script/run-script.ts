@@ -83,7 +83,7 @@ function verdictOf(failure: ScriptStep | null): ScriptReport['verdict'] {
   return result.kind === 'failed' && result.isUndecided === true ? 'UNDECIDED' : 'FAIL';
 }
 
-/** A server of 0.14.0, or a line that has failed, returns no caption. */
+/** A line that has failed returns no caption. */
 const captionIn = (result: CommandResult, written: string): string =>
   result.kind === 'done' && typeof result.data === 'string' ? result.data : written;
 

@@ -63,7 +63,7 @@ export interface Campaign {
 export type Round = readonly Campaign[];
 
 export type Episode = {
-  /** The cluster before the episode. Absent in the records of 0.15.0. */
+  /** The cluster before the episode. Absent in the traces of 0.15.0. */
   readonly before?: StatusExcerpt | undefined;
 } /** `nodes` are the roles before the round. A failed round also stands for the `otherFailures` since the previous winner. */ & (
   | {
