@@ -40,3 +40,39 @@ export const GATEWAY_COMMANDS = names(`
 export const COMMANDS_WITH_SUBCOMMANDS = names(`
   acl client cluster command config debug function latency memory module object pubsub raft script sentinel slowlog xgroup xinfo
 `);
+
+/** The first argument is no key. */
+export const COMMANDS_WITHOUT_FIRST_KEY = names(`
+  bitop blmpop bzmpop dbsize eval eval_ro evalsha evalsha_ro fcall fcall_ro flushall flushdb function keys lmpop memory msetex
+  object raft.session randomkey scan script sintercard swapdb xgroup xinfo xread xreadgroup zdiff zinter zintercard zmpop zunion
+`);
+
+/** They run a script that may write. */
+export const WRITING_SCRIPT_COMMANDS = names(`
+  eval evalsha fcall
+`);
+
+/** They change all keys of a database. */
+export const DATABASE_CHANGING_COMMANDS = names(`
+  flushall flushdb swapdb
+`);
+
+/** Their reply can depend on the time. */
+export const CLOCK_COMMANDS = names(`
+  expiretime hexpiretime hpexpiretime hpttl httl pexpiretime pttl ttl xinfo xpending
+`);
+
+/** They choose at random. */
+export const RANDOM_COMMANDS = names(`
+  hrandfield randomkey spop srandmember zrandmember
+`);
+
+/** They can wait for data. */
+export const BLOCKING_COMMANDS = names(`
+  blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin xread xreadgroup
+`);
+
+/** They work on streams. */
+export const STREAM_COMMANDS = names(`
+  xack xackdel xadd xautoclaim xclaim xdel xdelex xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim
+`);

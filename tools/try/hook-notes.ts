@@ -179,7 +179,7 @@ const hookPattern = ({ name, key }: CommandPattern): HookPattern => ({
   key: key === null ? null : `^${regExpOf(key)}$`,
 });
 
-const plainName = (name: string): string => name.toLowerCase().replace(/^evalsha/, 'eval');
+const plainName = (name: string): string => name.toLowerCase().replace('evalsha', 'eval');
 
 /** Returns the test that `matches` in `hooks/holds.cjs` applies. */
 export function hookMatcher(pattern: CommandPattern): (call: RecordedCall) => boolean {

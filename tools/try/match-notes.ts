@@ -6,8 +6,10 @@
  *
  * @module
  */
+
 import { createHash } from 'node:crypto';
 import type { RecordedCall } from '../../src/contract/calls/recorded-call.ts';
+import { isEval, scriptFormOf } from '../../src/store/kv/command-facts.ts';
 
 /** The part of a note that identifies its call. */
 interface Note {
@@ -44,14 +46,14 @@ export const isSetUp = ({ args }: Pick<RecordedCall, 'args'>): boolean =>
 function idOf(words: readonly string[], script: string | null | undefined): string {
   const [name = '', ...args] = notedWords(words);
   return JSON.stringify(
-    /^eval/i.test(name) ? ['eval', script?.toLowerCase(), ...args.slice(1)] : [name.toLowerCase(), ...args],
+    isEval(name) ? ['eval', script?.toLowerCase(), ...args.slice(1)] : [name.toLowerCase(), ...args],
   );
 }
 
 /** Returns null for other calls, and if the record has only the beginning of the script. */
 function scriptOf({ args: [name = '', script = ''], lengths }: RecordedCall): string | null {
-  if (/^evalsha/i.test(name)) return script;
-  const isWhole = /^eval/i.test(name) && script.length === lengths[1];
+  if (scriptFormOf(name) === 'hash') return script;
+  const isWhole = scriptFormOf(name) === 'text' && script.length === lengths[1];
   return isWhole ? createHash('sha1').update(script, 'latin1').digest('hex') : null;
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { sep } from 'node:path';
+import { DATABASE_CHANGING_COMMANDS } from '../../src/base/command-names.ts';
 import { count, grouped } from '../../src/base/display/format.ts';
 import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { type LocalParse, parseLocal } from '../prompt/local-commands.ts';
@@ -82,7 +83,7 @@ function waitsForPrevious({ ranLineMs, jobs, status }: State, line: string, isPa
 function flushQuestion({ facts, status }: State, line: string): string | null {
   if (facts.isReadOnly || (status?.durable === false && !facts.isAttached)) return null;
   const name = sentCommand(actionOf(line));
-  if (name !== 'flushall' && name !== 'flushdb') return null;
+  if (name === null || name === 'swapdb' || !DATABASE_CHANGING_COMMANDS.includes(name)) return null;
   const keys = name === 'flushall' ? 'all keys' : 'all keys of one database';
   return `${shownLine(line)}: this deletes ${keys} in the cluster (${facts.store}). Do it?`;
 }

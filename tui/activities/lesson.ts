@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { isBlocking } from '../../src/cluster/chaos/language/commands/kv.ts';
+import { blockingMsOf } from '../../src/base/blocking-commands.ts';
 import type { Speed } from '../../src/cluster/chaos/language/commands/time.ts';
 import { print } from '../../src/cluster/chaos/language/print.ts';
 import { printWord } from '../../src/cluster/chaos/language/word.ts';
@@ -31,12 +31,8 @@ export interface LessonOptions {
 const TTL_WORD = /(?:^| )(?:ex|px|p?setex|h?p?expire) /i;
 
 /** Whether a Redis command blocks, and has a timeout. */
-function canTimeOut(words: readonly string[]): boolean {
-  const [name = '', first] = words;
-  const afterBlock = words[words.findIndex(word => /^block$/i.test(word)) + 1];
-  const ofPop = /mpop$/i.test(name) ? first : words.at(-1);
-  return isBlocking(words) && Number(/^xread/i.test(name) ? afterBlock : ofPop) !== 0;
-}
+const canTimeOut = (words: readonly string[]): boolean =>
+  ![0, Number.POSITIVE_INFINITY].includes(blockingMsOf(words));
 
 export class Lesson {
   /** The time for which the script has stood still. */

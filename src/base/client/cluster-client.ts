@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { READ_COMMANDS } from '../command-names.ts';
+import { READ_COMMANDS, WRITING_SCRIPT_COMMANDS } from '../command-names.ts';
 import { asClientError, ClientError } from './client-error.ts';
 import {
   type ClientConnection,
@@ -31,7 +31,7 @@ function isRead([name = '', action = '']: readonly ClientArgument[]): boolean {
 
 /** Returns whether the command runs a script. A script can write, and then return any error, such as that of a refusal. */
 export const mayFailAfterWriting = ([name = '']: readonly ClientArgument[]): boolean =>
-  /^(?:eval|evalsha|fcall)$/i.test(String(name));
+  WRITING_SCRIPT_COMMANDS.includes(String(name).toLowerCase());
 
 export interface ClusterClientOptions extends Omit<ConnectOptions, 'host' | 'port'> {
   /** The nodes, in the order in which they are tried. The client starts with the node that replied last. */

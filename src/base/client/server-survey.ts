@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { COMMANDS_WITH_SUBCOMMANDS } from '../command-names.ts';
 import type { CommandOutcome } from './connection.ts';
 import { type PlainReply, plain } from './reply.ts';
 
@@ -38,11 +39,11 @@ type Facts = Readonly<Record<string, string>>;
 export const listOf = (reply: PlainReply | undefined): readonly PlainReply[] =>
   Array.isArray(reply) ? reply : [];
 
-const WITH_SUBCOMMANDS = /^(?:client|cluster|command|config|function|memory|script)$/i;
-
 /** Returns what a user lacks, who has got this NOPERM error for this command. */
 export function lackOf([name = '', second = '']: readonly unknown[], error: string): string {
-  const words = WITH_SUBCOMMANDS.test(String(name)) ? [String(name), String(second)] : [String(name)];
+  const words = COMMANDS_WITH_SUBCOMMANDS.includes(String(name).toLowerCase())
+    ? [String(name), String(second)]
+    : [String(name)];
   if (/ access .*database/.test(error))
     return 'this user may not use that database (it needs the right alldbs)';
   if (/ access .*key/.test(error)) return 'this user may not use all keys (it needs the right ~*)';

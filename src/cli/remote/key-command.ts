@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { blockingMsOf } from '../../base/blocking-commands.ts';
 import { type ClusterClientOptions, mayFailAfterWriting } from '../../base/client/cluster-client.ts';
 import type { FindOptions } from '../../base/client/find-node.ts';
 import { ClientError, type ClientReply, ClusterClient } from '../../base/client/index.ts';
@@ -49,14 +50,4 @@ export async function runKeyCommand(
   // A script is sent only once, so another command must follow the redirections.
   if (mayFailAfterWriting(words)) await client.execute(ACCEPTS_WRITES);
   return await client.command(words);
-}
-
-/** Returns how long the command may wait for data. The node rejects an invalid timeout at once. */
-export function blockingMsOf(words: readonly string[]): number {
-  const [name = '', ...args] = words.map(word => word.toLowerCase());
-  const inMs = (text: string | undefined, unitMs: number): number =>
-    Number(text) > 0 ? Number(text) * unitMs : Number.POSITIVE_INFINITY;
-  if (/^b[lz]mpop$/.test(name)) return inMs(args[0], 1_000);
-  if (/^b(?:[lr]pop|lmove|rpoplpush|zpopm(?:in|ax))$/.test(name)) return inMs(args.at(-1), 1_000);
-  return name.startsWith('xread') && args.includes('block') ? inMs(args[args.indexOf('block') + 1], 1) : 0;
 }

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Command } from '../../store/kv/execution/command.ts';
+import { hasTrait, type Trait } from '../../store/kv/execution/usage.ts';
 import { COMMAND_TABLE } from './commands/lookup.ts';
 import { hasSubcommands } from './commands/subcommands.ts';
 import type { CommandEntry } from './gateway-command.ts';
@@ -131,32 +133,30 @@ function constant(name: string, about: string, names: readonly string[]): string
   return `/** ${about} */\nexport const ${name} = names(\`\n${lines.join('\n')}\n\`);\n`;
 }
 
+const inStore = (has: (command: Command) => boolean) => (entry: CommandEntry) =>
+  entry.kind === 'store' && has(entry.command);
+const withTrait = (...traits: readonly Trait[]) => inStore(row => traits.some(trait => hasTrait(row, trait)));
+
 /** Returns the complete text of `src/base/command-names.ts`. */
 export function commandNames(): string {
-  const named = (isWanted: (entry: CommandEntry) => boolean): string[] =>
-    COMMAND_TABLE.all.filter(isWanted).map(({ command }) => command.name);
-  const access = ({ kind, command }: CommandEntry): string => (kind === 'store' ? command.access : 'gateway');
-  return [
-    NAMES_HEAD,
-    constant(
-      'READ_COMMANDS',
-      'They change nothing.',
-      named(entry => access(entry) === 'read'),
-    ),
-    constant(
-      'WRITE_COMMANDS',
-      'They go through the log.',
-      named(entry => access(entry) === 'write'),
-    ),
-    constant(
-      'GATEWAY_COMMANDS',
-      'The node answers them without the store.',
-      named(entry => access(entry) === 'gateway'),
-    ),
-    constant(
-      'COMMANDS_WITH_SUBCOMMANDS',
-      'The first argument names a subcommand and is no key.',
-      named(hasSubcommands),
-    ),
-  ].join('\n');
+  const lists: readonly (readonly [name: string, about: string, has: (entry: CommandEntry) => boolean])[] = [
+    ['READ_COMMANDS', 'They change nothing.', inStore(({ access }) => access === 'read')],
+    ['WRITE_COMMANDS', 'They go through the log.', inStore(({ access }) => access === 'write')],
+    ['GATEWAY_COMMANDS', 'The node answers them without the store.', ({ kind }) => kind !== 'store'],
+    ['COMMANDS_WITH_SUBCOMMANDS', 'The first argument names a subcommand and is no key.', hasSubcommands],
+    ['COMMANDS_WITHOUT_FIRST_KEY', 'The first argument is no key.', inStore(({ keys }) => keys?.first !== 1)],
+    [
+      'WRITING_SCRIPT_COMMANDS',
+      'They run a script that may write.',
+      inStore(row => row.script !== undefined && row.access === 'write'),
+    ],
+    ['DATABASE_CHANGING_COMMANDS', 'They change all keys of a database.', withTrait('changes-databases')],
+    ['CLOCK_COMMANDS', 'Their reply can depend on the time.', withTrait('shows-time', 'shows-deadline')],
+    ['RANDOM_COMMANDS', 'They choose at random.', withTrait('draws')],
+    ['BLOCKING_COMMANDS', 'They can wait for data.', inStore(({ waiting }) => waiting !== undefined)],
+    ['STREAM_COMMANDS', 'They work on streams.', inStore(({ family }) => family === 'stream')],
+  ];
+  const namesWith = (has: (entry: CommandEntry) => boolean): readonly string[] =>
+    COMMAND_TABLE.all.filter(has).map(({ command }) => command.name);
+  return [NAMES_HEAD, ...lists.map(([name, about, has]) => constant(name, about, namesWith(has)))].join('\n');
 }

@@ -4,10 +4,12 @@
  *
  * @module
  */
+
 import { readHeader } from './batch/batch.ts';
 import { isWellFormed } from './batch/batch-check.ts';
 import { commandOfOpcode } from './commands/all-commands.ts';
 import { visitCommands, wordsOf } from './describe-batch.ts';
+import { hasTrait } from './execution/usage.ts';
 
 export interface ChangedKey {
   readonly database: number;
@@ -15,11 +17,6 @@ export interface ChangedKey {
   /** Commands with an argument that begins with this text belong to the check itself. Empty: no command does. */
   readonly mark: string;
 }
-
-/** Commands that change many keys without naming them. */
-const OF_ALL_KEYS: ReadonlySet<string> = new Set(['flushall', 'flushdb', 'swapdb']);
-/** Commands that may change keys they do not name. */
-const SCRIPTS: ReadonlySet<string> = new Set(['eval', 'evalsha', 'fcall']);
 
 /** Returns the commands of a log entry that may have changed the key, command name first. Long arguments are cut. */
 export function foreignChanges(
@@ -32,8 +29,10 @@ export function foreignChanges(
   visitCommands(data, (opcode, args) => {
     const command = commandOfOpcode(opcode);
     if (command?.access !== 'write') return;
-    const { name } = command;
-    const isTouched = args.includes(key) || OF_ALL_KEYS.has(name) || (isThere && SCRIPTS.has(name));
+    const isTouched =
+      args.includes(key) ||
+      hasTrait(command, 'changes-databases') ||
+      (isThere && command.script !== undefined);
     const isOwn = mark !== '' && args.some(arg => arg.startsWith(mark));
     if (isTouched && !isOwn) found.push(wordsOf(opcode, args));
   });

@@ -18,7 +18,7 @@ import { failureOf } from '../../../src/store/engine/etcd/etcd-failure.ts';
 import { KeyRange } from '../../../src/store/engine/etcd/key-range.ts';
 import { ScanCursors } from '../../../src/store/engine/etcd/keyspace.ts';
 import { type PlannedStep, stepsOf } from '../../../src/store/engine/etcd/plan.ts';
-import { KEYSPACE_COMMANDS, NOT_SUPPORTED } from '../../../src/store/engine/etcd/supported-commands.ts';
+import { isOfKeyspace, NOT_SUPPORTED } from '../../../src/store/engine/etcd/supported-commands.ts';
 import { decodeValue, encodeValue } from '../../../src/store/engine/etcd/value-format.ts';
 import { KeyLocks } from '../../../src/store/engine/key-locks.ts';
 import { appendCommand } from '../../../src/store/kv/admission.ts';
@@ -325,16 +325,18 @@ test('docs/operate/etcd.md names every command that is not offered, or that etcd
     const row = page.split('\n').find(line => line.endsWith(`| ${why} |`)) ?? '';
     assert.ok(row.includes(`\`${name.toUpperCase()}\``), `${name} is not in docs/operate/etcd.md`);
   }
-  for (const name of KEYSPACE_COMMANDS) assert.ok(page.includes(`\`${name.toUpperCase()}\``), name);
+  for (const { name } of COMMANDS.filter(isOfKeyspace))
+    assert.ok(page.includes(`\`${name.toUpperCase()}\``), name);
 });
 
 /** Commands without data in etcd: there is only one database, and the gateway stores the scripts. */
 const WITHOUT_DATA: ReadonlySet<string> = new Set(['select', 'swapdb', 'script']);
 
 test('every command of the table is offered by its keys, as one about all keys, or refused', () => {
-  for (const { name, keys } of COMMANDS) {
+  for (const command of COMMANDS) {
+    const { name, keys } = command;
     const isKnown =
-      keys !== null || WITHOUT_DATA.has(name) || KEYSPACE_COMMANDS.has(name) || NOT_SUPPORTED.has(name);
+      keys !== null || WITHOUT_DATA.has(name) || isOfKeyspace(command) || NOT_SUPPORTED.has(name);
     assert.ok(isKnown, `${name} has no keys, and nothing says how etcd serves it`);
   }
 });

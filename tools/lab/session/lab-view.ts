@@ -18,6 +18,8 @@ import { factLine, isAboutPreVote, isToldAsFact } from '../../../src/explain/vie
 import type { Violation } from '../../../src/harness/check.ts';
 import type { EntryId } from '../../../src/sim/checks/violation.ts';
 import type { SimulatedNode } from '../../../src/sim/machine/simulated-node.ts';
+import { isCommandWith } from '../../../src/store/kv/command-facts.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 import { isDirected } from '../experiment/experiment.ts';
 import { type ClientCall, nanosecondsOf, utf8Of } from './logs/call-log.ts';
 import type { EntryText } from './logs/entry-log.ts';
@@ -151,7 +153,9 @@ const MAX_VALUE = 12;
 
 /** Returns whether the second word of a command is the key of a string. */
 const isKeyCommand = ([name = '', key]: readonly string[]): boolean =>
-  key !== undefined && /^(?:[gs]et(?:nx|ex|del|set)?|(?:in|de)cr(?:by)?|append|del)$/i.test(name);
+  key !== undefined &&
+  ((commandNamed(name)?.family === 'string' && commandNamed(name)?.keys?.first === 1) ||
+    isCommandWith(name, 'deletes-key'));
 
 export class Projector {
   readonly #session: LabSession;

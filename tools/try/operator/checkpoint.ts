@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isCommandWith, scriptFormOf } from '../../../src/store/kv/command-facts.ts';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 import { type Held, keysOf, writes } from './held-calls.ts';
 import type { KeyCopies, KeyCopy } from './key-copies.ts';
@@ -13,9 +14,10 @@ const MAX_KEYS = 1_000_000;
 /** Whether the call may write keys that it does not name, or keys of another database. */
 const reachesFurther = ({ heldCall }: Held): boolean =>
   heldCall.commands.some(({ name }) => {
-    const { family, access, keys } = commandNamed(name) ?? {};
-    const isPlain = family !== 'scripting' && keys !== null && !/^(move|copy)$/.test(name);
-    return name === 'select' || (access === 'write' && name !== 'script' && !isPlain);
+    const writesUnnamed = scriptFormOf(name) !== undefined && commandNamed(name)?.access === 'write';
+    return (
+      writesUnnamed || name === 'function' || isCommandWith(name, 'crosses-databases', 'changes-databases')
+    );
   });
 
 const idOf = ({ database, key }: Pick<KeyCopy, 'database' | 'key'>): string => `${database}:${key}`;

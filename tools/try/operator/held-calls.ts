@@ -3,9 +3,10 @@
  *
  * @module
  */
+
 import type { ConnectedClient, HeldCall } from '../../../src/cluster/control/clients/client-api.ts';
+import { isCommandWith } from '../../../src/store/kv/command-facts.ts';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
-import { hasTrait } from '../../../src/store/kv/execution/usage.ts';
 
 export type Held = ConnectedClient & { readonly heldCall: HeldCall };
 
@@ -17,15 +18,15 @@ export const writes = ({ heldCall }: Held): boolean =>
   heldCall.commands.some(({ name }) => commandNamed(name)?.access === 'write');
 
 export const deletesKey = ({ heldCall }: Held): boolean =>
-  heldCall.commands.some(({ name }) => hasTrait(commandNamed(name) ?? {}, 'deletes-key'));
+  heldCall.commands.some(({ name }) => isCommandWith(name, 'deletes-key'));
 
 export const isWait = ({ heldCall }: Held): boolean => /^wait/.test(heldCall.commands[0]?.name ?? '');
 
 /** Whether the call is one read that depends only on the keys that it names, and does not return their names. */
 export function isPlainRead(call: Held): boolean {
   const [only, other] = call.heldCall.commands;
-  const { access, family, name = '' } = commandNamed(only?.name ?? '') ?? {};
-  const isPlain = family !== 'scripting' && !/^(sort_ro|xread)$/.test(name);
+  const { access, family, name = '', waiting } = commandNamed(only?.name ?? '') ?? {};
+  const isPlain = family !== 'scripting' && waiting === undefined && !isCommandWith(name, 'looks-up-keys');
   return other === undefined && access === 'read' && isPlain && keysOf(call).length > 0;
 }
 

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { blockingMsOf } from '../../../src/base/blocking-commands.ts';
+import { BLOCKING_COMMANDS } from '../../../src/base/command-names.ts';
 import type { CallOutcome } from '../../../src/contract/calls/recorded-call.ts';
 import type { CommandArguments } from '../../../src/store/engine/engine.ts';
 import { isErrorReply, QUEUED, type Reply } from '../../../src/store/kv/replies/reply.ts';
@@ -20,19 +22,15 @@ export function outcomeOf(reply: Reply): CallOutcome {
   return REFUSALS.test(`${reply.text} `) && !IN_SCRIPT.test(reply.text) ? 'refused' : 'done';
 }
 
-const WAITING = /^b(?:[lr]pop|lmove|rpoplpush|lmpop|zpop(?:min|max)|zmpop)$/;
-const READING = /^xread(?:group)?$/;
-
 /**
  * Whether the server may answer much later, when there is data.
  *
  * @param name in lower case
  */
 export const isBlocking = (name: string, args: CommandArguments): boolean =>
-  WAITING.test(name) ||
   name === 'wait' ||
   name === 'waitaof' ||
-  (READING.test(name) && args.some(word => word.length === 5 && word.toLowerCase() === 'block'));
+  (BLOCKING_COMMANDS.includes(name) && blockingMsOf([name, ...args.slice(1)]) > 0);
 
 const isNil = (reply: Reply): boolean =>
   reply === null || (typeof reply === 'object' && 'kind' in reply && reply.kind === 'null-array');

@@ -15,6 +15,7 @@ import { isUnknown } from './unknown-command.ts';
 interface CallCommand {
   /** In lower case. */
   readonly name: string;
+  readonly words: readonly string[];
   /** The channel of a Pub/Sub command counts as its key. */
   readonly keys: readonly string[];
   readonly isWrite: boolean;
@@ -43,11 +44,8 @@ export const blocks = ({ main, transaction }: ProgramCall): boolean =>
   transaction === null && commandNamed(main.name)?.waiting !== undefined;
 
 /** Returns the pattern of a command that concerns all matching keys or channels. Null for other commands. */
-function globOf({ args: [word = '', first = '*', ...options] }: RecordedCall): string | null {
-  if (/^(keys|psubscribe)$/i.test(word)) return first;
-  if (!/^scan$/i.test(word)) return null;
-  const at = options.findIndex(option => /^match$/i.test(option));
-  return (at === -1 ? undefined : options[at + 1]) ?? '*';
+function globOf({ args: [word = '', ...args] }: RecordedCall): string | null {
+  return /^psubscribe$/i.test(word) ? (args[0] ?? '*') : (commandNamed(word)?.pattern?.(args) ?? null);
 }
 
 /** Number of written keys that a pattern stands for. */
@@ -68,18 +66,19 @@ function withMatchedKeys(calls: readonly ProgramCall[]): readonly ProgramCall[] 
 }
 
 function commandOf(event: RecordedCall): readonly CallCommand[] {
-  const [word = '', ...args] = event.args;
+  const words = event.args;
+  const [word = '', ...args] = words;
   const name = word.toLowerCase();
   if (PUBLISHES.test(name) || SUBSCRIBES.test(name)) {
-    return [{ name, keys: args.slice(0, 1), isWrite: PUBLISHES.test(name) }];
+    return [{ name, words, keys: args.slice(0, 1), isWrite: PUBLISHES.test(name) }];
   }
   // A write that comes before WATCH does not abort the transaction, so the order of the two matters.
-  if (name === 'watch') return [{ name, keys: args, isWrite: false }];
+  if (name === 'watch') return [{ name, words, keys: args, isWrite: false }];
   const command = commandNamed(name);
   // A command that this project does not have may write. The gateway does not know its keys.
-  if (command === undefined) return isUnknown(event) ? [{ name, keys: [], isWrite: true }] : [];
-  if (command.keys === null) return globOf(event) === null ? [] : [{ name, keys: [], isWrite: false }];
-  return [{ name, keys: keysOf(command, args), isWrite: command.access === 'write' }];
+  if (command === undefined) return isUnknown(event) ? [{ name, words, keys: [], isWrite: true }] : [];
+  if (command.keys === null) return globOf(event) === null ? [] : [{ name, words, keys: [], isWrite: false }];
+  return [{ name, words, keys: keysOf(command, args), isWrite: command.access === 'write' }];
 }
 
 /** Returns the calls that concern data or channels, in the order of the record. */

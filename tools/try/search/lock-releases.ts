@@ -3,15 +3,15 @@
  *
  * @module
  */
+import { isCommandWith } from '../../../src/store/kv/command-facts.ts';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
-import { hasTrait } from '../../../src/store/kv/execution/usage.ts';
 import { isSameActor, type ProgramCall, sharesKey } from './calls.ts';
 import { isOneOperation } from './own-calls.ts';
 import { takesLock } from './plan-extra-orders.ts';
 import { scriptOf } from './sites.ts';
 
 export const isDelete = ({ main, transaction }: ProgramCall): boolean =>
-  transaction === null && hasTrait(commandNamed(main.name) ?? {}, 'deletes-key');
+  transaction === null && isCommandWith(main.name, 'deletes-key');
 
 const storedValueOf = ({ main, event }: ProgramCall): string | null =>
   commandNamed(main.name)?.stores?.(event.args.slice(1))?.value ?? null;
@@ -21,7 +21,7 @@ export function isFreedByToken(take: ProgramCall, calls: readonly ProgramCall[])
   const token = storedValueOf(take);
   const later = calls.slice(calls.indexOf(take) + 1);
   const release = later.find(
-    call => call.isWrite && sharesKey(call, take) && !/^p?expire/.test(call.main.name),
+    call => call.isWrite && sharesKey(call, take) && !isCommandWith(call.main.name, 'sets-expiry'),
   );
   if (token === null || release === undefined) return false;
   return scriptOf(release) !== '' && release.event.args.slice(3).includes(token);

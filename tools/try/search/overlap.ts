@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { actorOf } from '../../../src/contract/calls/recorded-call.ts';
+import { scriptFormOf } from '../../../src/store/kv/command-facts.ts';
 import type { ProgramCall } from './calls.ts';
 
 /** A request has read a key and then written it, and another request has written it in between. */
@@ -15,7 +17,7 @@ export interface Overlap {
 
 /** A script or a transaction may check the value again, so only plain writes count. */
 const isPlain = ({ transaction, main }: ProgramCall): boolean =>
-  transaction === null && !/^(eval|fcall)/.test(main.name);
+  transaction === null && scriptFormOf(main.name) === undefined;
 
 /** Returns the first overlap of each key. */
 export function overlapsIn(calls: readonly ProgramCall[]): readonly Overlap[] {

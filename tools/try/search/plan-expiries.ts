@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isEval } from '../../../src/store/kv/command-facts.ts';
 import type { ProgramCall } from './calls.ts';
 import { isDelete, tokenCheckBefore } from './lock-releases.ts';
 import { cause, planStrike, type SeenRun, spread, strike } from './plan-faults.ts';
@@ -20,7 +21,7 @@ export function planExpiries(site: Site, own: readonly ProgramCall[], run: SeenR
     const release = isChecked ? first : undefined;
     return planStrike('expire', site, strike('release', RANK.promising, cause('expire'), release), run);
   }
-  const script = own.find(({ main, transaction }) => transaction === null && main.name.startsWith('eval'));
+  const script = own.find(({ main, transaction }) => transaction === null && isEval(main.name));
   return [
     strike('first', RANK.usual, cause('last-moment'), script),
     ...spread(first.isWrite ? own : [first], cause('expire'), first.isWrite ? RANK.usual : RANK.further),

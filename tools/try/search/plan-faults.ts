@@ -7,6 +7,7 @@
 import type { CallEvent, ClientEffect } from '../../../src/contract/calls/client-fault.ts';
 import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 import { isEmptyReply, leavesOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { scriptFormOf } from '../../../src/store/kv/command-facts.ts';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall, sharesKey } from './calls.ts';
 import type { FaultKind } from './fault-kinds.ts';
@@ -112,7 +113,9 @@ const STRIKES: Partial<Record<FaultKind, Strikes>> = {
     strike('others', RANK.usual, cause('silence-others'), inCompany(own, run)),
   ],
   noscript: ({ first, own }) =>
-    first.main.name.startsWith('evalsha') ? spread(own, cause('noscript'), RANK.promising, RANK.usual) : [],
+    scriptFormOf(first.main.name) === 'hash'
+      ? spread(own, cause('noscript'), RANK.promising, RANK.usual)
+      : [],
   evict: ({ own, run }) => [
     promising(
       'evict',

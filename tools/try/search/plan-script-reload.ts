@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { scriptFormOf } from '../../../src/store/kv/command-facts.ts';
 import { lacksScript } from './calls.ts';
 import type { SeenRun } from './plan-faults.ts';
 import { clientAddress } from './plan-orders.ts';
@@ -17,7 +18,7 @@ import { faultLine, type PlannedFault } from './planned-fault.ts';
 export function planScriptReload(step: PlannedFault, run: SeenRun): readonly PlannedFault[] {
   if (step.kind !== 'noscript' || step.isDecisive !== true) return [];
   const lost = run.calls.find(
-    ({ event, main }) => main.name.startsWith('evalsha') && event.outcome === 'not-executed',
+    ({ event, main }) => scriptFormOf(main.name) === 'hash' && event.outcome === 'not-executed',
   );
   if (lost === undefined || run.calls.slice(run.calls.indexOf(lost)).some(lacksScript)) return [];
   const address = clientAddress(lost, run);

@@ -10,6 +10,7 @@ import type { ClientFault } from '../../../src/contract/calls/client-fault.ts';
 import type { FindingKind } from '../../../src/contract/calls/finding.ts';
 import { actorOf, type RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
 import { wordText } from '../../../src/contract/calls/word-text.ts';
+import { isEval } from '../../../src/store/kv/command-facts.ts';
 import { callsIn, conflicts, isSameActor, lacksScript, type ProgramCall, sharesKey } from './calls.ts';
 import { overlapsIn } from './overlap.ts';
 
@@ -23,7 +24,7 @@ const LONGEST_REPLY = 24;
 /** Example: `GET spent → (nil)  (shop.js:9)`. */
 export function callText({ event, main, commands, transaction }: ProgramCall): string {
   const { args, told, source } = event;
-  const words = /^eval/.test(main.name) ? main.keys : args.slice(1);
+  const words = isEval(main.name) ? main.keys : args.slice(1);
   const command =
     transaction === null
       ? [main.name.toUpperCase(), ...words.slice(0, MAX_WORDS).map(wordText)].join(' ')

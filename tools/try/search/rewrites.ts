@@ -3,8 +3,11 @@
  *
  * @module
  */
+
 import { actorOf } from '../../../src/contract/calls/recorded-call.ts';
 import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.ts';
+import { isCommandWith } from '../../../src/store/kv/command-facts.ts';
+import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
 import { isWatch, type ProgramCall } from './calls.ts';
 import { isFreedByToken } from './lock-releases.ts';
 import { isOneOperation } from './own-calls.ts';
@@ -12,14 +15,8 @@ import { storesIfMissing, takesLock } from './plan-extra-orders.ts';
 import type { SeenRun } from './plan-faults.ts';
 import { clientAddress } from './plan-orders.ts';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.ts';
+import { replacedTexts } from './probed-texts.ts';
 import type { Site } from './sites.ts';
-
-const READS = /^(get|getex|mget|hget|hmget|hgetall|zscore|lindex|exists|hexists|sismember)$/;
-const LOOK_UPS = /^(h?exists|sismember)$/;
-const REPLACES = /^(set|setex|psetex|mset|hset|hmset|zadd|lset|sadd)$/;
-const READS_ELEMENTS = /^(get|hget|hgetall|hkeys|lindex|lrange|smembers|srandmember|z(rev)?range(by\w+)?)$/;
-export const REMOVES_NAMED_ELEMENT = /^(hdel|[lsz]rem)$/i;
-const REMOVES_ELEMENTS = /^(del|unlink|hdel|[lsz]rem|[lr]pop|ltrim|zremrangeby\w+)$/;
 
 /** A read and a write that form a race. */
 interface Race {
@@ -27,32 +24,41 @@ interface Race {
   readonly isWrite: (call: ProgramCall) => boolean;
 }
 
-const replaces = ({ main, event }: ProgramCall): boolean =>
-  REPLACES.test(main.name) && !storesIfMissing(event.args);
+const readsValue = ({ main }: ProgramCall): boolean =>
+  isCommandWith(main.name, 'reads-string', 'reads-values');
+
+/** Whether the call stores a value or a member, whatever was there before. */
+function replaces({ main, event }: ProgramCall): boolean {
+  const stores =
+    commandNamed(main.name)?.stores !== undefined || isCommandWith(main.name, 'replaces-element');
+  return (stores || replacedTexts(main.words).length > 0) && !storesIfMissing(event.args);
+}
 
 /** The write is based on a value that was read. */
 const UPDATE: Race = {
-  isRead: ({ main, event }) =>
-    READS.test(main.name) && !LOOK_UPS.test(main.name) && !isEmptyReply(event.reply),
+  isRead: call => readsValue(call) && !isEmptyReply(call.event.reply),
   isWrite: replaces,
 };
 
 /** The read may also have found nothing. A count or a claim begins like that, but so does each entry of a cache. */
 const UPDATE_OR_CLAIM: Race = {
-  isRead: call => UPDATE.isRead(call) || (READS.test(call.main.name) && isEmptyReply(call.event.reply)),
+  isRead: call =>
+    readsValue(call) || (isCommandWith(call.main.name, 'looks-up') && isEmptyReply(call.event.reply)),
   isWrite: replaces,
 };
 
 /** A job or a token is taken in two steps. */
 const TAKE: Race = {
-  isRead: ({ main, event }) => READS_ELEMENTS.test(main.name) && !isEmptyReply(event.reply),
-  isWrite: ({ main }) => REMOVES_ELEMENTS.test(main.name),
+  isRead: call =>
+    (readsValue(call) || (!call.isWrite && isCommandWith(call.main.name, 'returns-elements'))) &&
+    !isEmptyReply(call.event.reply),
+  isWrite: ({ main }) => commandNamed(main.name)?.keyFlags?.endsWith('delete') === true,
 };
 
 /** A limit is checked before an element is added. */
 const LIMIT: Race = {
-  isRead: ({ main }) => /^([hlx]len|[sz]card|zcount)$/.test(main.name),
-  isWrite: ({ main }) => /^([sxz]add|[lr]push|hset)$/.test(main.name),
+  isRead: ({ main }) => isCommandWith(main.name, 'counts-elements'),
+  isWrite: call => isCommandWith(call.main.name, 'adds-elements') || replaces(call),
 };
 
 /** A test with random keys, or one that resets its data, may keep its copy from racing. So this many tests get a second request. */
@@ -67,13 +73,15 @@ function writesOf(race: Race, calls: readonly ProgramCall[]): readonly ProgramCa
   return calls.filter(call => {
     const { main, event, keys } = call;
     const actor = actorOf(event);
-    const place = `${actor} ${event.database} ${main.keys[0]}`;
-    const [read, isGuarded] = [reads.get(place), guards.has(actor)];
+    const places = main.keys.map(key => `${actor} ${event.database} ${key}`);
+    const [earlier, isGuarded] = [places.flatMap(place => reads.get(place) ?? []), guards.has(actor)];
     if (isWatch(call) || takesLock(call)) guards.set(actor, keys[0]);
     else if (call.isWrite && keys.includes(guards.get(actor) ?? '')) guards.delete(actor);
-    if (!call.isWrite && race.isRead(call)) reads.set(place, call);
-    else if (call.isWrite) reads.delete(place);
-    return race.isWrite(call) && !isGuarded && read !== undefined && isOneOperation(read, call);
+    // A read such as GETEX is a write too.
+    if (race.isRead(call) && (!call.isWrite || call.transaction === null))
+      for (const place of places) reads.set(place, call);
+    else if (call.isWrite) for (const place of places) reads.delete(place);
+    return !isGuarded && earlier.some(read => isOneOperation(read, call)) && race.isWrite(call);
   });
 }
 
@@ -96,7 +104,9 @@ export function planSecondRequests(
   const hits = writesOf(UPDATE, calls);
   const all = writesOf(UPDATE_OR_CLAIM, calls);
   // Only these removals show in the record whether two requests have taken the same element.
-  const takes = writesOf(TAKE, calls).filter(({ main }) => REMOVES_NAMED_ELEMENT.test(main.name));
+  const takes = writesOf(TAKE, calls).filter(({ main }) =>
+    isCommandWith(main.name, 'removes-named-elements'),
+  );
   // Only its release shows that a key is a lock, and the cheapest test may take a lock and never free it.
   const locks = all
     .slice(0, MAX_LOOKS)

@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { createHash } from 'node:crypto';
 import { printBytes } from '../../../src/base/stored-text.ts';
+import { scriptFormOf } from '../../../src/store/kv/command-facts.ts';
 import type { ProgramCall } from './calls.ts';
 import { FirstKeys, isJumbled, SEPARATOR } from './random-words.ts';
 
@@ -57,11 +59,10 @@ const lineIdOf = (call: ProgramCall, namespace: string): string =>
 /** Returns the short hash of the script, or the name of the function. Empty for other calls. */
 export function scriptOf({ event: { args }, main, transaction }: ProgramCall): string {
   const [, script = ''] = args;
-  if (transaction !== null || !/^(eval|fcall)/.test(main.name)) return '';
-  if (main.name.startsWith('fcall')) return script;
-  const hash = main.name.startsWith('evalsha')
-    ? script
-    : createHash('sha1').update(script, 'latin1').digest('hex');
+  const form = scriptFormOf(main.name);
+  if (transaction !== null || form === undefined) return '';
+  if (form === 'function') return script;
+  const hash = form === 'hash' ? script : createHash('sha1').update(script, 'latin1').digest('hex');
   return hash.slice(0, HASH_CHARACTERS).toLowerCase();
 }
 

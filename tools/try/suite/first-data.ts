@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { createHash } from 'node:crypto';
 import type { RecordedCall, RecordedEvent } from '../../../src/contract/calls/recorded-call.ts';
+import { scriptFormOf, scriptTextIn } from '../../../src/store/kv/command-facts.ts';
 import { callsIn } from '../search/calls.ts';
 import type { StoreSnapshot } from './store-snapshot.ts';
 
@@ -12,11 +14,7 @@ const hashOf = (script: string): string => createHash('sha1').update(script, 'la
 
 /** Returns the scripts that the program has sent, by their hashes. */
 export function scriptsIn(events: readonly RecordedEvent[]): ReadonlyMap<string, string> {
-  const texts = events.flatMap(event => {
-    const [name = '', second = '', third] = event.kind === 'call' ? event.args : [];
-    if (/^eval(_ro)?$/i.test(name)) return second;
-    return /^script load$/i.test(`${name} ${second}`) ? (third ?? []) : [];
-  });
+  const texts = events.flatMap(event => (event.kind === 'call' ? (scriptTextIn(event.args) ?? []) : []));
   return new Map([...new Set(texts)].map(text => [hashOf(text), text]));
 }
 
@@ -58,7 +56,7 @@ export function withFirstData(
   );
   const hashes = new Set(
     events.flatMap(event =>
-      event.kind === 'call' && /^evalsha/i.test(event.args[0] ?? '') ? (event.args[1] ?? []) : [],
+      event.kind === 'call' && scriptFormOf(event.args[0]) === 'hash' ? (event.args[1] ?? []) : [],
     ),
   );
   const loads = [...scripts]

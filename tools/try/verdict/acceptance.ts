@@ -58,7 +58,7 @@ export const fileOf = (source: string): string =>
   source.slice(0, source.lastIndexOf(':')).replaceAll('\\', '/');
 
 /** A client sends the same script with EVAL on a new connection, and with EVALSHA afterwards. */
-const plainName = (name: string): string => name.replace(/^evalsha/, 'eval');
+const plainName = (name: string): string => name.replace('evalsha', 'eval');
 
 const matchesKey = (pattern: string, key: string): boolean =>
   globMatcher(bytesOfText(pattern))(bytesOfText(key));

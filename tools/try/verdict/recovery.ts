@@ -7,6 +7,7 @@
 import { plainCount } from '../../../src/base/text/count.ts';
 import type { FindingKind } from '../../../src/contract/calls/finding.ts';
 import { errorCodeOf, isInteger, leavesOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { isCommandWith, scriptFormOf, scriptTextIn } from '../../../src/store/kv/command-facts.ts';
 import { hasTrait } from '../../../src/store/kv/execution/usage.ts';
 import { globMatcher } from '../../../src/store/kv/glob.ts';
 import { callsIn } from '../search/calls.ts';
@@ -88,9 +89,9 @@ export function neverReloaded(failed: FailedRun): Finding | null {
     failed.run.events.some(call => {
       if (call.kind !== 'call' || call.atMs < missing.atMs) return false;
       // A program that sends the text has reacted rightly, even if a fault strikes that call too.
-      const hasText = /^(eval(_ro)? |script load$)/i.test(call.args.slice(0, 2).join(' '));
+      const hasText = scriptTextIn(call.args) !== undefined;
       const isFound =
-        /^evalsha/i.test(call.args[0] ?? '') && call.outcome === 'done' && !failed.isFailed(call);
+        scriptFormOf(call.args[0]) === 'hash' && call.outcome === 'done' && !failed.isFailed(call);
       // The hash is unknown for a transaction, and for a script that the record has cut.
       return (hasText || isFound) && (hashOf(missing) ?? hashOf(call)) === (hashOf(call) ?? hashOf(missing));
     });
@@ -327,7 +328,7 @@ export function neverExpiresAfterCrash(failed: FailedRun): Finding | null {
     ({ effect }) => effect.kind === 'cause' && effect.event === 'crash',
   );
   const name = crash?.commands?.name ?? '';
-  if (!/^p?expire(at)?$/.test(name)) return null;
+  if (!isCommandWith(name, 'sets-expiry')) return null;
   const end = storeAfter(failed.record.operations);
   const limited = failed.usual[0]?.flatMap(({ call, keys }) =>
     call.args[0]?.toLowerCase() === name ? keys : [],

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { startsSecondRequest } from '../../../src/contract/calls/client-fault.ts';
 import { actorOf, type RecordedCall } from '../../../src/contract/calls/recorded-call.ts';
 import { errorCodeOf } from '../../../src/contract/calls/recorded-reply.ts';
+import { scriptTextIn } from '../../../src/store/kv/command-facts.ts';
 import { FailedRun } from './failed-calls.ts';
 import { commandText } from './findings/describe.ts';
 import { hashOf } from './findings/operation.ts';
@@ -17,8 +19,7 @@ export const testsScriptReload = ({ injections }: ObservedRun): boolean =>
   injections.some(startsSecondRequest) &&
   injections.some(({ effect }) => effect.kind === 'cause' && effect.event === 'noscript');
 
-const sendsScript = ({ args }: RecordedCall): boolean =>
-  /^(eval(_ro)? |script load$)/i.test(args.slice(0, 2).join(' '));
+const sendsScript = ({ args }: RecordedCall): boolean => scriptTextIn(args) !== undefined;
 
 /** A program may pass one NOSCRIPT on, and load the script with its next use. So a later request must have got NOSCRIPT too. */
 export function ruleOnScriptReload(run: ObservedRun, baselines: readonly ObservedRun[]): Ruling | null {

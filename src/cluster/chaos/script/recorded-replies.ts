@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { CLOCK_COMMANDS, RANDOM_COMMANDS } from '../../../base/command-names.ts';
 import {
   errorCodeOf,
   isWholeReply,
@@ -16,9 +17,9 @@ import { printItems } from '../language/reply-condition.ts';
 /** A longer reply would make the script unreadable. */
 const MAX_REPLY_CHARACTERS = 10_000;
 /** Two runs may agree on these replies by luck. */
-const READS_CLOCK =
-  /^(?:time|h?p?ttl|h?p?expiretime|lastsave|info|client|hello|role|object|memory|slowlog|latency)$/i;
-const DRAWS = /^(?:randomkey|spop|srandmember|[hz]rand(?:field|member))$/i;
+const readsClock = (name: string): boolean =>
+  CLOCK_COMMANDS.includes(name.toLowerCase()) ||
+  /^(?:time|lastsave|info|client|hello|role|object|memory|slowlog|latency)$/i.test(name);
 /** These errors say that the cluster could not serve the call. All others depend on the command and the data. */
 const UNAVAILABLE: ReadonlySet<string | null> = new Set([
   null,
@@ -46,7 +47,11 @@ function valueTest(name: string, reply: RecordedReply): Pick<CallReply, 'test' |
   const items = printItems(itemsOf(reply));
   if (!isWholeReply(reply) || items.length > MAX_REPLY_CHARACTERS)
     return { test: 'is …', doubt: 'the reply is too long' };
-  const doubt = READS_CLOCK.test(name) ? 'depends on timing' : DRAWS.test(name) ? 'depends on chance' : null;
+  const doubt = readsClock(name)
+    ? 'depends on timing'
+    : RANDOM_COMMANDS.includes(name.toLowerCase())
+      ? 'depends on chance'
+      : null;
   return { test: `is ${items}`, doubt };
 }
 

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { BLOCKING_COMMANDS } from '../../../base/command-names.ts';
 import type { RecordedCall } from '../../../contract/calls/recorded-call.ts';
 import type { EntryTimes } from '../status/log-times.ts';
 import type { CallReport } from './node-clients.ts';
@@ -45,13 +46,14 @@ const isAside = ({ args: [name = '', key], clientName }: RecordedCall): boolean 
   key === OWN_LOAD_KEY || clientName === OWN_LOAD_CLIENT || OF_CONNECTION.test(name);
 
 /** Blocking commands, which are slow on purpose. */
-const WAITING = /^(?:b[lrz]|xread|wait|p?subscribe|monitor)/i;
+const mayWait = (name: string): boolean =>
+  BLOCKING_COMMANDS.includes(name.toLowerCase()) || /^(?:wait|p?subscribe|monitor)/i.test(name);
 /** The recording stops after this time without a request, so that it costs nothing while nobody uses it. */
 const UNASKED_LIMIT_MS = 10 * 60_000;
 
 /** True if the call was slow, has had no reply for just as long, or never reached the store. */
 export const isNotable = ({ atMs, toldAtMs, outcome, args }: RecordedCall, nowMs = Date.now()): boolean =>
-  outcome === 'not-executed' || ((toldAtMs ?? nowMs) - atMs >= SLOW_MS && !WAITING.test(args[0] ?? ''));
+  outcome === 'not-executed' || ((toldAtMs ?? nowMs) - atMs >= SLOW_MS && !mayWait(args[0] ?? ''));
 
 export class RecentCalls {
   /** Calls by id, oldest first. */

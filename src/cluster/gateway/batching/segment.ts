@@ -10,7 +10,6 @@ import { assert } from '../../../store/kv/assert.ts';
 import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.ts';
 import { type Command, readingWords } from '../../../store/kv/execution/command.ts';
 import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.ts';
-import { READING_SUBCOMMANDS } from '../reading-subcommands.ts';
 import type { CachedRead } from '../tracking/tracked-client.ts';
 import { isDumping, replyForClient } from './portable-dumps.ts';
 
@@ -231,8 +230,7 @@ export class Segment {
 /** SELECT is a store command only in a transaction. As in Redis, the cache of scripts does not count as data. */
 export function mayChangeData({ command, args }: StoreCommand): boolean {
   if (command.access !== 'write' || command.name === 'select' || command.name === 'script') return false;
-  if (command.hasSubcommands && READING_SUBCOMMANDS.get(command.name)?.includes(args[1]?.toLowerCase() ?? ''))
-    return false;
+  if (command.readingSubcommands?.includes(args[1]?.toLowerCase() ?? '')) return false;
   return readingWords(command, args) === null;
 }
 

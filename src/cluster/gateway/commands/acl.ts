@@ -4,12 +4,12 @@
  * @module
  */
 
+import { commandNamed } from '../../../store/kv/commands/all-commands.ts';
 import { error, type Reply } from '../../../store/kv/replies/reply.ts';
 import type { UserAccount, UserRole } from '../config/users.ts';
 import { digestsOf, roleSuffices } from '../config/users.ts';
 import type { Client, CommandTable, GatewayCommand, GatewayServices } from '../gateway-command.ts';
 import { roleOf } from '../permission.ts';
-import { READING_SUBCOMMANDS } from '../reading-subcommands.ts';
 import { categoriesOf } from './categories.ts';
 import { dispatch, subcommandsOf } from './subcommands.ts';
 
@@ -22,7 +22,7 @@ function commandsOf(role: UserRole, table: CommandTable): string {
   const exceptions = table.all.flatMap(entry => {
     const { name } = entry.command;
     if (!roleSuffices(role, roleOf(entry)))
-      return [`-${name}`, ...(READING_SUBCOMMANDS.get(name) ?? []).map(each => `+${name}|${each}`)];
+      return [`-${name}`, ...(commandNamed(name)?.readingSubcommands ?? []).map(each => `+${name}|${each}`)];
     return subcommandsOf(name)
       .filter(([, subcommand]) => !roleSuffices(role, subcommand.role ?? 'read-only'))
       .map(([each]) => `-${name}|${each}`);

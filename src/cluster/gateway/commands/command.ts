@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { hasRightArity, keysOf } from '../../../store/kv/execution/command.ts';
+import { hasTrait } from '../../../store/kv/execution/usage.ts';
 import { Glob } from '../../../store/kv/glob.ts';
 import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.ts';
 import { error, isArrayReply, type Reply, simple } from '../../../store/kv/replies/reply.ts';
@@ -19,16 +21,13 @@ import { categoriesOf } from './categories.ts';
 import { keyFlags, keySpecifications } from './key-specifications.ts';
 import { dispatch, subcommandsOf } from './subcommands.ts';
 
-/** Commands that also read keys built from patterns in their arguments. */
-const LOOKING_UP = new Set(['sort', 'sort_ro']);
-
 function flagsOf({ kind, command }: CommandEntry): readonly string[] {
   if (kind === 'once') return ['write'];
   if (kind === 'exec') return ['noscript', 'loading', 'stale'];
   if (kind === 'store') {
     const flags = [command.access === 'write' ? 'write' : 'readonly'];
     if (command.waiting !== undefined) flags.push('blocking');
-    if (command.keys?.others !== undefined || LOOKING_UP.has(command.name)) flags.push('movablekeys');
+    if (command.keys?.others !== undefined || hasTrait(command, 'looks-up-keys')) flags.push('movablekeys');
     return flags;
   }
   const flags = ['loading', 'stale'];

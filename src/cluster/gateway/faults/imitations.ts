@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { WRITING_SCRIPT_COMMANDS } from '../../../base/command-names.ts';
 import { STALE_PREFIX } from '../../../contract/calls/client-fault.ts';
 import { commandNamed } from '../../../store/kv/commands/all-commands.ts';
 import { keyPlaces } from '../../../store/kv/execution/key-places.ts';
@@ -52,7 +53,6 @@ const NO_WAIT =
 /** A primary that becomes a replica sends this to its blocked clients, and closes their connections. */
 export const UNBLOCKED = `-${faultReply('UNBLOCKED', '').text}\r\n`;
 
-const RUNS_SCRIPT = /^(eval|evalsha|fcall)$/i;
 /** What a store answers if the read-only form of a script call writes, or if it is too old to have that form. */
 const SCRIPT_WRITES =
   /ERR (?:Write commands are not allowed from read-only scripts\.|Can not execute a script with write flag using \*_ro command\.|unknown command [`'](?:eval|evalsha)_ro[`'][^\r]*)/i;
@@ -80,7 +80,8 @@ export function atReplica(args: readonly string[], client: ReplicaClient): Imita
   const answer = (reply: Reply): Imitation => ({ kind: 'answer', reply });
   if (name === 'exec' && !isQueuedAtReplica && queued?.some(writes) === true)
     return answer(error(`EXECABORT Transaction discarded because of: ${READ_ONLY}`));
-  if (RUNS_SCRIPT.test(name)) return { kind: 'send', args: [`${name}_ro`, ...rest], asReplica: true };
+  if (WRITING_SCRIPT_COMMANDS.includes(name))
+    return { kind: 'send', args: [`${name}_ro`, ...rest], asReplica: true };
   if (writes(args)) return answer(error(READ_ONLY));
   if (name === 'exec' || name === 'info' || name === 'hello')
     return { kind: 'send', args: [...args], asReplica: true };

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import type { BatchRecord, RecordedCommand } from '../../kv/batch-records.ts';
 import { looksUpKeys } from '../../kv/commands/sort.ts';
-import { hasRightArity } from '../../kv/execution/command.ts';
+import { type Command, hasRightArity } from '../../kv/execution/command.ts';
+import { hasTrait } from '../../kv/execution/usage.ts';
 import { unknownCommand } from '../../kv/replies/error-replies.ts';
 import type { KeyRange } from './key-range.ts';
 
@@ -21,25 +23,21 @@ export const NOT_SUPPORTED: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Commands on all keys. Each needs its own request, so none of them can be part of a transaction. */
-export const KEYSPACE_COMMANDS: ReadonlySet<string> = new Set([
-  'dbsize',
-  'keys',
-  'scan',
-  'flushall',
-  'flushdb',
-]);
+export const isOfKeyspace = (command: Command): boolean =>
+  command.keys === null &&
+  (command.access === 'read' || (hasTrait(command, 'changes-databases') && command.name !== 'swapdb'));
 
 export type CommandLimits = { readonly range: KeyRange; readonly maxOperations: number };
 
 /** Returns the reason why a command is refused regardless of its keys, or null if it is accepted. */
 export function refusalOfCommand({ command, args }: RecordedCommand): string | null {
   if (command === undefined) return unknownCommand('?', args).text.replace(/^ERR /, '');
-  const why = NOT_SUPPORTED.get(command.name) ?? refusalOfArguments(command.name, args);
+  const why = NOT_SUPPORTED.get(command.name) ?? refusalOfArguments(command, args);
   return why === undefined ? null : `${command.name.toUpperCase()} is not offered on etcd: ${why}`;
 }
 
-function refusalOfArguments(name: string, args: readonly string[]): string | undefined {
-  const isOpen = (name === 'sort' || name === 'sort_ro') && looksUpKeys(args.slice(1));
+function refusalOfArguments(command: Command, args: readonly string[]): string | undefined {
+  const isOpen = hasTrait(command, 'looks-up-keys') && looksUpKeys(args.slice(1));
   return isOpen ? 'with BY or GET it reads keys that only the elements name' : undefined;
 }
 
@@ -65,5 +63,5 @@ export function refusalOfRecord(record: BatchRecord, { range, maxOperations }: C
 
 /** Returns whether a command concerns all keys. With a wrong number of arguments it does not, and gets the usual error reply. */
 export function isAboutAllKeys({ command, args }: RecordedCommand): boolean {
-  return command !== undefined && KEYSPACE_COMMANDS.has(command.name) && hasRightArity(command, args.length);
+  return command !== undefined && isOfKeyspace(command) && hasRightArity(command, args.length);
 }

@@ -65,6 +65,7 @@ const writes = { access: 'write', family: 'generic' } as const;
 export const SELECT: Command = {
   ...writes,
   name: 'select',
+  traits: ['crosses-databases'],
   opcode: 430,
   arity: 2,
   cost: BY_ARGUMENTS,
@@ -80,6 +81,7 @@ export const DATABASE_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'move',
+    traits: ['crosses-databases'],
     opcode: 431,
     arity: 3,
     cost: sizedBelowLevel4(RENAMING),
@@ -93,6 +95,7 @@ export const DATABASE_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'swapdb',
+    traits: ['changes-databases', 'crosses-databases'],
     opcode: 432,
     arity: 3,
     cost: sizedBelowLevel4(BY_ARGUMENTS),

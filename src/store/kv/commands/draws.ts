@@ -133,6 +133,7 @@ const difference = 'At most a million draws with repetition.';
 export const DRAW_COMMANDS: readonly Command[] = [
   {
     name: 'hrandfield',
+    traits: ['draws'],
     opcode: 365,
     arity: -2,
     cost: byElements(countReach),
@@ -151,7 +152,7 @@ export const DRAW_COMMANDS: readonly Command[] = [
     access: 'read',
     family: 'set',
     keys: ONE_KEY,
-    traits: ['returns-elements'],
+    traits: ['returns-elements', 'draws'],
     summary: 'Returns random members',
     difference,
     ...inSteps(srandmember),
@@ -167,7 +168,7 @@ export const DRAW_COMMANDS: readonly Command[] = [
     access: 'write',
     family: 'set',
     keys: ONE_KEY,
-    traits: ['returns-elements'],
+    traits: ['returns-elements', 'draws'],
     summary: 'Removes and returns random members',
     ...inSteps(spop),
   },

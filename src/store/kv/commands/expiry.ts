@@ -167,6 +167,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'ttl',
+    traits: ['shows-time'],
     opcode: 84,
     cost: BY_ARGUMENTS,
     summary: 'Returns the TTL of a key in seconds',
@@ -175,6 +176,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'pttl',
+    traits: ['shows-time'],
     opcode: 85,
     cost: BY_ARGUMENTS,
     summary: 'Returns the TTL of a key in milliseconds',
@@ -183,6 +185,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'expiretime',
+    traits: ['shows-deadline'],
     opcode: 86,
     cost: BY_ARGUMENTS,
     summary: 'Returns the Unix time in seconds at which a key expires',
@@ -191,6 +194,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'pexpiretime',
+    traits: ['shows-deadline'],
     opcode: 87,
     cost: BY_ARGUMENTS,
     summary: 'Returns the Unix time in milliseconds at which a key expires',

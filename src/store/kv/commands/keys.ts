@@ -291,6 +291,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'copy',
+    traits: ['crosses-databases'],
     opcode: 71,
     arity: -3,
     cost: COPYING,

@@ -159,6 +159,7 @@ export const SCAN_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'keys',
+    pattern: ([pattern = '*']) => pattern,
     opcode: 96,
     arity: 2,
     cost: KEY_LISTING,
@@ -168,6 +169,7 @@ export const SCAN_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'scan',
+    pattern: args => args.findLast((_, at) => at % 2 === 0 && /^match$/i.test(args[at - 1] ?? '')) ?? '*',
     opcode: 97,
     arity: -2,
     cost: KEY_SCAN,
@@ -178,6 +180,7 @@ export const SCAN_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'randomkey',
+    traits: ['draws'],
     opcode: 98,
     arity: 1,
     cost: sizedBelowLevel4(BY_ARGUMENTS),

@@ -144,6 +144,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   {
     ...common,
     name: 'eval',
+    script: 'text',
     opcode: 450,
     cost: SCRIPT,
     access: 'write',
@@ -154,6 +155,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   {
     ...common,
     name: 'evalsha',
+    script: 'hash',
     opcode: 451,
     cost: SCRIPT,
     access: 'write',
@@ -163,6 +165,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   {
     ...common,
     name: 'eval_ro',
+    script: 'text',
     opcode: 452,
     cost: SCRIPT,
     access: 'read',
@@ -173,6 +176,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   {
     ...common,
     name: 'evalsha_ro',
+    script: 'hash',
     opcode: 453,
     cost: SCRIPT,
     access: 'read',
@@ -185,6 +189,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
     arity: -2,
     cost: SCRIPT_CACHE,
     hasSubcommands: true,
+    readingSubcommands: ['exists', 'help'],
     growth: ['load'],
     access: 'write',
     family: 'scripting',
@@ -199,6 +204,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
     arity: -2,
     cost: LIBRARIES,
     hasSubcommands: true,
+    readingSubcommands: ['list', 'stats', 'dump', 'help'],
     growth: ['load', 'restore'],
     access: 'write',
     family: 'scripting',
@@ -209,6 +215,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   {
     ...common,
     name: 'fcall',
+    script: 'function',
     opcode: 456,
     cost: SCRIPT,
     access: 'write',
@@ -219,6 +226,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
   {
     ...common,
     name: 'fcall_ro',
+    script: 'function',
     opcode: 457,
     cost: SCRIPT,
     access: 'read',

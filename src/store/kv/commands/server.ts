@@ -35,6 +35,7 @@ export const SERVER_COMMANDS: readonly Command[] = [
   },
   {
     name: 'flushall',
+    traits: ['changes-databases', 'crosses-databases'],
     opcode: 113,
     arity: -1,
     cost: FLUSHING,
@@ -47,6 +48,7 @@ export const SERVER_COMMANDS: readonly Command[] = [
   },
   {
     name: 'flushdb',
+    traits: ['changes-databases'],
     opcode: 114,
     arity: -1,
     cost: FLUSHING,

@@ -305,6 +305,7 @@ const hasPatterns = ({ by, gets }: SortOptions): boolean =>
 export const SORT_COMMANDS: readonly Command[] = [
   {
     name: 'sort',
+    traits: ['looks-up-keys'],
     opcode: 280,
     arity: -2,
     cost: SORTING,
@@ -320,6 +321,7 @@ export const SORT_COMMANDS: readonly Command[] = [
   },
   {
     name: 'sort_ro',
+    traits: ['looks-up-keys'],
     opcode: 281,
     arity: -2,
     cost: SORTING,

@@ -1,6 +1,6 @@
 /**
- * The part of a command's row that says what programs use the command for. `raftkv try` reads it to judge recorded calls. The gateway reads
- * it to notice a push. It has no effect on the result of a command.
+ * The part of a command's row that says what every call does. Other code asks the row, and keeps no list of command names. A fact that depends
+ * on the arguments or the data comes from `dry-run.ts`.
  *
  * @module
  */
@@ -8,26 +8,46 @@
 /**
  * - `looks-up`: replies with nil or 0 if one key, field or member is missing.
  * - `reads-string`: returns whole strings and keeps them.
+ * - `reads-values`: returns the values of fields, the scores of members or an item of a list, and keeps them.
  * - `replaces-string`: stores whole strings, whatever the keys held before.
  * - `deletes-key`: removes keys and returns nothing of their content.
  * - `sets-expiry`: only changes when a key expires.
  * - `adds-elements`: adds elements to a collection.
+ * - `replaces-element`: overwrites an item of a list.
+ * - `removes-named-elements`: removes the elements that its arguments name, and replies with their number.
+ * - `counts-elements`: returns a number of elements.
  * - `returns-elements`: gives the client elements of a collection.
  * - `finds-element`: returns the position of an element.
  * - `moves-element`: moves an element from its first key to its second key.
  * - `delivers-entries`: makes stream entries pending for a consumer.
+ * - `changes-databases`: changes all keys of a database.
+ * - `crosses-databases`: can reach another database than the selected one.
+ * - `looks-up-keys`: can read keys that it does not name.
+ * - `draws`: chooses at random.
+ * - `shows-time`: can return a remaining time or an idle time.
+ * - `shows-deadline`: returns the time at which a key or field expires.
  */
 export type Trait =
   | 'looks-up'
   | 'reads-string'
+  | 'reads-values'
   | 'replaces-string'
   | 'deletes-key'
   | 'sets-expiry'
   | 'adds-elements'
+  | 'replaces-element'
+  | 'removes-named-elements'
+  | 'counts-elements'
   | 'returns-elements'
   | 'finds-element'
   | 'moves-element'
-  | 'delivers-entries';
+  | 'delivers-entries'
+  | 'changes-databases'
+  | 'crosses-databases'
+  | 'looks-up-keys'
+  | 'draws'
+  | 'shows-time'
+  | 'shows-deadline';
 
 /** What a call stores in one key, field or member. */
 export interface Stored {
@@ -42,6 +62,12 @@ export interface Stored {
 /** In all functions, `args` excludes the command name. */
 export interface Usage {
   readonly traits?: readonly Trait[];
+  /** Set if the command runs a script: what its first argument is. */
+  readonly script?: 'text' | 'hash' | 'function';
+  /** The subcommands that change nothing, although their command goes through the log. */
+  readonly readingSubcommands?: readonly string[];
+  /** Returns the pattern of the keys that a call lists. */
+  readonly pattern?: (args: readonly string[]) => string;
   /** Set if the reply is the only copy of the elements that the command removed. */
   readonly takes?: true;
   /** Returns what a call stores. Null if its arguments are invalid. */

@@ -4,12 +4,20 @@
  *
  * @module
  */
-import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
 
-const FILLS_LIST = /^(?:[lr]push|b?lmove|b?rpoplpush|rename|renamenx|copy|move|restore|sort)$/i;
-const BLOCKS = /^(?:blmove|brpoplpush)$/i;
+import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { isCommandWith } from '../../../../src/store/kv/command-facts.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+
 /** Above this number of sources, a move may be waiting anywhere. */
 const MAX_SOURCES = 10_000;
+
+/** A generic command that only deletes keys or changes their TTL never adds data. */
+function mayFillList(name: string): boolean {
+  const { access, family, growth } = commandNamed(name) ?? {};
+  const mayAdd = growth !== 'never' || isCommandWith(name, 'crosses-databases');
+  return access === 'write' && mayAdd && (family === 'list' || family === 'generic');
+}
 
 export class BlockedMoves {
   /** Databases in which a move with unknown keys may be waiting. Null: all of them. */
@@ -25,7 +33,7 @@ export class BlockedMoves {
   /** Must be called with each write of another client. */
   note(args: CommandArguments, database: number): void {
     const [name = '', source = '', destination = ''] = args;
-    if (!BLOCKS.test(name)) return;
+    if (commandNamed(name)?.waiting?.destination === undefined) return;
     const id = `${database}:${source}`;
     if (this.#destinations.size >= MAX_SOURCES) this.#unknownIn = null;
     else this.#destinations.getOrInsert(id, new Set()).add(destination);
@@ -33,7 +41,7 @@ export class BlockedMoves {
 
   /** Returns the lists into which a waiting move may pass on what the command writes to `key`. Null: any list of the database. */
   reachedBy(command: string, database: number, key: string): readonly string[] | null {
-    if (!FILLS_LIST.test(command)) return [];
+    if (!mayFillList(command)) return [];
     if (this.#unknownIn?.has(database) !== false) return null;
     const reached = new Set([key]);
     for (const source of reached)

@@ -7,6 +7,8 @@
 import { evictsText } from '../../../../src/base/client/server-memory.ts';
 import { messageOf } from '../../../../src/base/text/errors.ts';
 import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { isEval } from '../../../../src/store/kv/command-facts.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
 import type { Copier } from './copier.ts';
 import type { CopyFile } from './copy-file.ts';
 import type { Evictions } from './evictions.ts';
@@ -122,7 +124,7 @@ export class CopyCoverage {
 
   /** Returns null if the command changes no data. */
   writeOf(args: CommandArguments, database: number): Write | null {
-    if (/^(?:script|function)$/i.test(args[0] ?? '')) this.#scripts.learn(args);
+    if (commandNamed(args[0] ?? '')?.family === 'scripting') this.#scripts.learn(args);
     const effect = this.#effects.of(args, database);
     if (effect === null) return null;
     return {
@@ -251,7 +253,7 @@ export class CopyCoverage {
   async #reachOfScript({ args, reach }: Write): Promise<ScriptReach> {
     const name = args[0]?.toLowerCase();
     // Meanwhile, the proxy may have seen the source or the server's list of commands.
-    if (name === 'eval' || name === 'evalsha') return this.#scripts.of(args);
+    if (isEval(name)) return this.#scripts.of(args);
     // Another client may replace the function before it runs.
     if (name !== 'fcall' || (await this.tryWholeServer())) return 'server';
     const libraries = await this.#data.libraries().catch(() => null);

@@ -6,14 +6,21 @@
 
 import { type EvictionPolicy, SAFE_SHARE } from '../../../../src/base/client/server-memory.ts';
 import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
+import { hasTrait } from '../../../../src/store/kv/execution/usage.ts';
 import type { ServerData } from './server-data.ts';
 import { readMemory, type ServerState } from './server-state.ts';
 
 /** Upper limit of what the server adds to each word that it stores. */
 const BYTES_PER_WORD = 128;
-/** Commands that store at most their own arguments. SETRANGE, COPY or a script can fill any amount of memory. */
-const STORES_ARGUMENTS =
-  /^(?:[mhp]?set(?:nx|ex)?|hmset|get(?:set|ex|del)|append|h?(?:in|de)cr(?:by(?:float)?)?|del|unlink|rename(?:nx)?|h?p?expire(?:at)?|h?persist|[lr]pushx?|b?(?:[lr]pop|lmove|rpoplpush|[lz]mpop|zpop(?:min|max))|l(?:set|insert|trim)|[lsz]rem\w*|(?:[szx]|geo)add|s(?:pop|move)|zincrby|[hx]del|x(?:ack|trim|group))$/i;
+
+/** Whether a command stores at most its own arguments. SETRANGE, COPY or a script can fill any amount of memory. */
+function storesArguments(name: string): boolean {
+  const command = commandNamed(name);
+  if (command?.keys == null || command.script !== undefined || hasTrait(command, 'delivers-entries'))
+    return false;
+  return command.cost.amplifies !== true;
+}
 
 export class Evictions {
   /** Null if the server evicts nothing. */
@@ -40,7 +47,7 @@ export class Evictions {
 
   /** Whether the server certainly stays far from its limit with this command. */
   async hasRoomFor(args: CommandArguments): Promise<boolean> {
-    if (!STORES_ARGUMENTS.test(args[0] ?? '')) return false;
+    if (!storesArguments(args[0] ?? '')) return false;
     const { usedBytes, limitBytes } = await readMemory(this.#data);
     if (usedBytes === null || limitBytes === null) return false;
     // The earlier writes of a pipeline or a transaction are not part of `used_memory` yet.

@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { createHash } from 'node:crypto';
 import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
+import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
 import { type CommandSource, commandsIn } from './script-commands.ts';
 import type { WriteEffects } from './write-effect.ts';
 
@@ -20,12 +22,16 @@ const MAX_SCRIPTS = 10_000;
 const PLAIN_CALL = /\b(?:redis|server)\.p?call\(\s*(['"])(\w+)\1\s*(?:,\s*KEYS\[\d+\]\s*)?(?=[,)])/g;
 /** `redis.call('del', KEYS[1], KEYS[2])`, with no other arguments. */
 const CALL_OF_KEYS = /\b(?:redis|server)\.p?call\(\s*(['"])(\w+)\1(?:\s*,\s*KEYS\[\d+\])+\s*\)/g;
-const TAKES_ONLY_KEYS = /^(?:del|unlink|rename|renamenx|rpoplpush)$/i;
 const HARMLESS =
   /\b(?:redis|server)\.(?:error_reply|status_reply|sha1hex|register_function|log|LOG_\w+|setresp)\b/g;
 /** A key that is only read: no assignment follows, also none to several variables. */
 const READ_KEY = /#KEYS\b|\bKEYS\[\d+\](?![\w\s,.[\]]*=(?!=))/g;
 const REACHES_SERVER = /\b(?:redis|server|KEYS|_G|[gs]etfenv|load|loadstring|raw[gs]et)\b/;
+
+function takesOnlyKeys(name: string): boolean {
+  const { keys, arity } = commandNamed(name) ?? {};
+  return keys?.first === 1 && keys.step === 1 && (keys.last === -1 || arity === keys.last + 1);
+}
 
 export class ScriptReaches {
   readonly #effects: WriteEffects;
@@ -83,7 +89,7 @@ export class ScriptReaches {
 
   #read(source: string): Reading {
     const rest = source
-      .replace(CALL_OF_KEYS, (call, _quote, name: string) => (TAKES_ONLY_KEYS.test(name) ? '()' : call))
+      .replace(CALL_OF_KEYS, (call, _quote, name: string) => (takesOnlyKeys(name) ? '()' : call))
       .replace(PLAIN_CALL, (call, _quote, name: string) =>
         this.#isPlain(call, name.toLowerCase()) ? '(' : call,
       )

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { BLOCKING_COMMANDS, READ_COMMANDS } from '../../../../src/base/command-names.ts';
 import type { CommandTable } from '../../../../src/cluster/gateway/gateway-command.ts';
 import type { CommandArguments } from '../../../../src/store/engine/engine.ts';
-import { type Command, keysOf } from '../../../../src/store/kv/execution/command.ts';
-import { isBlocking } from '../proxied-outcome.ts';
+import { isCommandWith } from '../../../../src/store/kv/command-facts.ts';
+import { type Command, keysByUse } from '../../../../src/store/kv/execution/command.ts';
 
 export interface Place {
   readonly database: number;
@@ -44,7 +45,6 @@ export interface ServerCommand {
 }
 
 const CHANGES_FUNCTIONS = /^(?:load|delete|flush|restore)$/i;
-const LEAVES_DATABASE = /^(?:select|move|copy|swapdb|flushall)$/;
 const DEBUG_WRITES =
   /^(?:reload|loadaof|flushall|populate|restart|crash-and-recover|segfault|panic|oom|assert)$/i;
 /** Settings that decide whether keys are evicted, saved or restorable. */
@@ -91,10 +91,6 @@ export class WriteEffects {
         return null;
       case 'config':
         return riskySetting(args) === null ? null : { kind: 'keys', places: [] };
-      case 'eval':
-      case 'evalsha':
-      case 'fcall':
-        return { kind: 'script', places: placesOf(args.slice(3, 3 + Number(second)), database) };
       case 'replicaof':
       case 'slaveof':
         return first.toLowerCase() === 'no' ? null : { kind: 'replace' };
@@ -110,10 +106,7 @@ export class WriteEffects {
 
   /** Returns the names of the commands that only read keys, and answer at once. */
   reads(): ReadonlySet<string> {
-    const names = this.#table.all
-      .filter(entry => entry.kind === 'store' && entry.command.access === 'read')
-      .map(({ command }) => command.name);
-    return new Set(names.filter(name => !/^(?:script|function)$/.test(name) && !isBlocking(name, ['block'])));
+    return new Set(READ_COMMANDS.filter(name => !BLOCKING_COMMANDS.includes(name)));
   }
 
   /** Whether a command with this name can write no other key than its first argument. */
@@ -123,12 +116,12 @@ export class WriteEffects {
     if (entry.command.access === 'read') return true;
     const effect = this.of([name, '1', '2', '3', '4', '5', '6'], 0);
     const isOneKey = effect?.kind === 'keys' && effect.places.map(({ key }) => key).join() === '1';
-    return isOneKey && !/^(?:sort|georadius|x(?:group|readgroup))/.test(name);
+    return isOneKey && entry.command.keys?.others === undefined;
   }
 
   /** Whether a command with this name, in lower case, writes only in the database of its caller. An unknown name may be a renamed FLUSHALL. */
   staysInDatabase(name: string): boolean {
-    if (LEAVES_DATABASE.test(name)) return false;
+    if (isCommandWith(name, 'crosses-databases')) return false;
     return this.#table.find(name) !== undefined || name.includes('.') || this.known?.get(name)?.name === name;
   }
 
@@ -137,7 +130,10 @@ export class WriteEffects {
     if (entry === undefined) return this.#ofServer(name, args, database);
     if (entry.kind === 'once') return this.of(args.slice(3), database);
     if (entry.kind !== 'store' || entry.command.access !== 'write') return null;
-    const keys = [...new Set([...writtenKeys(entry.command, args.slice(1)), ...storedKeys(name, args)])];
+    if (entry.command.script !== undefined)
+      return { kind: 'script', places: placesOf(args.slice(3, 3 + Number(args[2])), database) };
+    const { written = [] } = keysByUse(entry.command, args.slice(1));
+    const keys = [...new Set([...written, ...storedKeys(entry.command, args)])];
     return keys.length === 0 ? null : { kind: 'keys', places: placesOf(keys, database) };
   }
 
@@ -184,15 +180,7 @@ function destinationOf(args: CommandArguments): number | null {
 }
 
 /** SORT and GEORADIUS accept several STORE options and write to the last one. Each word that may be such a key counts. */
-function storedKeys(name: string, args: CommandArguments): readonly string[] {
-  if (!/^(?:sort|georadius|georadiusbymember)$/.test(name)) return [];
+function storedKeys({ reading }: Command, args: CommandArguments): readonly string[] {
+  if (reading === undefined) return [];
   return args.filter((_, at) => at > 2 && /^store(?:dist)?$/i.test(args[at - 1] ?? ''));
-}
-
-/** Leaves out the keys that the command only reads, such as the sources of SUNIONSTORE. */
-function writtenKeys(command: Command, args: readonly string[]): readonly string[] {
-  const keys = keysOf(command, args);
-  const [first = '', others] = (command.keyFlags ?? '').split('|');
-  if (others === undefined) return keys;
-  return keys.filter((_, at) => !(at === 0 ? first : others).startsWith('RO'));
 }

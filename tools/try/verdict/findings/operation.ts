@@ -8,6 +8,7 @@
 import { createHash } from 'node:crypto';
 import type { RecordedCall, RecordedEvent } from '../../../../src/contract/calls/recorded-call.ts';
 import { errorCodeOf } from '../../../../src/contract/calls/recorded-reply.ts';
+import { scriptFormOf, scriptTextIn } from '../../../../src/store/kv/command-facts.ts';
 import { commandNamed } from '../../../../src/store/kv/commands/all-commands.ts';
 import { type Command, keysOf } from '../../../../src/store/kv/execution/command.ts';
 import { hasTrait, type Stored, type Trait } from '../../../../src/store/kv/execution/usage.ts';
@@ -52,7 +53,7 @@ const UNKNOWN_ERROR = 'TIMEOUT';
 
 const SCRIPT_ID_LENGTH = 8;
 
-const OTHER_REQUESTS = /^(?:s?publish|[ps]?subscribe|watch|wait|script|function)$/i;
+const OTHER_REQUESTS = /^(?:s?publish|[ps]?subscribe|watch|wait)$/i;
 
 /** Returns the requests in the order in which they began. Calls such as PING and CLIENT are omitted. */
 export const requestsIn = memoized((events: readonly RecordedEvent[]): readonly ProgramOperation[] => {
@@ -131,19 +132,16 @@ function identityOf(call: RecordedCall): unknown {
   const name = args[0]?.toLowerCase();
   const hash = hashOf(call);
   if (hash === null || name === 'script') return [database, name, args.slice(1), lengths.slice(1)];
-  return [database, 'evalsha', hash, args.slice(2), lengths.slice(2)];
+  return [database, name?.replace('evalsha', 'eval'), hash, args.slice(2), lengths.slice(2)];
 }
 
 /** Returns the hash of the script in a call. Null if there is no script, if its text was truncated, or for a placeholder of a hash. */
 export function hashOf(call: RecordedCall): string | null {
   const [name = '', script = ''] = call.args;
-  if (/^evalsha$/i.test(name)) return script === '' ? null : script.toLowerCase();
-  const text = scriptIn(call);
+  if (scriptFormOf(name) === 'hash') return script === '' ? null : script.toLowerCase();
+  const text = scriptTextIn(call.args);
   return text !== undefined && text.length === call.lengths[call.args.indexOf(text)] ? sha1(text) : null;
 }
-
-const scriptIn = ({ args: [name = '', second = '', third] }: RecordedCall): string | undefined =>
-  /^eval$/i.test(name) ? second : /^script load$/i.test(`${name} ${second}`) ? third : undefined;
 
 const sha1 = (text: string): string => createHash('sha1').update(text, 'latin1').digest('hex');
 
@@ -161,7 +159,9 @@ const startOf = (script: string): string => script.replace(/^[\s\-[\]]+/, '').re
 
 /** Returns the scripts that clients have sent, by their hashes. */
 export function scriptsIn(events: readonly RecordedEvent[]): ReadonlyMap<string, string> {
-  const texts = new Set(events.flatMap(event => (event.kind === 'call' ? (scriptIn(event) ?? []) : [])));
+  const texts = new Set(
+    events.flatMap(event => (event.kind === 'call' ? (scriptTextIn(event.args) ?? []) : [])),
+  );
   return new Map([...texts].map(text => [sha1(text), text]));
 }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { DATABASE_CHANGING_COMMANDS } from '../../../../base/command-names.ts';
 import type { ScriptCall, ScriptCalls } from '../../../../contract/calls/script-call.ts';
 import { commandNamed } from '../../../../store/kv/commands/all-commands.ts';
 import type { KvResult } from '../../../common/actions/action.ts';
@@ -13,8 +14,6 @@ const MAX_CALLS = 100_000;
 const MAX_CHARACTERS = 16 * 1024 * 1024;
 
 type Begun = Omit<ScriptCall, 'callNs' | 'end'>;
-
-const FLUSHES: readonly string[] = ['FLUSHALL', 'FLUSHDB', 'SWAPDB'];
 
 export class CallLog {
   /** The name of a call since the start of the first workload that may have deleted its keys. */
@@ -46,7 +45,7 @@ export class CallLog {
   /** Returns the function that records the end of the call. */
   begin(begun: Begun, owner: object): (result: KvResult, node: number | null) => void {
     const name = begun.args[0]?.toUpperCase() ?? '';
-    if (FLUSHES.includes(name)) this.flush = name;
+    if (DATABASE_CHANGING_COMMANDS.includes(name.toLowerCase())) this.flush = name;
     const call = { ...begun, callNs: this.#nextNs(), end: null };
     if (this.#calls.length >= MAX_CALLS || this.#characters > MAX_CHARACTERS) {
       const { sinceNs = call.callNs, count = 0 } = this.#dropped ?? {};

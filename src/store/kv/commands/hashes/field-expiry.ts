@@ -229,6 +229,7 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'httl',
+    traits: ['shows-time'],
     opcode: 604,
     cost: sizedBelowLevel4(BY_ARGUMENTS),
     summary: 'Returns the TTL of fields in seconds',
@@ -237,6 +238,7 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hpttl',
+    traits: ['shows-time'],
     opcode: 605,
     cost: sizedBelowLevel4(BY_ARGUMENTS),
     summary: 'Returns the TTL of fields in milliseconds',
@@ -245,6 +247,7 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hexpiretime',
+    traits: ['shows-deadline'],
     opcode: 606,
     cost: sizedBelowLevel4(BY_ARGUMENTS),
     summary: 'Returns the Unix times in seconds at which fields expire',
@@ -253,6 +256,7 @@ export const FIELD_EXPIRY_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hpexpiretime',
+    traits: ['shows-deadline'],
     opcode: 607,
     cost: sizedBelowLevel4(BY_ARGUMENTS),
     summary: 'Returns the Unix times in milliseconds at which fields expire',

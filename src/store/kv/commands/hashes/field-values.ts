@@ -211,6 +211,7 @@ export const FIELD_VALUE_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'hgetex',
+    traits: ['reads-values'],
     opcode: 610,
     arity: -5,
     cost: { ...FIELD_EXPIRY, repeats: true },

@@ -215,13 +215,14 @@ export const HASH_COMMANDS: readonly Command[] = [
     opcode: 145,
     arity: 3,
     cost: BY_ARGUMENTS,
-    traits: ['looks-up'],
+    traits: ['looks-up', 'reads-values'],
     summary: 'Returns the value of a field',
     execute: hget,
   },
   {
     ...writes,
     name: 'hdel',
+    traits: ['removes-named-elements'],
     opcode: 146,
     arity: -3,
     cost: BY_ARGUMENTS,
@@ -233,6 +234,7 @@ export const HASH_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hgetall',
+    traits: ['reads-values'],
     opcode: 147,
     arity: 2,
     cost: byElements(wholeReach),
@@ -253,6 +255,7 @@ export const HASH_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hlen',
+    traits: ['counts-elements'],
     opcode: 149,
     arity: 2,
     cost: BY_ARGUMENTS,
@@ -274,6 +277,7 @@ export const HASH_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hkeys',
+    traits: ['returns-elements'],
     opcode: 151,
     arity: 2,
     cost: byElements(wholeReach),
@@ -294,6 +298,7 @@ export const HASH_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'hmget',
+    traits: ['reads-values'],
     opcode: 153,
     arity: -3,
     cost: BY_ARGUMENTS,

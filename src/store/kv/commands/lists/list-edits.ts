@@ -229,6 +229,7 @@ export const LIST_EDIT_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'lrem',
+    traits: ['removes-named-elements'],
     opcode: 340,
     arity: 4,
     cost: searching(wholeReach),
@@ -251,6 +252,7 @@ export const LIST_EDIT_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'lset',
+    traits: ['replaces-element'],
     opcode: 342,
     arity: 4,
     cost: BY_ARGUMENTS,

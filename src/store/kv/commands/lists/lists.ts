@@ -151,6 +151,7 @@ export const LIST_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'llen',
+    traits: ['counts-elements'],
     opcode: 132,
     arity: 2,
     cost: BY_ARGUMENTS,
@@ -174,7 +175,7 @@ export const LIST_COMMANDS: readonly Command[] = [
     opcode: 134,
     arity: 3,
     cost: BY_ARGUMENTS,
-    traits: ['returns-elements'],
+    traits: ['returns-elements', 'reads-values'],
     summary: 'Returns the item at a position',
     execute: lindex,
   },

@@ -67,7 +67,8 @@ const NO_FIELDS: Record<keyof Command, undefined> = {
   execute: undefined, begin: undefined, growth: undefined, traits: undefined, family: undefined,
   variantName: undefined, keyFlags: undefined, hasSubcommands: undefined, reading: undefined, events: undefined,
   removalEvent: undefined, waiting: undefined, summary: undefined, difference: undefined, takes: undefined,
-  stores: undefined, increment: undefined, ttlMs: undefined, readsPending: undefined,
+  stores: undefined, increment: undefined, ttlMs: undefined, readsPending: undefined, script: undefined,
+  readingSubcommands: undefined, pattern: undefined,
 };
 
 // biome-ignore format: only the names matter

@@ -89,6 +89,7 @@ export const SET_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'srem',
+    traits: ['removes-named-elements'],
     opcode: 161,
     arity: -3,
     cost: BY_ARGUMENTS,
@@ -123,6 +124,7 @@ export const SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'scard',
+    traits: ['counts-elements'],
     opcode: 164,
     arity: 2,
     cost: BY_ARGUMENTS,

@@ -114,6 +114,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'zrem',
+    traits: ['removes-named-elements'],
     opcode: 202,
     arity: -3,
     cost: BY_ARGUMENTS,
@@ -158,6 +159,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'zscore',
+    traits: ['reads-values'],
     opcode: 206,
     arity: 3,
     cost: BY_ARGUMENTS,
@@ -167,6 +169,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'zmscore',
+    traits: ['reads-values'],
     opcode: 207,
     arity: -3,
     cost: BY_ARGUMENTS,
@@ -176,6 +179,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'zcard',
+    traits: ['counts-elements'],
     opcode: 208,
     arity: 2,
     cost: BY_ARGUMENTS,
@@ -204,6 +208,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'zcount',
+    traits: ['counts-elements'],
     opcode: 211,
     arity: 4,
     cost: BY_ARGUMENTS,
@@ -213,6 +218,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'zlexcount',
+    traits: ['counts-elements'],
     opcode: 212,
     arity: 4,
     cost: MEMBER_COUNT,
@@ -284,6 +290,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   {
     ...reads,
     name: 'zrandmember',
+    traits: ['draws'],
     opcode: 223,
     arity: -2,
     cost: sizedBelowLevel4(byElements(countReach)),

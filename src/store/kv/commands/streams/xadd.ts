@@ -280,6 +280,7 @@ export const STREAM_ENTRY_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'xdel',
+    traits: ['removes-named-elements'],
     opcode: 302,
     arity: -3,
     cost: STREAM,
@@ -300,6 +301,7 @@ export const STREAM_ENTRY_COMMANDS: readonly Command[] = [
   },
   {
     name: 'xlen',
+    traits: ['counts-elements'],
     opcode: 304,
     arity: 2,
     cost: STREAM,

@@ -241,6 +241,7 @@ function firstPending(
 export const STREAM_INFO_COMMANDS: readonly Command[] = [
   {
     name: 'xinfo',
+    traits: ['shows-time'],
     opcode: 314,
     arity: -2,
     cost: STREAM_INFO,

@@ -144,6 +144,7 @@ export const STREAM_PENDING_COMMANDS: readonly Command[] = [
   },
   {
     name: 'xpending',
+    traits: ['shows-time'],
     opcode: 311,
     arity: -3,
     cost: reweighted(3, PENDING_SEARCH),

@@ -8,11 +8,12 @@
  */
 
 import { wordText } from '../../../../../src/contract/calls/word-text.ts';
+import { isCommandWith } from '../../../../../src/store/kv/command-facts.ts';
 import { stackOf } from '../../../search/own-calls.ts';
 import type { Ruling } from '../../rules.ts';
 import { withoutDatabase } from '../change.ts';
 import { commandText } from '../describe.ts';
-import { alikeIn, isDeletion, isExecuted, isLost, isNamed, type ProgramOperation } from '../operation.ts';
+import { alikeIn, isDeletion, isExecuted, isLost, type ProgramOperation } from '../operation.ts';
 import { MAX_WRITES, storeAfter } from '../operation-effects.ts';
 import type { ProgramRecord } from '../record.ts';
 import { stepsOf, undoneBy, type WriteStep } from './write-effects.ts';
@@ -88,7 +89,7 @@ function stopsIn(record: ProgramRecord, pair: WritePair): readonly Stop[] {
 /** Whether a later write only tidies up after the operation, and so shows nothing about its design. */
 function isCleanUp(record: ProgramRecord, { pair, first }: Stop, write: ProgramOperation): boolean {
   const { call } = write;
-  if (call.isFixture === true || isNamed(write, /^flush(db|all)$/i)) return true;
+  if (call.isFixture === true || isCommandWith(call.args[0] ?? '', 'changes-databases')) return true;
   const { testLine } = first.call;
   const isLaterStepOfTest = call.testLine !== undefined && call.testLine !== (testLine ?? call.testLine);
   const isMadeByTest = call.testLine !== undefined && call.testLine === call.source;

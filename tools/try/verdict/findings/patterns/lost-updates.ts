@@ -17,11 +17,12 @@ import {
   type RecordedReply,
   recordedReply,
 } from '../../../../../src/contract/calls/recorded-reply.ts';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { isCommandWith } from '../../../../../src/store/kv/command-facts.ts';
 import { groupBy } from '../../../search/grouping.ts';
+import { itemsReadBy, replacedTexts, type TextPlace } from '../../../search/probed-texts.ts';
 import type { Ruling } from '../../rules.ts';
 import { commandText } from '../describe.ts';
-import { isExecuted, isSingle, type ProgramOperation } from '../operation.ts';
+import { isExecuted, type ProgramOperation } from '../operation.ts';
 import type { ProgramRecord } from '../record.ts';
 
 /** A read, and the write that the same client based on it. */
@@ -39,30 +40,22 @@ const MIN_STEPS = 3;
 /** A program may read several fields, one by one, before it writes them. */
 const MAX_READS = 16;
 
-/** Returns the texts that the operation writes without a condition, by their field or member. The field of a string is null. */
-function textsWritten(operation: ProgramOperation): readonly (readonly [string | null, string])[] {
+/** Returns the texts that the operation writes without a condition. */
+function textsWritten(operation: ProgramOperation) {
   const own = isExecuted(operation) && operation.call.reply?.type !== 'nil' ? operation.commands : [];
-  return own.flatMap(({ command, args, database }): readonly (readonly [string | null, string])[] => {
-    const [key, ...words] = args;
-    if (`${database}:${key}` !== operation.keys[0]) return [];
-    if (command.name === 'zadd' && words.length === 2) return [[words[1] ?? '', String(Number(words[0]))]];
-    if (/^hm?set$/.test(command.name))
-      return words.flatMap((field, at) => (at % 2 === 0 ? [[field, words[at + 1] ?? ''] as const] : []));
-    const stored = hasTrait(command, 'replaces-string') ? command.stores?.(args) : null;
-    // XX does not compare the value, so it guards against no other writer.
-    const isGuarded = stored?.condition !== undefined && !words.slice(1).some(word => /^xx$/i.test(word));
-    return stored?.value == null || isGuarded ? [] : [[null, stored.value]];
-  });
+  return own.flatMap(({ command, args, database }) =>
+    replacedTexts([command.name, ...args]).map(text => ({ ...text, id: `${database}:${text.key}` })),
+  );
 }
 
-/** Returns the part of the reply that has this field. Undefined if the operation does not read it. */
-function replyFor(read: ProgramOperation, field: string | null): RecordedReply | undefined {
-  const [[name = '', , ...fields], items] = [read.call.args, leavesOf(read.call.reply)];
-  if (field === null) return isSingle(read, 'reads-string') ? items[0] : undefined;
-  if (/^(hm?get|zscore)$/i.test(name)) return items[fields.indexOf(field)];
-  const at = items.findIndex((item, place) => place % 2 === 0 && isSameReply(item, recordedReply(field)));
-  if (!/^hgetall$/i.test(name)) return undefined;
-  return at !== -1 ? items[at + 1] : isEmptyReply(read.call.reply) ? { type: 'nil' } : undefined;
+/** Returns the part of the reply that has this text. Undefined if the operation does not read it. */
+function replyFor({ call }: ProgramOperation, place: TextPlace): RecordedReply | undefined {
+  const [item, items] = [itemsReadBy(call.args)(place), leavesOf(call.reply)];
+  if (item !== 'after-field') return item === undefined ? undefined : items[item];
+  const at = items.findIndex(
+    (each, index) => index % 2 === 0 && isSameReply(each, recordedReply(place.field)),
+  );
+  return at !== -1 ? items[at + 1] : isEmptyReply(call.reply) ? { type: 'nil' } : undefined;
 }
 
 /** A text that the record has cut is completed from the text that was last written to its place. */
@@ -77,18 +70,24 @@ function stepsIn(operations: readonly ProgramOperation[]): readonly Step[] {
   const reads = new Map<string, readonly (readonly [ProgramOperation, string | undefined])[]>();
   const lastTexts = new Map<string, string | undefined>();
   return operations.flatMap(write => {
-    const [[key = ''], texts, actor] = [write.keys, textsWritten(write), actorOf(write.call)];
-    const own = reads.get(`${actor} ${key}`) ?? [];
-    for (const each of write.keys) {
-      const earlier = write.isWrite ? [] : (reads.get(`${actor} ${each}`) ?? []).slice(0, MAX_READS);
-      reads.set(`${actor} ${each}`, [[write, lastTexts.get(each)], ...earlier]);
-    }
-    if (write.isWrite) lastTexts.set(key, texts[0]?.[1]);
-    return texts.flatMap(([field, after]) => {
-      const [read, last] = own.find(([each]) => replyFor(each, field) !== undefined) ?? [];
-      const reply = read && replyFor(read, field);
-      return reply ? { place: `${key} ${field}`, read, write, before: textRead(reply, last), after } : [];
+    const [texts, actor] = [textsWritten(write), actorOf(write.call)];
+    const steps = texts.flatMap(({ id, text: after, ...place }) => {
+      for (const [read, last] of reads.get(`${actor} ${id}`) ?? []) {
+        const reply = replyFor(read, place);
+        if (reply)
+          return { place: `${id} ${place.field}`, read, write, before: textRead(reply, last), after };
+      }
+      return [];
     });
+    const isChange =
+      write.isWrite && !isCommandWith(write.call.args[0] ?? '', 'reads-string', 'reads-values');
+    for (const each of write.keys) {
+      const earlier = isChange ? [] : (reads.get(`${actor} ${each}`) ?? []).slice(0, MAX_READS);
+      reads.set(`${actor} ${each}`, [[write, lastTexts.get(each)], ...earlier]);
+      if (isChange) lastTexts.delete(each);
+    }
+    for (const { id, text } of texts.toReversed()) lastTexts.set(id, text);
+    return steps;
   });
 }
 

@@ -8,10 +8,9 @@
  */
 import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
 import { isEmptyReply, isInteger } from '../../../../../src/contract/calls/recorded-reply.ts';
-import { REMOVES_NAMED_ELEMENT } from '../../../search/rewrites.ts';
 import type { Ruling } from '../../rules.ts';
 import { commandText } from '../describe.ts';
-import { isExecuted, isNamed, type ProgramOperation, shareKey } from '../operation.ts';
+import { isExecuted, isSingle, type ProgramOperation, shareKey } from '../operation.ts';
 import type { ProgramRecord } from '../record.ts';
 
 const DOUBT =
@@ -37,6 +36,8 @@ function takenTwiceBy(record: ProgramRecord, late: ProgramOperation): readonly R
 export function takenTwice(record: ProgramRecord): readonly Ruling[] {
   if (!record.passesOwnChecks) return [];
   return record.operations
-    .filter(each => isExecuted(each) && isNamed(each, REMOVES_NAMED_ELEMENT) && isInteger(each.call.reply, 0))
+    .filter(
+      each => isExecuted(each) && isSingle(each, 'removes-named-elements') && isInteger(each.call.reply, 0),
+    )
     .flatMap(late => takenTwiceBy(record, late));
 }
