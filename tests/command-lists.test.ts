@@ -24,7 +24,6 @@ const ALLOWED: readonly (readonly [file: string, names: string, reason: string])
   ['src/cluster/chaos/script/recorded-replies.ts', 'memory object', 'replies about the server'],
   ['src/cluster/gateway/batching/segment.ts', 'script select', 'what Redis counts as data'],
   ['src/cluster/gateway/commands/key-specifications.ts', '*', 'the text of COMMAND'],
-  ['src/ops/undo/mistake.ts', '*', 'the writes that found nothing to do'],
   ['src/store/engine/etcd/supported-commands.ts', 'fcall function', 'what the etcd engine lacks'],
   ['src/store/kv/key-event-names.ts', 'expire set', 'names of events'],
   ['tools/lab/page/picture/commands.ts', '*', "short forms of the lab's own calls"],

@@ -5,7 +5,7 @@
  */
 import { InvalidArgumentError } from 'commander';
 import { InvalidOperation } from '../base/console/cli-error.ts';
-import { localTime, parseTime, repetitionOf } from '../base/text/local-time.ts';
+import { lastUnitMs, localTime, parseTime, repetitionOf } from '../base/text/local-time.ts';
 import type { LogPlace, Moment } from '../cluster/data/log-place.ts';
 
 const PLACE = /^0*([1-9]\d{0,14})(?:\.([1-9]\d{0,8}))?$/;
@@ -41,6 +41,12 @@ export function pastMomentOf(text: string): Moment {
   if ('timeMs' in moment && moment.timeMs > Date.now())
     throw new InvalidArgumentError(`it is only ${localTime(Date.now())}`);
   return moment;
+}
+
+/** Like `momentOf`, for the end of a period: `14:05` includes that minute. */
+export function endMomentOf(text: string): Moment {
+  const moment = momentOf(text);
+  return 'timeMs' in moment ? { timeMs: moment.timeMs + lastUnitMs(text) - 1 } : moment;
 }
 
 export interface PeriodFlags {

@@ -9,14 +9,23 @@ import type { DatabaseKey } from '../cluster/data/affected-keys.ts';
 import { rangesText } from '../cluster/data/log-timeline.ts';
 import { commandLine, textOfArgument, wordOf } from '../cluster/data/stored-entry.ts';
 import { markerIn } from '../ops/undo/marker.ts';
-import type { Conflicts, Listed, LoggedCommand, UndoPlan } from '../ops/undo/plan.ts';
+import type {
+  Conflict,
+  Conflicts,
+  Counts,
+  KeySize,
+  Listed,
+  LoggedCommand,
+  UndoPlan,
+} from '../ops/undo/plan.ts';
 import type { ConflictRule } from '../ops/undo/restoration.ts';
 import type { UndoResult } from '../ops/undo/run-undo.ts';
-import { keyJson, keyLines, keyText, restLines } from './key-lines.ts';
+import { keyJson, keyLines, keyText, LISTED, restLines } from './key-lines.ts';
 
 const LATER_COMMANDS = 3;
 const COMMANDS_OF_A_TRANSACTION = 3;
 const LINE_CHARACTERS = 160;
+const COUNTS_IN_A_LINE = 8;
 
 function commandText({ commands }: LoggedCommand): string {
   if (commands === null) return '(no longer in the history)';
@@ -42,26 +51,74 @@ const loggedLine = (command: LoggedCommand): string =>
 const keySection = (keys: Listed<DatabaseKey>, head: (count: string) => string): readonly string[] =>
   keys.count === 0 ? [] : [`${head(plainCount(keys.count, 'key'))}:`, ...keyLines(keys.items, keys.count)];
 
-function conflictSection(
-  { count, items, commands }: Conflicts,
-  head: (count: string) => string,
-): readonly string[] {
+const UNITS: Readonly<Partial<Record<KeySize['type'], readonly [one: string, several: string]>>> = {
+  string: ['byte', 'bytes'],
+  hash: ['field', 'fields'],
+  stream: ['entry', 'entries'],
+};
+
+const sizeText = ({ type, size }: KeySize): string =>
+  `${size} ${(UNITS[type] ?? ['element', 'elements'])[size === 1 ? 0 : 1]}`;
+
+/** Example: `wait  (list: 38 elements before, missing now)`. */
+function conflictLine(conflict: Conflict): string {
+  const { before, now } = conflict;
+  const type = (before ?? now)?.type;
+  const text = (state: KeySize | null): string =>
+    state === null ? 'missing' : `${state.type === type ? '' : `a ${state.type} of `}${sizeText(state)}`;
+  return `  ${keyText(conflict)}  (${type === undefined ? '' : `${type}: `}${text(before)} before, ${text(now)} now)`;
+}
+
+/** Lists the keys with later commands. */
+function conflictSection(conflicts: Conflicts, head: (count: string) => string): readonly string[] {
+  const count = conflicts.count - conflicts.expiring;
   if (count === 0) return [];
-  const lines = new Map(commands.map(command => [command.place, command]));
-  const keys = items.flatMap(({ later, ...key }) => [
-    `  ${keyText(key)}`,
-    ...later.items
+  const lines = new Map(conflicts.commands.map(command => [command.place, command]));
+  const keys = conflicts.items.slice(0, Math.min(count, LISTED)).flatMap(conflict => [
+    conflictLine(conflict),
+    ...conflict.later.items
       .slice(0, LATER_COMMANDS)
       .flatMap(place => lines.get(place) ?? [])
       .map(each => `    ${loggedLine(each)}`),
-    ...(later.count > LATER_COMMANDS ? [`    … and ${later.count - LATER_COMMANDS} more`] : []),
+    ...(conflict.later.count > LATER_COMMANDS
+      ? [`    … and ${conflict.later.count - LATER_COMMANDS} more`]
+      : []),
   ]);
   return [`${head(plainCount(count, 'key'))}:`, ...keys, ...restLines(count)];
 }
 
-export function planLines(plan: UndoPlan): readonly string[] {
-  const { searched, commands, functions, unchanged } = plan;
+function expiringSection({ expiring, items }: Conflicts): readonly string[] {
+  if (expiring === 0) return [];
   return [
+    `conflict: ${plainCount(expiring, 'deleted key')} had a deadline, as sessions and locks have. A client may have seen such a key missing:`,
+    ...items.slice(-Math.min(expiring, LISTED)).map(conflictLine),
+    ...restLines(expiring),
+  ];
+}
+
+function countsLine(head: string, counts: Counts, nameOf: (name: string) => string): readonly string[] {
+  const texts = counts.slice(0, COUNTS_IN_A_LINE).map(([name, count]) => `${count} ${nameOf(name)}`);
+  const rest = counts.slice(COUNTS_IN_A_LINE).reduce((sum, [, count]) => sum + count, 0);
+  return counts.length === 0
+    ? []
+    : [`  ${head}: ${[...texts, ...(rest > 0 ? [`${rest} others`] : [])].join(', ')}`];
+}
+
+const summaryLines = ({ summary, restore, delete: deletions, conflicts }: UndoPlan): readonly string[] => [
+  `summary: ${plainCount(restore.count, 'key')} to restore, ${deletions.count} to delete, ${plainCount(conflicts.count, 'conflict')}`,
+  ...countsLine('by command', summary.commands, name => name),
+  ...countsLine('keys by database', summary.databases, database => `in db ${database}`),
+  ...countsLine('keys by prefix', summary.prefixes, prefix =>
+    prefix === '' ? 'without a prefix' : wordOf(`${prefix}*`),
+  ),
+];
+
+const laterWrites = ({ writes }: Conflicts): string => plainCount(writes, 'later write');
+
+export function planLines(plan: UndoPlan): readonly string[] {
+  const { searched, commands, functions, unchanged, dropped } = plan;
+  return [
+    ...summaryLines(plan),
     ...(plan.isResumed
       ? [
           'An earlier run of this command has not finished, so its selection applies. The run after that selects anew.',
@@ -81,48 +138,82 @@ export function planLines(plan: UndoPlan): readonly string[] {
           `  raftkv backup --before ${plan.since} saves their earlier code`,
         ]),
     ...(unchanged === 0 ? [] : [`already as before: ${plainCount(unchanged, 'key')}`]),
-    ...conflictSection(plan.conflicts, keys => `conflict: other commands have since written to ${keys}`),
+    ...conflictSection(dropped, keys => `an earlier run has dropped ${laterWrites(dropped)} of ${keys}`),
+    ...conflictSection(plan.conflicts, keys => `conflict: other commands have since used ${keys}`),
+    ...expiringSection(plan.conflicts),
   ];
 }
 
-const choicesFor = ({ writes }: Conflicts): string =>
-  `--keep-newer restores only the other keys. --overwrite also restores the conflicts, and drops ${plainCount(writes, 'later write')}.`;
+const choicesFor = (conflicts: Conflicts): readonly string[] => [
+  `--keep-newer restores only the other keys. --overwrite also restores the conflicts, and drops ${laterWrites(conflicts)}.`,
+  ...(conflicts.expiring === 0
+    ? []
+    : [
+        `--with-expiring restores the ${plainCount(conflicts.expiring, 'key')} with a deadline, and so revives ended sessions and released locks.`,
+      ]),
+];
+
+/** Says how to select less than a `--match` has found. */
+const narrowingLines = ({ commands, last, since, until }: UndoPlan): readonly string[] => [
+  `To select exactly these commands, use --since ${since} --until ${until}.`,
+  ...(commands.count === 1 || last === null
+    ? []
+    : [`To undo only the last one, add ${last.place}:`, `  ${loggedLine(last)}`]),
+];
+
+const needsStartText = ({ commands }: UndoPlan): string =>
+  `--match selects ${commands.count} commands of any age, so --apply needs --since or ENTRY.COMMAND.`;
 
 /** @param isOpenEnded whether a later run could select other commands */
 export function previewLines(plan: UndoPlan, rule: ConflictRule, isOpenEnded: boolean): readonly string[] {
-  const { restore, delete: deletions, conflicts, since, until } = plan;
-  if (restore.count + deletions.count + conflicts.count === 0) return ['Nothing to do.'];
-  const pin = isOpenEnded ? ` To select exactly these commands, use --since ${since} --until ${until}.` : '';
-  const choices = conflicts.count === 0 || rule === 'keep' ? [] : [choicesFor(conflicts)];
-  return [`Nothing was changed. Add --apply to undo this.${pin}`, ...choices];
+  const { restore, delete: deletions, conflicts } = plan;
+  const narrowing = isOpenEnded ? narrowingLines(plan) : [];
+  if (restore.count + deletions.count + conflicts.count === 0)
+    return ['Nothing to do.', ...narrowing.slice(1)];
+  return [
+    `Nothing was changed. ${plan.needsStart ? needsStartText(plan) : 'Add --apply to undo this.'}`,
+    ...narrowing,
+    ...(conflicts.count === 0 || rule === 'keep' ? [] : choicesFor(conflicts)),
+  ];
 }
 
 export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRule): readonly string[] {
-  const { restored, deleted, newConflicts, overwritten, left, failure } = result;
-  if (rule === 'refuse' && plan.conflicts.count > 0)
-    return ['Nothing was changed, because of the conflicts.', choicesFor(plan.conflicts)];
-  const kept = rule === 'overwrite' ? 0 : plan.conflicts.count + newConflicts.count;
-  const dropped = `dropped ${plainCount(overwritten.writes, 'later write')}`;
+  const { refusal, restored, deleted, newConflicts, overwritten, unplanned, left, failure } = result;
+  if (refusal === 'no-start')
+    return [`Nothing was changed. ${needsStartText(plan)}`, ...narrowingLines(plan)];
+  if (refusal === 'conflicts')
+    return ['Nothing was changed, because of the conflicts.', ...choicesFor(plan.conflicts)];
+  const kept = rule === 'keep' ? plan.conflicts.count + newConflicts.count : 0;
+  const { expiring } = plan.conflicts;
   return [
     `restored ${plainCount(restored, 'key')}, deleted ${plainCount(deleted, 'key')}` +
-      (kept > 0 ? `, kept ${plainCount(kept, 'newer key')}` : '') +
-      (rule === 'overwrite' ? `, ${dropped}` : ''),
-    ...conflictSection(newConflicts, keys => `conflict: clients have written to ${keys} during the undo`),
-    ...(rule === 'overwrite'
-      ? []
-      : conflictSection(
-          overwritten,
-          keys => `${dropped} that came just before the undo, and had left no trace. Check ${keys}`,
-        )),
+      (rule === 'overwrite' ? `, dropped ${laterWrites(overwritten)}` : ''),
+    ...conflictSection(
+      newConflicts,
+      keys => `conflict: clients have used ${keys} since the plan, so undo has not touched them`,
+    ),
+    ...conflictSection(
+      unplanned,
+      keys => `dropped writes that came just before the undo, and had left no trace. Check ${keys}`,
+    ),
     ...keySection(left, keys => `${keys} left to do${result.isInDoubt ? ', some of which may be done' : ''}`),
     ...(failure !== null || left.count > 0 ? ['Run the same command again to finish.'] : []),
-    ...(newConflicts.count > 0 && rule === 'refuse'
-      ? ['Run the same command with --keep-newer or --overwrite to finish.']
+    ...(newConflicts.count > 0 && rule !== 'keep'
+      ? [
+          'To finish, run the same command with --keep-newer, or stop these clients and run it with --overwrite.',
+        ]
       : []),
     ...(result.isConfirmed || failure !== null
       ? []
-      : ['This host has stopped following the cluster, so the commands of the last moments are not listed.']),
+      : [
+          'This host has stopped following the cluster, so undo may have dropped a write unseen. Run the same command on another host to check that.',
+        ]),
     ...(restored + deleted > 0 ? [`To undo this undo, use --match ${plan.marker}`] : []),
+    ...(kept === 0
+      ? []
+      : [
+          `--keep-newer has left out ${plainCount(kept, 'key')}${expiring === 0 ? '' : `, ${expiring} of them only for their deadline: --with-expiring restores those`}.`,
+        ]),
   ];
 }
 
@@ -133,25 +224,35 @@ const commandJson = ({ commands, ...command }: LoggedCommand) => ({
 });
 
 const conflictsJson = ({ items }: Conflicts) =>
-  items.map(item => ({ ...keyJson(item), later: item.later.items }));
+  items.map(item => ({ ...item, ...keyJson(item), later: item.later.items }));
 
 export function undoJson(plan: UndoPlan, result: UndoResult | null): object {
-  const later = [plan.conflicts, result?.newConflicts, result?.overwritten].flatMap(
+  const later = [plan.conflicts, plan.dropped, result?.newConflicts, result?.overwritten].flatMap(
     each => each?.commands ?? [],
   );
   return {
     ...plan,
+    summary: {
+      commands: Object.fromEntries(plan.summary.commands),
+      databases: Object.fromEntries(plan.summary.databases),
+      prefixes: Object.fromEntries(
+        plan.summary.prefixes.map(([prefix, count]) => [textOfArgument(prefix), count]),
+      ),
+    },
     commands: plan.commands.items.map(commandJson),
+    last: plan.last && commandJson(plan.last),
     restore: plan.restore.items.map(keyJson),
     delete: plan.delete.items.map(keyJson),
     expired: plan.expired.items.map(keyJson),
     functions: plan.functions.map(textOfArgument),
     conflicts: conflictsJson(plan.conflicts),
+    dropped: conflictsJson(plan.dropped),
     laterCommands: [...new Map(later.map(command => [command.place, command])).values()].map(commandJson),
     result: result && {
       ...result,
       newConflicts: conflictsJson(result.newConflicts),
       overwritten: conflictsJson(result.overwritten),
+      unplanned: conflictsJson(result.unplanned),
       droppedWrites: result.overwritten.writes,
       left: result.left.items.map(keyJson),
     },

@@ -49,7 +49,7 @@ async function undoWithFailover(readsLeader: boolean): Promise<void> {
   const args = ['undo', '--match', 'flushdb', '--data', data, '--config', hosts.config, '--apply'];
   const refused = raftkv(...args);
   assert.equal(refused.code, 1);
-  assert.match(refused.stdout, /^conflict: [\s\S]*^ {2}bull:mail:wait$/m);
+  assert.match(refused.stdout, /^conflict: [\s\S]*^ {2}bull:mail:wait /m);
 
   const undo = spawn(process.execPath, [RAFTKV, ...args, '--overwrite']);
   cleanUp.defer(() => void undo.kill('SIGKILL'));
@@ -60,7 +60,12 @@ async function undoWithFailover(readsLeader: boolean): Promise<void> {
   await hosts.end([leader], 'SIGKILL');
   undo.kill('SIGCONT');
   const [[code], stdout, stderr] = await ending;
-  assert.equal(code, 0, stdout + stderr);
+  assert.equal(code, readsLeader ? 1 : 0, stdout + stderr);
+  if (readsLeader) {
+    assert.match(stdout, /Run the same command on another host/);
+    const checked = raftkv(...args.with(args.indexOf(data), hosts.dataOf(follower)), '--overwrite');
+    assert.equal(checked.code, 0, checked.stdout + checked.stderr);
+  }
 
   await eventually('the old jobs', async () => (await queue.getCompletedCount()) === 50 || undefined);
   assert.deepEqual(done.toSorted(), [...names('new', 5), ...names('old', 50)].sort());

@@ -156,11 +156,36 @@ test('a bad deploy whose writes differ from the good ones only by their command'
   await store.send('SET balance 0', 'INCR visits', 'SET junk 1', 'INCR balance');
   assert.match(
     await undo('--match set', 1),
-    /^ {2}balance\n {4}\d+\.\d+ .* INCR balance\nNothing was changed/m,
+    /^ {2}balance {2}\(string: 3 bytes before, 1 byte now\)\n {4}\d+\.\d+ .* INCR balance\nNothing was changed/m,
   );
   assert.equal(await store.ask('GET junk'), '1');
-  await undo('--match set --keep-newer');
+  assert.match(await undo('--match set --keep-newer'), /\n--keep-newer has left out 1 key\.\n$/);
   assert.deepEqual(await store.ask('MGET balance visits junk'), ['1', '1', null]);
+});
+
+test('a pattern without a start changes nothing, and the plan offers the last command', async () => {
+  await store.send('SET owner:42 ann', 'SELECT 3', 'HSET owner:7 name bob', 'SELECT 0', 'DEL owner:42');
+  const line = "raftkv undo --match 'owner:*' --data data --apply";
+  const { code, stdout } = await run(line);
+  assert.equal(code, 1);
+  const summary =
+    'summary: 0 keys to restore, 1 to delete, 0 conflicts\n  by command: 1 SET, 1 HSET, 1 DEL\n  keys by database: 1 in db 3\n  keys by prefix: 1 owner:*\n';
+  assert.equal(stdout.slice(0, summary.length), summary);
+  assert.match(stdout, /--apply needs --since or ENTRY\.COMMAND/);
+  const [, place] = /only the last one, add (\S+):\n.* DEL owner:42\n$/.exec(stdout) ?? [];
+  assert.equal((await run(`${line} ${place}`)).code, 0);
+  assert.deepEqual(await store.send('GET owner:42', 'SELECT 3', 'DBSIZE', 'SELECT 0'), [
+    'ann',
+    'OK',
+    1,
+    'OK',
+  ]);
+});
+
+test('--until includes the minute that it names', async () => {
+  await store.ask('SET price 0');
+  await undo(`--match price --until ${new Date().toISOString().slice(0, 16)}Z`);
+  assert.equal(await store.ask('EXISTS price'), 0);
 });
 
 test('a spam filter that has learned again after a FLUSHALL is a conflict, and --overwrite counts the dropped writes', async () => {
@@ -171,12 +196,13 @@ test('a spam filter that has learned again after a FLUSHALL is a conflict, and -
   for (const mail of [20, 21]) await learn(mail);
   assert.match(
     await undo('--match flushall', 1),
-    /^ {2}learns\n( {4}.* MULTI; HINCRBY learns spam 1; .*\n){2}/m,
+    /^ {2}learns .*\n( {4}.* MULTI; HINCRBY learns spam 1; .*\n){2}/m,
   );
   const said = await undo('--match flushall --overwrite');
   assert.match(said, /^restored 21 keys, deleted 0 keys, dropped 2 later writes$/m);
   assert.deepEqual(await store.send('HGET learns spam', 'DBSIZE'), ['20', 23]);
-  await undo(/^To undo this undo, use (.*)$/m.exec(said)?.[1] ?? '');
+  const options = /^To undo this undo, use (.*)$/m.exec(said)?.[1] ?? '';
+  assert.equal((await run(`raftkv undo ${options} --data data --apply`)).code, 0);
   assert.deepEqual(await store.send('HGET learns spam', 'DBSIZE'), ['2', 3]);
 });
 
@@ -205,7 +231,10 @@ test('an XTRIM returns the entries, or names the consumer that has read since', 
       `XTRIM ${key} MAXLEN 2`,
     );
   await store.ask('XREADGROUP GROUP g ann STREAMS busy >');
-  assert.match(await undo('--match xtrim --keep-newer'), /^ {2}busy\n {4}.* XREADGROUP GROUP g ann/m);
+  assert.match(
+    await undo('--match xtrim --keep-newer'),
+    /^ {2}busy {2}\(stream: 8 entries before, 2 entries now\)\n {4}.* XREADGROUP GROUP g ann/m,
+  );
   assert.deepEqual(await store.send('XLEN idle', 'XPENDING idle g - + 10', 'XLEN busy'), [8, [], 2]);
 });
 

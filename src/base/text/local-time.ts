@@ -36,6 +36,13 @@ export function parseTime(text: string, nowMs: number): number | null {
   return Number.isNaN(on(day)) || !new Date(day).toISOString().startsWith(day) ? null : on(day);
 }
 
+/** Returns the length of the last unit that a time names: a minute for `14:05`. An age such as `10m` names one millisecond. */
+export function lastUnitMs(text: string): number {
+  const { rest } = MOMENT.exec(text.trim())?.groups ?? {};
+  if (rest === undefined || rest.includes('.')) return 1;
+  return rest.lastIndexOf(':') === 0 ? MINUTE_MS : 1_000;
+}
+
 /** At the end of daylight saving time, a local time comes twice. Returns its second occurrence after `timeMs`, or null. */
 export function repetitionOf(text: string, timeMs: number): number | null {
   const { hour, zone } = MOMENT.exec(text.trim())?.groups ?? {};

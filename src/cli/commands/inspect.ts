@@ -39,7 +39,7 @@ import { describeRedisFolder } from '../../ops/backup/wrong-file.ts';
 import { DiskError } from '../../store/storage/disk/disk.ts';
 import type { EntryRun, SegmentReport, SnapshotReport } from '../../store/storage/inspect.ts';
 import { StorageError } from '../../store/storage/storage-error.ts';
-import { momentOf, mustBeInOrder, type PeriodFlags, pastMomentOf } from '../log-flags.ts';
+import { endMomentOf, mustBeInOrder, type PeriodFlags, pastMomentOf } from '../log-flags.ts';
 
 interface InspectFlags extends PeriodFlags {
   readonly log?: true;
@@ -63,7 +63,7 @@ export const inspectCommand = (): Command =>
       'with --log: from this entry or time on, such as 14:00 or 10m (ago)',
       pastMomentOf,
     )
-    .option('--until <time>', 'with --log: up to this entry or time', momentOf)
+    .option('--until <time>', 'with --log: up to this entry or time', endMomentOf)
     .option('--json', 'print JSON')
     .addHelpText(
       'after',

@@ -17,7 +17,7 @@ import type { ClusterAddress } from '../../ops/undo/retrying-connection.ts';
 import type { UndoResult, UndoTask } from '../../ops/undo/run-undo.ts';
 import { undoInThread } from '../../ops/undo/undo-thread.ts';
 import { LISTED } from '../key-lines.ts';
-import { momentOf, mustBeInOrder, pastMomentOf, placeOf } from '../log-flags.ts';
+import { endMomentOf, momentOf, mustBeInOrder, pastMomentOf, placeOf } from '../log-flags.ts';
 import { type AccessFlags, accessOf, withAccessOptions } from '../remote/access-flags.ts';
 import { ANSWER_MARGIN_MS, nodesOf } from '../remote/connection.ts';
 import { planLines, previewLines, resultLines, undoJson } from '../undo-output.ts';
@@ -30,6 +30,7 @@ interface UndoFlags extends AccessFlags {
   readonly apply?: true;
   readonly keepNewer?: true;
   readonly overwrite?: true;
+  readonly withExpiring?: true;
   readonly json?: true;
 }
 
@@ -57,7 +58,7 @@ export const undoCommand = (): Command =>
       .requiredOption('--data <directory>', 'data directory of a host of the cluster')
       .option(
         '--match <pattern>',
-        "select the commands with this name, or all changes to these keys, such as 'price:*' (repeatable)",
+        "select the commands with this name, or all changes to these keys, such as 'price:*' (repeatable; a name and a pattern must both hold)",
         (pattern: string, earlier: readonly string[] = []) => [...earlier, pattern],
       )
       .option(
@@ -65,14 +66,20 @@ export const undoCommand = (): Command =>
         'select from this entry or time on, such as 14:00 or 10m (ago)',
         checkedBy(pastMomentOf),
       )
-      .option('--until <time>', 'select up to this entry or time', checkedBy(momentOf))
+      .option(
+        '--until <time>',
+        'select up to this entry or time; 14:05 includes that minute',
+        checkedBy(endMomentOf),
+      )
       .option('--apply', 'change the keys; with a conflict, change nothing')
-      .option('--keep-newer', 'leave the keys that other commands have changed since, and restore the others')
+      .option('--keep-newer', 'leave the keys with a conflict as they are, and restore the others')
       .addOption(
-        new Option('--overwrite', 'also restore those keys, and drop their later writes').conflicts(
-          'keepNewer',
-        ),
-      ),
+        new Option(
+          '--overwrite',
+          'also restore those keys, and drop the later writes that the plan shows',
+        ).conflicts('keepNewer'),
+      )
+      .option('--with-expiring', 'also restore deleted keys that had a deadline, such as sessions and locks'),
   )
     .option('--json', 'print JSON, with whole lists')
     .addHelpText(
@@ -107,11 +114,12 @@ async function run(places: readonly LogPlace[], flags: UndoFlags): Promise<void>
   if (result !== null && !isComplete(plan, result, onConflict)) process.exitCode = EXIT_FAILED;
 }
 
-const isComplete = ({ functions, conflicts }: UndoPlan, result: UndoResult, rule: ConflictRule): boolean =>
+const isComplete = ({ functions }: UndoPlan, result: UndoResult, rule: ConflictRule): boolean =>
+  result.refusal === null &&
   result.failure === null &&
-  result.left.count + functions.length === 0 &&
-  (rule !== 'refuse' || conflicts.count + result.newConflicts.count === 0) &&
-  (rule === 'overwrite' || result.overwritten.count === 0);
+  result.isConfirmed &&
+  result.left.count + result.unplanned.count + functions.length === 0 &&
+  (rule === 'keep' || result.newConflicts.count === 0);
 
 function taskOf(places: readonly LogPlace[], flags: UndoFlags): UndoTask {
   const { match: patterns = [], since, until } = flags;
@@ -121,7 +129,7 @@ function taskOf(places: readonly LogPlace[], flags: UndoFlags): UndoTask {
     );
   const period = {
     since: since === undefined ? undefined : momentOf(since),
-    until: until === undefined ? undefined : momentOf(until),
+    until: until === undefined ? undefined : endMomentOf(until),
   };
   mustBeInOrder(period);
   const typed = JSON.stringify([places, patterns, since, until]);
@@ -131,6 +139,7 @@ function taskOf(places: readonly LogPlace[], flags: UndoFlags): UndoTask {
     selection: { places, patterns, ...period, id },
     cluster: flags.apply ? clusterOf(flags) : null,
     onConflict: flags.overwrite ? 'overwrite' : flags.keepNewer ? 'keep' : 'refuse',
+    withExpiring: flags.withExpiring === true,
     listed: flags.json ? Number.POSITIVE_INFINITY : LISTED,
   };
 }

@@ -3,10 +3,6 @@
  *
  * @module
  */
-import type { StoredCommand } from '../../cluster/data/stored-entry.ts';
-import { commandNamed } from '../../store/kv/commands/all-commands.ts';
-import type { Context } from '../../store/kv/execution/command.ts';
-import { emptyContext } from '../../store/kv/execution/context.ts';
 import { dump } from '../../store/kv/rdb/dump.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
 import { NO_DEADLINE } from '../../store/kv/store/entry.ts';
@@ -75,24 +71,4 @@ export function isSameState(one: KeyState, other: KeyState, clock: Clock): boole
   if (!isAlive(one, clock) || !isAlive(other, clock)) return isAlive(one, clock) === isAlive(other, clock);
   const [ours, theirs] = [recordOf('', one, clock), recordOf('', other, clock)];
   return ours !== null && theirs !== null && isSameRecord(ours, theirs);
-}
-
-let scratch: Context | undefined;
-
-/** Whether a command for one collection would change it in this state. */
-export function wouldChange([name = '', ...args]: StoredCommand, state: KeyState): boolean {
-  if (state === null || typeof state.value === 'string') return false;
-  scratch ??= emptyContext();
-  const context: Context = scratch;
-  const [key = ''] = args;
-  context.store.put(key, state.value.copy());
-  commandNamed(name)?.execute(context, args);
-  const entry = context.store.peek(key);
-  context.store.delete(key, entry);
-  const after = entry?.value ?? '';
-  return (
-    typeof after === 'string' ||
-    after.size !== state.value.size ||
-    after.contentHash !== state.value.contentHash
-  );
 }

@@ -12,7 +12,7 @@ import { OperationFailed } from '../../base/console/cli-error.ts';
 import type { StoredRecord } from '../migrate/moving-key.ts';
 import type { CommandWords } from '../migrate/store-end.ts';
 import { commandsFor } from '../migrate/stored-record.ts';
-import { FINISHED } from './marker.ts';
+import { FINISHED, markingCommand } from './marker.ts';
 import type { RetryingConnection } from './retrying-connection.ts';
 
 export interface Replacement {
@@ -46,13 +46,16 @@ export const bytesOf = (words: readonly string[]): number =>
 export class KeyWriter {
   readonly #line: RetryingConnection;
   readonly #marker: string;
+  readonly #marking: CommandWords;
   /** Name under which a large collection is built. */
   readonly #draft: string;
   #lastReceipt = '';
   /** Whether a transaction may have taken effect whose keys `replace` has not returned. */
   isInDoubt = false;
 
-  constructor(line: RetryingConnection, marker: string) {
+  /** @param acceptedIndex the last entry whose writes the undo may drop */
+  constructor(line: RetryingConnection, marker: string, acceptedIndex: number) {
+    this.#marking = markingCommand(marker, acceptedIndex);
     this.#line = line;
     this.#marker = marker;
     this.#draft = `${marker}:draft`;
@@ -130,7 +133,7 @@ export class KeyWriter {
         // A full store refuses a SET. A deletion needs no receipt, because it may be repeated.
         const isDeletion = items.every(({ record }) => record === null);
         const commands = [
-          ['EXISTS', this.#marker],
+          this.#marking,
           ...(isDeletion ? [] : [['SET', this.#marker, receipt, 'EX', OWN_KEYS_TTL_S]]),
           ...items.flatMap(step.commandsOf),
         ];

@@ -1,7 +1,7 @@
 /**
  * Each transaction of an undo begins with `EXISTS MARKER`. So a later replay recognises what an undo has written, and a rerun finds the commands
  * that an interrupted run has selected. The marker is `raftkv-undo:SELECTION:FIRST-LAST`: a hash of the command line, and the entries of the
- * first and the last selected command.
+ * first and the last selected command. A second key names the last entry whose writes the user has agreed to drop.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import type { StoredCommand } from '../../cluster/data/stored-entry.ts';
 import { PART, partOf } from '../../store/kv/batch/batch-parts.ts';
 
 const PREFIX = 'raftkv-undo:';
+const ACCEPTED = `${PREFIX}accepted-`;
 /** A run that has left nothing to do deletes the key with this ending. No such key exists, but the log keeps the command. */
 export const FINISHED = ':finished';
 /** More than the length of two indexes and `FINISHED`. */
@@ -31,6 +32,17 @@ export function markerIn([first = []]: readonly StoredCommand[]): string | null 
   const [name, key = ''] = first;
   return name === 'exists' && isUndoKey(key) ? key : null;
 }
+
+/** Returns the first command of each transaction. @param acceptedIndex 0 without `--overwrite` */
+export const markingCommand = (marker: string, acceptedIndex: number): readonly string[] => [
+  'EXISTS',
+  marker,
+  ACCEPTED + acceptedIndex,
+];
+
+/** Returns the last entry whose writes this transaction of an undo may drop. */
+export const acceptedIndexIn = ([first = []]: readonly StoredCommand[]): number =>
+  Number(first[2]?.slice(ACCEPTED.length) ?? 0);
 
 /** Returns the entries that the last run with this selection has selected. Null if that run has finished, or if there was none. */
 export function unfinishedRange(log: HostLog, selection: string): EntryRange | null {

@@ -4,34 +4,20 @@
  *
  * @module
  */
+
 import type { DatabaseKey } from '../../cluster/data/affected-keys.ts';
-import type { LogPlace } from '../../cluster/data/log-place.ts';
 import { recordsOf, type StoredCommand } from '../../cluster/data/stored-entry.ts';
 import { readHeader } from '../../store/kv/batch/batch.ts';
+import { isCommandWith } from '../../store/kv/command-facts.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
 import { DATABASE_COUNT } from '../../store/kv/store/databases.ts';
 import { FIELDS_EXPIRED } from '../../store/kv/store/field-expiry.ts';
 import { livingAt } from '../../store/kv/values/value-types.ts';
-import { type Clock, isSameState, type KeyState, stateOf, wouldChange } from './key-state.ts';
-import { isUndoKey, markerIn } from './marker.ts';
+import type { ChangedKey, Write } from './changed-key.ts';
+import { type Clock, isSameState, type KeyState, stateOf } from './key-state.ts';
+import { acceptedIndexIn, isUndoKey, markerIn } from './marker.ts';
+import { MisledCommands } from './misled-commands.ts';
 import { ALL_KEYS, type KeyFilter, type Selector } from './selection.ts';
-
-/** A command that has changed keys. It lacks `command` if it stands for the blocked clients that an entry has served. */
-export interface Write extends LogPlace {
-  readonly timeMs: number;
-  readonly database: number;
-}
-
-export interface ChangedKey extends DatabaseKey {
-  /** The state before the first selected command that has changed the key. */
-  readonly before: KeyState;
-  /** The other writes since then. For a restored key, those that the undo has dropped. */
-  later: Write[] | null;
-  /** Whether an undo has brought `before` back. What follows is no conflict. */
-  isRestored: boolean;
-  /** The states that an undo of the later writes brings back, each with the number of the later writes that it has. */
-  milestones: { readonly state: KeyState; readonly laterCount: number }[] | null;
-}
 
 /** A key that the current command is changing. */
 interface OpenChange {
@@ -40,51 +26,36 @@ interface OpenChange {
   readonly state: KeyState | undefined;
 }
 
-/**
- * These commands ask for a state, and the client relies on that state also if they have found nothing to do. For example, a logout deletes a
- * session that the mistake has already deleted. The undo must not revive that session. A pop differs: its client sees that it got nothing.
- */
-const DELETIONS: ReadonlySet<string> = new Set(['del', 'getdel', 'unlink']);
-const EXPIRIES: ReadonlySet<string> = new Set(['expire', 'expireat', 'pexpire', 'pexpireat']);
-const FLUSHES: ReadonlySet<string> = new Set(['flushall', 'flushdb']);
-const ELEMENT_WISHES: ReadonlySet<string> = new Set([
-  'hdel',
-  'hgetdel',
-  'lrem',
-  'sadd',
-  'srem',
-  'xdel',
-  'zadd',
-  'zrem',
-]);
-const NOTED = DELETIONS.union(EXPIRIES).union(FLUSHES).union(ELEMENT_WISHES).add('function');
-
-/** A deadline in the past deletes the key. */
-function expiresAtOnce([name = '', , time]: StoredCommand, nowMs: number): boolean {
-  const timeMs = Number(time) * (name.startsWith('p') ? 1 : 1_000);
-  return timeMs <= (name.endsWith('at') ? nowMs : 0);
-}
-
 const byDatabase = <Value>(): readonly Map<string, Value>[] =>
   Array.from({ length: DATABASE_COUNT }, () => new Map<string, Value>());
+
+function nameOf(commands: readonly StoredCommand[]): string {
+  if (markerIn(commands) !== null) return 'undo';
+  return commands.length > 1 ? 'MULTI' : (commands[0]?.[0]?.toUpperCase() ?? 'blocked client');
+}
 
 export class Mistake {
   /** The selected commands that have changed something, in the order of the log. */
   readonly commands: Write[] = [];
+  /** Their numbers by name. */
+  readonly names = new Map<string, number>();
   /** The earlier code of each function library that a selected command has changed. Undefined if it did not exist. */
   readonly libraries = new Map<string, string | undefined>();
   readonly #machine: StateMachine;
   readonly #selector: Selector;
   readonly #nowMs: () => number;
   readonly #keys = byDatabase<ChangedKey>();
+  readonly #misled: MisledCommands;
   #hasKeys = false;
   #batch: Uint8Array = new Uint8Array();
+  #valueLimit: number | null = null;
   #records: readonly (readonly StoredCommand[])[] | null = null;
   #loaded: ReadonlyMap<string, string>;
   #served: Write | null = null;
   // The current command:
   readonly #open = new Map<number, Map<string, OpenChange>>();
-  #noted: { readonly words: StoredCommand; readonly database: number }[] = [];
+  #hasWritten = false;
+  #mayChangeLibraries = false;
   #filter: KeyFilter | null = null;
 
   /** @param nowMs returns the Unix time */
@@ -93,10 +64,12 @@ export class Mistake {
     this.#selector = selector;
     this.#nowMs = nowMs;
     this.#loaded = machine.libraries;
+    this.#misled = new MisledCommands(machine, this.#keys);
     machine.onBatch = batch => {
       this.settle();
       this.#batch = batch;
       this.#records = null;
+      this.#valueLimit = null;
       return batch;
     };
     machine.observe({
@@ -104,17 +77,18 @@ export class Mistake {
       allChanged: () => {},
       needsOnlyKeys: true,
       willChange: (database, key, cause) => {
-        const isExpiry = cause === FIELDS_EXPIRED && machine.observed(database).fields.areDue(key);
-        if (!isExpiry) this.#willChange(database, key, cause === null);
+        if (cause !== FIELDS_EXPIRED || !this.#isExpiring(database, key))
+          this.#willChange(database, key, cause === null);
       },
       willChangeAll: databases => {
         for (const store of databases.map(database => machine.observed(database)))
           for (let slot = 0; slot < store.size; slot++)
             for (const database of databases) this.#willChange(database, store.headAt(slot).key, false);
       },
-      called: ([name = '', ...args], database) => {
-        if (NOTED.has(name.toLowerCase()))
-          this.#noted.push({ words: [name.toLowerCase(), ...args], database });
+      willRun: (name, args, database, isInScript) => this.#willRun(name, args, database, isInScript),
+      undone: () => {
+        this.#misled.take(false);
+        this.#misled.lookAgain();
       },
       recordExecuted: () => this.settle(),
       recordEnded: () => {
@@ -134,37 +108,68 @@ export class Mistake {
     return { unixMs: Math.max(this.#nowMs(), logTimeMs - aheadMs), aheadMs };
   }
 
+  /** The user lets the undo drop the later commands that the replay has seen so far, and any reads. */
+  acceptConflicts(): void {
+    for (const key of this.keys()) if (key.restoredBy === null) key.acceptedIndex = this.#machine.lastApplied;
+    this.#misled.ignoreReads();
+  }
+
   /** Assigns the open changes to their command. Call this after each entry, whose blocked clients may have changed keys. */
   settle(record = this.#machine.place?.record ?? null): void {
-    if (this.#open.size > 0 || this.#noted.length > 0) {
+    if (this.#open.size > 0 || this.#misled.hasFound || this.#mayChangeLibraries) {
       const write = this.#writeAt(record);
       const isSelected = this.#filter ?? this.#filterAt(record);
-      const isUndo = this.#hasKeys && markerIn(this.#commandsAt(record)) !== null;
+      const commands = this.#hasKeys ? this.#commandsAt(record) : [];
       for (const [database, changes] of this.#open) {
         for (const [key, { version, state }] of changes) {
           if (this.#versionOf(database, key) === version) continue;
           const known = this.#keys[database]?.get(key);
-          if (known !== undefined && isUndo && this.#isUndone(known, state ?? null, isSelected(key)))
+          if (known !== undefined && this.#isUndone(known, commands, state ?? null, isSelected(key)))
             continue;
           if (isSelected(key)) this.#select(write, { database, key }, state ?? null);
-          else if (known?.isRestored === false) this.#addLater(known, write, state);
+          else if (known?.restoredBy === null) this.#addLater(known, write, state);
         }
       }
-      for (const { words, database } of this.#noted) {
-        if (words[0] === 'function') this.#compareLibraries(write, isSelected === ALL_KEYS);
-        else if (isUndo) this.#deletedByUndo(words, database);
-        else
-          for (const key of this.#wishedKeys(words, database))
-            if (!isSelected(key.key)) this.#addLater(key, write);
-      }
+      for (const key of this.#misled.take(this.#hasWritten)) this.#addLater(key, write);
+      if (this.#mayChangeLibraries) this.#compareLibraries(write, isSelected === ALL_KEYS);
       this.#open.clear();
-      this.#noted = [];
     }
     this.#filter = null;
+    this.#hasWritten = false;
+    this.#mayChangeLibraries = false;
+  }
+
+  #willRun(name: string, args: readonly string[], database: number, isInScript: boolean): void {
+    this.#mayChangeLibraries ||= name === 'function';
+    if (!this.#hasKeys) return;
+    const record = this.#machine.place?.record ?? null;
+    const commands = this.#commandsAt(record);
+    if (markerIn(commands) !== null) {
+      if (isCommandWith(name, 'deletes-key')) this.#deletedByUndo(database, args[0] ?? '', commands);
+      return;
+    }
+    this.#filter ??= this.#filterAt(record);
+    this.#valueLimit ??= readHeader(this.#batch).valueLimit;
+    this.#misled.willRun({
+      name,
+      args,
+      database,
+      isInScript,
+      isSelected: this.#filter,
+      valueLimit: this.#valueLimit,
+    });
+  }
+
+  /** Whether fields of a hash expire, or the hash goes because its last field has expired. */
+  #isExpiring(database: number, key: string): boolean {
+    const store = this.#machine.observed(database);
+    const value = store.peek(key)?.value;
+    return store.fields.areDue(key) || (typeof value === 'object' && value.size === 0);
   }
 
   #willChange(database: number, key: string, isNew: boolean): void {
     const record = this.#machine.place?.record ?? null;
+    this.#hasWritten = true;
     this.#filter ??= this.#filterAt(record);
     const known = this.#keys[database]?.get(key);
     const isSelected = this.#filter(key);
@@ -176,8 +181,9 @@ export class Mistake {
       return;
     }
     // A copy makes the next change of a large collection slower, so a busy key is not copied for each write.
+    const isRestored = known?.restoredBy !== null;
     const isFirst =
-      known === undefined || (isSelected ? known.isRestored : !known.isRestored && known.milestones === null);
+      known === undefined || (isSelected ? isRestored : !isRestored && known.milestones === null);
     const isNeeded = isFirst || markerIn(this.#commandsAt(record)) !== null;
     const state = isNeeded ? stateOf(this.#machine, database, key) : undefined;
     changes.set(key, { version: this.#versionOf(database, key), state });
@@ -190,19 +196,30 @@ export class Mistake {
     return isOver ? 0 : store.versionOf(key);
   }
 
+  #addCommand(write: Write): void {
+    if (this.commands.at(-1) === write) return;
+    this.commands.push(write);
+    const name = nameOf(write.command === undefined ? [] : this.#commandsAt(write.command - 1));
+    this.names.set(name, (this.names.get(name) ?? 0) + 1);
+  }
+
   #select(write: Write, { database, key }: DatabaseKey, before: KeyState): void {
-    if (this.commands.at(-1) !== write) this.commands.push(write);
+    this.#addCommand(write);
     const known = this.#keys[database]?.get(key);
-    if (known?.isRestored === false) known.milestones = null;
-    else
-      this.#keys[database]?.set(key, {
+    if (known?.restoredBy === null) known.milestones = null;
+    else {
+      const changed = {
         database,
         key,
         before,
         later: null,
-        isRestored: false,
+        acceptedIndex: 0,
+        restoredBy: null,
         milestones: null,
-      });
+      };
+      this.#keys[database]?.set(key, changed);
+      this.#misled.lookAgain();
+    }
     this.#hasKeys = true;
   }
 
@@ -212,43 +229,41 @@ export class Mistake {
     if (key.later.at(-1) !== write) key.later.push(write);
   }
 
-  /** Returns whether an undo has taken the key back to `before` or to a milestone. @param replaced the state before that undo */
-  #isUndone(key: ChangedKey, replaced: KeyState, isSelected: boolean): boolean {
+  /** Returns whether the commands are an undo that has taken the key back to `before` or to a milestone. @param replaced the state before that undo */
+  #isUndone(
+    key: ChangedKey,
+    commands: readonly StoredCommand[],
+    replaced: KeyState,
+    isSelected: boolean,
+  ): boolean {
+    const marker = markerIn(commands);
+    if (marker === null) return false;
     const { clock } = this;
     const now = stateOf(this.#machine, key.database, key.key);
-    if (!key.isRestored && isSameState(now, key.before, clock)) {
+    if (key.restoredBy === null && isSameState(now, key.before, clock)) {
       key.milestones = [...(key.milestones ?? []), { state: replaced, laterCount: key.later?.length ?? 0 }];
-      key.isRestored = true;
+      key.restoredBy = marker;
+      key.acceptedIndex = acceptedIndexIn(commands);
       return true;
     }
     const milestone = key.milestones?.findLast(({ state }) => isSameState(now, state, clock));
     if (milestone === undefined || isSelected) return false;
-    key.isRestored = false;
+    key.restoredBy = null;
+    key.acceptedIndex = 0;
     key.later?.splice(milestone.laterCount);
+    this.#misled.lookAgain();
     return true;
   }
 
-  /** An undo may find that the key which it deletes is already missing. */
-  #deletedByUndo([, name = '']: StoredCommand, database: number): void {
+  /** An undo may find that the key which it deletes is already missing. It then drops nothing. */
+  #deletedByUndo(database: number, name: string, commands: readonly StoredCommand[]): void {
     const key = this.#keys[database]?.get(name);
-    if (key?.isRestored === false && this.#open.get(database)?.has(name) !== true)
-      this.#isUndone(key, null, true);
-  }
-
-  /** Returns the keys without a conflict that the command has not changed, but would have changed without the mistake. */
-  #wishedKeys(words: StoredCommand, database: number): readonly ChangedKey[] {
-    const [name = '', ...args] = words;
-    const isOpen = (key: ChangedKey | undefined): key is ChangedKey =>
-      key?.isRestored === false && (key.later ?? []).length === 0;
-    const existed = (key: ChangedKey | undefined): key is ChangedKey => isOpen(key) && key.before !== null;
-    const keys = this.#keys[database];
-    if (DELETIONS.has(name)) return args.map(key => keys?.get(key)).filter(existed);
-    if (name === 'flushall') return this.keys().filter(existed).toArray();
-    if (name === 'flushdb') return keys?.values().filter(existed).toArray() ?? [];
-    const key = keys?.get(args[0] ?? '');
-    if (EXPIRIES.has(name)) return existed(key) && expiresAtOnce(words, this.#nowMs()) ? [key] : [];
-    const isAddition = name.endsWith('add') && key?.before === null;
-    return isOpen(key) && (isAddition || wouldChange(words, key.before)) ? [key] : [];
+    if (
+      key?.restoredBy === null &&
+      this.#versionOf(database, name) === 0 &&
+      this.#isUndone(key, commands, null, true)
+    )
+      key.acceptedIndex = Number.POSITIVE_INFINITY;
   }
 
   #compareLibraries(write: Write, isSelected: boolean): void {
@@ -257,7 +272,7 @@ export class Mistake {
     if (!isSelected) return;
     for (const name of new Set([...before.keys(), ...after.keys()])) {
       if (before.get(name) === after.get(name)) continue;
-      if (this.commands.at(-1) !== write) this.commands.push(write);
+      this.#addCommand(write);
       if (!this.libraries.has(name)) this.libraries.set(name, before.get(name));
     }
   }

@@ -8,9 +8,11 @@ import type { HostLog } from '../../cluster/data/host-log.ts';
 import { placeText } from '../../cluster/data/log-place.ts';
 import type { HistoryRange } from '../../cluster/data/log-timeline.ts';
 import { type StoredCommand, storedEntries } from '../../cluster/data/stored-entry.ts';
+import { NO_DEADLINE } from '../../store/kv/store/entry.ts';
+import { livingAt, typeOf, type Value, type ValueType } from '../../store/kv/values/value-types.ts';
+import { type ChangedKey, hasConflict, type Write } from './changed-key.ts';
 import type { HistoryReplay } from './history-replay.ts';
 import { isAlive, isSameState, stateOf } from './key-state.ts';
-import type { ChangedKey, Write } from './mistake.ts';
 
 /** The first items of a list. */
 export interface Listed<Item> {
@@ -27,14 +29,35 @@ export interface LoggedCommand {
   readonly commands: readonly StoredCommand[] | null;
 }
 
-export interface Conflicts extends Listed<DatabaseKey & { readonly later: Listed<string> }> {
+export interface KeySize {
+  readonly type: ValueType;
+  /** Bytes of a string, or elements of a collection. */
+  readonly size: number;
+}
+
+export interface Conflict extends DatabaseKey {
+  /** Null if the key is missing. */
+  readonly before: KeySize | null;
+  readonly now: KeySize | null;
+  /** The places of the later commands. None for a deleted key with a deadline, or if the host has not received them. */
+  readonly later: Listed<string>;
+}
+
+export interface Conflicts extends Listed<Conflict> {
+  /** Number of the keys that are a conflict only because they had a deadline. They come last. */
+  readonly expiring: number;
   /** Number of different later commands. */
   readonly writes: number;
   /** The commands at the listed places. */
   readonly commands: readonly LoggedCommand[];
 }
 
+/** Numbers by name, the largest first. */
+export type Counts = readonly (readonly [name: string, count: number])[];
+
 export interface UndoPlan {
+  /** The selected commands by name, and the keys that differ by database and by prefix. */
+  readonly summary: { readonly commands: Counts; readonly databases: Counts; readonly prefixes: Counts };
   /** `--match` with this text selects the writes of this undo. */
   readonly marker: string;
   readonly isResumed: boolean;
@@ -43,9 +66,15 @@ export interface UndoPlan {
   readonly since: string;
   readonly until: string;
   readonly commands: Listed<LoggedCommand>;
+  /** The last selected command of a client. Null if only blocked clients have changed the keys. */
+  readonly last: LoggedCommand | null;
+  /** Whether `--apply` refuses the selection: it has several commands, and nothing says where it begins. */
+  readonly needsStart: boolean;
   readonly restore: Listed<DatabaseKey>;
   readonly delete: Listed<DatabaseKey>;
   readonly conflicts: Conflicts;
+  /** The keys whose later writes an earlier run of this command has dropped. */
+  readonly dropped: Conflicts;
   /** The keys whose earlier deadline has passed. */
   readonly expired: Listed<DatabaseKey>;
   /** Names of the function libraries that still differ. An undo does not restore them. */
@@ -54,15 +83,25 @@ export interface UndoPlan {
   readonly unchanged: number;
 }
 
-export type Fate = 'restore' | 'delete' | 'conflict' | 'unchanged';
+/** `expiring`: the key is missing, and had a deadline. Its owner may have seen it missing, and the log has no reads. */
+export type Fate = 'restore' | 'delete' | 'conflict' | 'expiring' | 'unchanged';
 
-export const hasConflict = ({ later }: ChangedKey): boolean => later !== null && later.length > 0;
-
-export function fateOf({ machine, mistake }: HistoryReplay, key: ChangedKey, clock = mistake.clock): Fate {
-  if (key.isRestored) return 'unchanged';
+export function fateOf({ machine, mistake }: HistoryReplay, key: ChangedKey, withExpiring: boolean): Fate {
+  if (key.restoredBy !== null) return 'unchanged';
   if (hasConflict(key)) return 'conflict';
-  if (isSameState(stateOf(machine, key.database, key.key), key.before, clock)) return 'unchanged';
-  return isAlive(key.before, clock) ? 'restore' : 'delete';
+  const [{ before }, { clock }, now] = [key, mistake, stateOf(machine, key.database, key.key)];
+  if (isSameState(now, before, clock)) return 'unchanged';
+  if (!isAlive(before, clock)) return 'delete';
+  return withExpiring || isAlive(now, clock) || before.deadlineMs === NO_DEADLINE ? 'restore' : 'expiring';
+}
+
+export const sortedCounts = (counts: ReadonlyMap<string, number>): Counts =>
+  [...counts].sort(([, one], [, other]) => other - one);
+
+export function countsBy(keys: readonly DatabaseKey[], nameOf: (key: DatabaseKey) => string): Counts {
+  const counts = new Map<string, number>();
+  for (const name of keys.map(nameOf)) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return sortedCounts(counts);
 }
 
 export const listedKeys = (keys: readonly DatabaseKey[], max: number): Listed<DatabaseKey> => ({
@@ -80,17 +119,32 @@ export function loggedCommands(log: HostLog, writes: readonly Write[]): readonly
   }));
 }
 
-export function conflictsOf(log: HostLog, keys: readonly ChangedKey[], max: number): Conflicts {
-  const listed = keys
-    .slice(0, max)
-    .map(({ database, key, later }) => ({ database, key, later: later ?? [] }));
+const sizeOf = (value: Value | undefined): KeySize | null =>
+  value === undefined
+    ? null
+    : { type: typeOf(value), size: typeof value === 'string' ? value.length : value.size };
+
+/** Lists up to `max` of the written keys, and as many of the deleted keys with a deadline. */
+export function conflictsOf(
+  log: HostLog,
+  { machine }: HistoryReplay,
+  max: number,
+  written: readonly ChangedKey[],
+  expiring: readonly ChangedKey[] = [],
+): Conflicts {
+  const listed = [...written.slice(0, max), ...expiring.slice(0, max)];
+  const shown = ({ later }: ChangedKey): readonly Write[] => later?.slice(0, max) ?? [];
   return {
-    count: keys.length,
-    items: listed.map(({ later, ...key }) => ({
-      ...key,
-      later: { count: later.length, items: later.slice(0, max).map(placeText) },
+    count: written.length + expiring.length,
+    expiring: expiring.length,
+    items: listed.map(each => ({
+      database: each.database,
+      key: each.key,
+      before: sizeOf(each.before?.value),
+      now: sizeOf(livingAt(machine.observed(each.database).peek(each.key)?.value, machine.logTimeMs)),
+      later: { count: each.later?.length ?? 0, items: shown(each).map(placeText) },
     })),
-    writes: new Set(keys.flatMap(({ later }) => later ?? [])).size,
-    commands: loggedCommands(log, [...new Set(listed.flatMap(({ later }) => later.slice(0, max)))]),
+    writes: new Set(written.flatMap(({ later }) => later ?? [])).size,
+    commands: loggedCommands(log, [...new Set(listed.flatMap(shown))]),
   };
 }

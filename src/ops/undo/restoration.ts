@@ -5,13 +5,12 @@
  */
 import { OperationFailed } from '../../base/console/cli-error.ts';
 import { typeOf, type ValueType } from '../../store/kv/values/value-types.ts';
+import { type ChangedKey, hasConflict } from './changed-key.ts';
 import { type HistoryReplay, ifOutOfReach } from './history-replay.ts';
 import { isAlive, recordOf } from './key-state.ts';
 import { bytesOf, type KeyWriter, type Replacement, TRANSACTION_BYTES } from './key-writer.ts';
-import type { ChangedKey } from './mistake.ts';
-import { fateOf, hasConflict } from './plan.ts';
 
-/** What happens to a key that another command has changed since the mistake. `refuse` writes nothing if the plan has such a key. */
+/** What happens to the conflicts of the plan. `refuse` writes nothing if there is one. A write after the plan always stays. */
 export type ConflictRule = 'refuse' | 'keep' | 'overwrite';
 
 export interface RestorationListener {
@@ -34,19 +33,23 @@ export class Restoration {
   hasBegun = false;
   readonly #replay: HistoryReplay;
   readonly #writer: KeyWriter;
-  readonly #rule: ConflictRule;
   readonly #listener: RestorationListener;
   readonly #planned: readonly ChangedKey[];
   /** The keys that had another version in the cluster than in the replay. */
   readonly #overtaken = new Set<ChangedKey>();
   #followAtMs = performance.now() + FOLLOW_MS;
 
-  constructor(replay: HistoryReplay, writer: KeyWriter, rule: ConflictRule, listener: RestorationListener) {
+  /** @param planned the keys to write */
+  constructor(
+    replay: HistoryReplay,
+    writer: KeyWriter,
+    planned: readonly ChangedKey[],
+    listener: RestorationListener,
+  ) {
     this.#replay = replay;
     this.#writer = writer;
-    this.#rule = rule;
     this.#listener = listener;
-    this.#planned = [...replay.mistake.keys().filter(key => fateOf(replay, key) !== 'unchanged')];
+    this.#planned = planned.toSorted((one, other) => one.database - other.database);
   }
 
   /** The databases that the mistake has changed. */
@@ -61,9 +64,8 @@ export class Restoration {
 
   /** Returns the keys that were not written. */
   rest(): { readonly kept: readonly ChangedKey[]; readonly left: readonly ChangedKey[] } {
-    const rest = this.#planned.filter(key => !this.written.has(key) && !key.isRestored);
-    const isKept = (key: ChangedKey): boolean =>
-      this.#rule !== 'overwrite' && (hasConflict(key) || this.#overtaken.has(key));
+    const rest = this.#planned.filter(key => !this.written.has(key) && key.restoredBy === null);
+    const isKept = (key: ChangedKey): boolean => hasConflict(key) || this.#overtaken.has(key);
     return { kept: rest.filter(isKept), left: rest.filter(key => !isKept(key)) };
   }
 
@@ -96,7 +98,7 @@ export class Restoration {
   }
 
   #isOpen(key: ChangedKey): boolean {
-    return !this.written.has(key) && !key.isRestored && (this.#rule === 'overwrite' || !hasConflict(key));
+    return !this.written.has(key) && key.restoredBy === null && !hasConflict(key);
   }
 
   /** Each page has keys of one database. */
@@ -115,8 +117,7 @@ export class Restoration {
       }
       // The replay moves on between two pages, so the conflict and the version must be read together.
       if (!this.#isOpen(changed)) continue;
-      const version = this.#rule === 'overwrite' ? null : machine.versionOf(key, database);
-      page.push({ changed, key, version, record });
+      page.push({ changed, key, version: machine.versionOf(key, database), record });
       pageBytes += bytes;
     }
     if (page.length > 0) yield page;

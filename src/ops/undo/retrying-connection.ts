@@ -92,7 +92,11 @@ export class RetryingConnection {
 
   async #connect(): Promise<ClientConnection> {
     const { nodes, access, timeoutMs } = this.#address;
-    const { node } = await findNode({ ...access, nodes, question: HAS_MAJORITY, withinMs: timeoutMs });
+    const ask = (question: readonly string[]) =>
+      findNode({ ...access, nodes, question, withinMs: timeoutMs });
+    // A pause may hold reads too, but never INFO.
+    refuseDuringPause(String(plain((await ask(['INFO', 'clients'])).reply)));
+    const { node } = await ask(HAS_MAJORITY);
     const connection = await connect({ ...access, ...node, timeoutMs, encoding: 'latin1' });
     try {
       const reply = await connection.command(['RAFT', 'STATUS']);
@@ -109,6 +113,14 @@ export class RetryingConnection {
     this.#wasConnected = true;
     return connection;
   }
+}
+
+function refuseDuringPause(info: string): void {
+  const leftMs = Number(/^paused_timeout_milliseconds:(\d+)/m.exec(info)?.[1] ?? 0);
+  if (leftMs === 0) return;
+  throw new OperationFailed(
+    `CLIENT PAUSE holds all writes for another ${Math.ceil(leftMs / 1_000)} s, also those of undo: send CLIENT UNPAUSE first`,
+  );
 }
 
 function failureText({ message, replyCode }: ClientError): string {

@@ -9,24 +9,26 @@ import type { DatabaseKey } from '../../cluster/data/affected-keys.ts';
 import { DataDirectory } from '../../cluster/data/data-directory.ts';
 import { placeText } from '../../cluster/data/log-place.ts';
 import { rangesText } from '../../cluster/data/log-timeline.ts';
+import { type ChangedKey, hasConflict, hasLaterWrites } from './changed-key.ts';
 import { HistoryReplay, HostHistory, ifOutOfReach } from './history-replay.ts';
 import { isAlive } from './key-state.ts';
 import { KeyWriter } from './key-writer.ts';
 import { markerFor } from './marker.ts';
-import type { ChangedKey } from './mistake.ts';
 import {
   type Conflicts,
   conflictsOf,
+  countsBy,
+  type Fate,
   fateOf,
-  hasConflict,
   type Listed,
   listedKeys,
   loggedCommands,
+  sortedCounts,
   type UndoPlan,
 } from './plan.ts';
 import { type ConflictRule, Restoration, type RestorationListener } from './restoration.ts';
 import { type ClusterAddress, RetryingConnection } from './retrying-connection.ts';
-import type { Selection } from './selection.ts';
+import { isOfUndos, isOpenEnded, type Selection } from './selection.ts';
 
 export interface UndoTask {
   readonly directory: string;
@@ -34,6 +36,8 @@ export interface UndoTask {
   /** Null: only make the plan. */
   readonly cluster: ClusterAddress | null;
   readonly onConflict: ConflictRule;
+  /** Whether a deleted key with a deadline is no conflict. */
+  readonly withExpiring?: boolean;
   /** Maximum length of the lists in the plan and the result. */
   readonly listed: number;
 }
@@ -44,12 +48,16 @@ export interface UndoListener extends RestorationListener {
 }
 
 export interface UndoResult {
+  /** Why the run has changed nothing. `no-start`: see `UndoPlan.needsStart`. */
+  readonly refusal: 'no-start' | 'conflicts' | null;
   readonly restored: number;
   readonly deleted: number;
   /** The keys that clients have written after the plan, and that keep these writes. A key lacks its commands if the host has not received them. */
   readonly newConflicts: Conflicts;
-  /** The keys whose later writes are dropped. Without `overwrite`, a client has deleted them while they were missing. */
+  /** The keys whose later writes this run has dropped. */
   readonly overwritten: Conflicts;
+  /** The keys of which this run or an earlier one has dropped a write that no plan has shown, such as the deletion of a missing key. */
+  readonly unplanned: Conflicts;
   /** The keys that the run has not reached. */
   readonly left: Listed<DatabaseKey>;
   /** Why the run has ended early. */
@@ -85,16 +93,32 @@ export async function undo(task: UndoTask, listener: UndoListener): Promise<Undo
     replay.advance(end, share => listener.progress(share, 'replaying the history'));
     const catchUp = async (): Promise<void> => replay.advance(await presentIndex());
     if (line !== null) await catchUp();
-    const plan = planOf(history, replay, task);
+    const withExpiring = task.withExpiring === true || isOfUndos(task.selection);
+    const fates = Object.groupBy(replay.mistake.keys(), key => fateOf(replay, key, withExpiring));
+    const plan = planOf(history, replay, fates, task);
     listener.planned(plan);
     if (line === null) return null;
-    return await apply({ task, listener, history, replay, plan, line, catchUp });
+    return await apply({ task, listener, history, replay, fates, plan, line, catchUp });
   } finally {
     line?.close();
   }
 }
 
-function planOf(history: HostHistory, replay: HistoryReplay, { selection, listed }: UndoTask): UndoPlan {
+type Fates = Partial<Record<Fate, readonly ChangedKey[]>>;
+
+/** Returns the keys that an interrupted run of the same command has restored. */
+const restoredEarlier = (
+  { isResumed }: HistoryReplay,
+  { unchanged = [] }: Fates,
+  marker: string,
+): readonly ChangedKey[] => (isResumed ? unchanged.filter(({ restoredBy }) => restoredBy === marker) : []);
+
+function planOf(
+  history: HostHistory,
+  replay: HistoryReplay,
+  fates: Fates,
+  { selection, listed }: UndoTask,
+): UndoPlan {
   const { mistake, machine, searched, isResumed } = replay;
   const { commands, clock } = mistake;
   const [first, last] = [commands[0], commands.at(-1)];
@@ -108,21 +132,31 @@ function planOf(history: HostHistory, replay: HistoryReplay, { selection, listed
     );
   }
   const log = history.open();
-  const fates = Object.groupBy(mistake.keys(), key => fateOf(replay, key, clock));
-  const isExpired = ({ before, isRestored }: ChangedKey): boolean =>
-    !isRestored && before !== null && !isAlive(before, clock);
+  const isExpired = ({ before, restoredBy }: ChangedKey): boolean =>
+    restoredBy === null && before !== null && !isAlive(before, clock);
   const expired = mistake.keys().filter(isExpired).toArray();
   const { libraries } = machine;
+  const marker = markerFor(selection.id, { first: first.index, last: last.index });
+  const differing = [fates.restore, fates.delete, fates.conflict, fates.expiring].flatMap(keys => keys ?? []);
+  const lastOfClient = commands.filter(({ command }) => command !== undefined).slice(-1);
   return {
-    marker: markerFor(selection.id, { first: first.index, last: last.index }),
+    summary: {
+      commands: sortedCounts(mistake.names),
+      databases: countsBy(differing, ({ database }) => String(database)),
+      prefixes: countsBy(differing, ({ key }) => key.slice(0, key.indexOf(':') + 1)),
+    },
+    marker,
     isResumed,
     searched,
     since: placeText(first),
     until: placeText(last),
     commands: { count: commands.length, items: loggedCommands(log, commands.slice(0, listed)) },
+    last: loggedCommands(log, lastOfClient)[0] ?? null,
+    needsStart: isOpenEnded(selection) && commands.length > 1 && !isResumed,
     restore: listedKeys(fates.restore ?? [], listed),
     delete: listedKeys(fates.delete ?? [], listed),
-    conflicts: conflictsOf(log, fates.conflict ?? [], listed),
+    conflicts: conflictsOf(log, replay, listed, fates.conflict ?? [], fates.expiring),
+    dropped: conflictsOf(log, replay, listed, restoredEarlier(replay, fates, marker).filter(hasLaterWrites)),
     expired: listedKeys(expired, listed),
     functions: [...mistake.libraries].flatMap(([name, code]) => (libraries.get(name) === code ? [] : [name])),
     unchanged: (fates.unchanged ?? []).filter(key => !isExpired(key)).length,
@@ -137,7 +171,7 @@ function nothingSelected({ places, patterns }: Selection, { searched }: HistoryR
   }
   const where = searched === null ? '' : ` in the history of this host, ${rangesText([searched])}`;
   return new OperationFailed(
-    `no command has changed a matching key, or has that name and has changed a key${where}`,
+    `no command has changed a matching key${where}. A command must have one of the names, and a key must match one of the patterns`,
   );
 }
 
@@ -146,17 +180,35 @@ interface Run {
   readonly listener: UndoListener;
   readonly history: HostHistory;
   readonly replay: HistoryReplay;
+  readonly fates: Fates;
   readonly plan: UndoPlan;
   readonly line: RetryingConnection;
   readonly catchUp: () => Promise<void>;
 }
 
-async function apply({ task, listener, history, replay, plan, line, catchUp }: Run): Promise<UndoResult> {
+async function apply({
+  task,
+  listener,
+  history,
+  replay,
+  fates,
+  plan,
+  line,
+  catchUp,
+}: Run): Promise<UndoResult> {
   const { onConflict, listed } = task;
-  const writer = new KeyWriter(line, plan.marker);
-  const restoration = new Restoration(replay, writer, onConflict, listener);
-  const isRefused = onConflict === 'refuse' && plan.conflicts.count > 0;
-  const known = new Set(restoration.rest().kept);
+  const overwrites = onConflict === 'overwrite';
+  const hasConflicts = onConflict === 'refuse' && plan.conflicts.count > 0;
+  const refusal = plan.needsStart ? 'no-start' : hasConflicts ? 'conflicts' : null;
+  if (overwrites) replay.mistake.acceptConflicts();
+  const planned = [fates.restore, fates.delete, ...(overwrites ? [fates.conflict, fates.expiring] : [])];
+  const writer = new KeyWriter(line, plan.marker, overwrites ? replay.machine.lastApplied : 0);
+  const restoration = new Restoration(
+    replay,
+    writer,
+    planned.flatMap(keys => keys ?? []),
+    listener,
+  );
   let failure: string | null = null;
   let isConfirmed = true;
   const attempt = async (step: () => Promise<void>): Promise<void> => {
@@ -167,31 +219,28 @@ async function apply({ task, listener, history, replay, plan, line, catchUp }: R
       failure ??= messageOf(error);
     }
   };
-  for (let round = 0; round < ROUNDS && !isRefused && restoration.open().length > 0; round++) {
+  for (let round = 0; round < ROUNDS && refusal === null && restoration.open().length > 0; round++) {
     await attempt(() => restoration.write());
     // The host may be the one that has failed. The versions have protected the writes all the same.
     isConfirmed = failure === null && (await catchUp().then(() => true, ifOutOfReach));
     if (!isConfirmed) break;
   }
   const { kept, left } = restoration.rest();
-  const isFinished = failure === null && left.length === 0 && (kept.length === 0 || onConflict === 'keep');
-  if (!isRefused && (restoration.hasBegun || plan.isResumed))
+  const isFinished =
+    isConfirmed && failure === null && left.length === 0 && (kept.length === 0 || onConflict === 'keep');
+  if (refusal === null && (restoration.hasBegun || plan.isResumed))
     await attempt(() => writer.close(restoration.databases, isFinished, failure === null));
-  const written = [...restoration.written];
-  const deleted = written.filter(([, isDeleted]) => isDeleted).length;
-  const overwritten = written.flatMap(([key, isDeleted]) =>
-    hasConflict(key) && (onConflict === 'overwrite' || !isDeleted) ? [key] : [],
-  );
+  const written = [...restoration.written.keys()];
+  const deleted = [...restoration.written.values()].filter(isDeleted => isDeleted).length;
   const log = history.open();
+  const conflicts = (keys: readonly ChangedKey[]): Conflicts => conflictsOf(log, replay, listed, keys);
   return {
+    refusal,
     restored: written.length - deleted,
     deleted,
-    newConflicts: conflictsOf(
-      log,
-      kept.filter(key => !known.has(key)),
-      listed,
-    ),
-    overwritten: conflictsOf(log, overwritten, listed),
+    newConflicts: conflicts(kept),
+    overwritten: conflicts(written.filter(overwrites ? hasLaterWrites : hasConflict)),
+    unplanned: conflicts([...restoredEarlier(replay, fates, plan.marker), ...written].filter(hasConflict)),
     left: listedKeys(left, listed),
     failure,
     isInDoubt: writer.isInDoubt,

@@ -11,7 +11,7 @@ import {
   type Moment,
   placeText,
 } from '../../cluster/data/log-place.ts';
-import type { StoredCommand } from '../../cluster/data/stored-entry.ts';
+import { keysIn, type StoredCommand } from '../../cluster/data/stored-entry.ts';
 import { commandNamed } from '../../store/kv/commands/all-commands.ts';
 import { globMatcher } from '../../store/kv/glob.ts';
 import { isUndoKey, markerIn } from './marker.ts';
@@ -35,10 +35,19 @@ const NO_KEYS: KeyFilter = () => false;
 /** A glob would make `s*` select each SET, so a name must be whole. */
 const isName = (pattern: string): boolean => isUndoKey(pattern) || commandNamed(pattern)?.access === 'write';
 
-/** The commands of an undo count only by its marker. Otherwise a second `--match del` would select what the first one has deleted. */
-function namesOf(commands: readonly StoredCommand[]): readonly string[] {
-  const marker = markerIn(commands);
-  return marker === null ? commands.map(([name = '']) => name) : [marker];
+/** Whether the selection takes back earlier undos, and nothing else. */
+export function isOfUndos({ patterns }: Selection): boolean {
+  const names = patterns.filter(isName);
+  return names.length > 0 && names.every(isUndoKey);
+}
+
+/** Whether nothing says where the mistake begins, so that the selection reaches back as far as the history. */
+export const isOpenEnded = (selection: Selection): boolean =>
+  selection.places.length === 0 && selection.since === undefined && !isOfUndos(selection);
+
+function namesItsKeys([name = '']: StoredCommand): boolean {
+  const command = commandNamed(name);
+  return command?.keys != null && command.script === undefined;
 }
 
 export class Selector {
@@ -52,8 +61,7 @@ export class Selector {
     this.#places = new Set(places.map(placeText));
     this.#names = new Set(patterns.filter(isName).map(name => name.toLowerCase()));
     const globs = patterns.filter(each => !isName(each)).map(each => globMatcher(bytesOfText(each)));
-    if (globs.length > 0) this.#keys = key => globs.some(matches => matches(key));
-    else this.#keys = patterns.length === 0 ? ALL_KEYS : NO_KEYS;
+    this.#keys = globs.length === 0 ? ALL_KEYS : key => globs.some(matches => matches(key));
   }
 
   /** @param place lacks `command` for the changes of blocked clients, which the log does not have as commands */
@@ -63,7 +71,18 @@ export class Selector {
     const places = this.#places;
     if (places.size > 0 && !(command > 0 && (places.has(placeText(place)) || places.has(String(index)))))
       return NO_KEYS;
-    const hasName = this.#names.size > 0 && namesOf(commands()).some(name => this.#names.has(name));
-    return hasName ? ALL_KEYS : this.#keys;
+    return this.#names.size === 0 ? this.#keys : this.#keysByName(commands());
+  }
+
+  #keysByName(commands: readonly StoredCommand[]): KeyFilter {
+    // The commands of an undo count only by its marker. Otherwise a second `--match del` would select what the first one has deleted.
+    const marker = markerIn(commands);
+    if (marker !== null) return this.#names.has(marker) ? this.#keys : NO_KEYS;
+    const named = commands.filter(([name = '']) => this.#names.has(name));
+    if (named.length === 0) return NO_KEYS;
+    if (this.#keys === ALL_KEYS || !named.every(namesItsKeys)) return this.#keys;
+    // In a transaction, the name and the pattern must hold for the same command.
+    const keys = new Set(named.flatMap(keysIn));
+    return key => keys.has(key) && this.#keys(key);
   }
 }

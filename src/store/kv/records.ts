@@ -202,6 +202,7 @@ export class Records {
 
   #run(command: Command, args: readonly string[], ceiling: number | null): Reply | PausingReply {
     const { context } = this.#state;
+    context.databases.shared.observer?.willRun?.(command.name, args, context.database, false);
     const begun = (command.begin ?? command.execute)(context, args);
     if (isSteps(begun)) return this.#countedLater(begun, command, ceiling);
     return this.#counted(belowCeiling(context, ceiling, begun), command);

@@ -90,13 +90,84 @@ test('a deletion that leaves no trace before the undo is named afterwards', asyn
   assert.deepEqual([keysOf(result?.overwritten), result?.overwritten.writes], ['session', 2]);
 });
 
-test('a session that was revoked in any way after the mistake is a conflict, and one that was prolonged is none', async () => {
-  await store.send('MSET a 1 b 1 c 1 d 1');
-  const selection = await mistake('FLUSHALL');
-  await store.send('GETDEL a', 'EXPIRE b 0', 'PEXPIREAT c 1', 'EXPIRE d 60');
-  await undoThrough(async () => undefined, { ...selection, apply: 'keep' });
-  assert.deepEqual(await store.ask('MGET a b c d'), [null, null, null, '1']);
+test('a deleted key with a deadline is a conflict, and returns only on request', async () => {
+  await store.send('SET session 1 EX 600', 'SET revoked 1 EX 600', 'SET price 1 EX 600', 'SET plain 1');
+  const selection = await mistake('DEL session revoked plain', 'SET price 2');
+  await store.ask('GETDEL revoked');
+  const { plan } = await store.undo({ ...selection, apply: 'keep' });
+  assert.deepEqual([keysOf(plan.conflicts), plan.conflicts.expiring], ['revoked session', 1]);
+  assert.deepEqual(await store.ask('MGET session revoked price plain'), [null, null, '1', '1']);
+  await store.undo({ ...selection, apply: 'keep', withExpiring: true });
+  assert.deepEqual(await store.ask('MGET session revoked'), ['1', null]);
 });
+
+test('a hash whose fields have all expired by mistake returns without a conflict', async () => {
+  await store.ask('HSET cart a 1 b 2');
+  const selection = await mistake('HPEXPIRE cart 20 FIELDS 2 a b');
+  await eventually(
+    'the removal',
+    async () => (await store.send('SET tick 1', 'DBSIZE'))[1] === 1 || undefined,
+  );
+  await store.undo({ ...selection, apply: 'refuse' });
+  assert.equal(await store.ask('HLEN cart'), 2);
+});
+
+test('overwrite drops only the writes that its plan has shown', async () => {
+  await store.send('RPUSH jobs old', 'MSET shown old meta old session old');
+  const selection = await mistake('FLUSHALL');
+  await store.send('RPUSH jobs done', 'SET shown new');
+  const poll = ['EVAL', "return redis.call('GET', 'meta')", '0'];
+  const write = before('WATCH', () => store.send('RPUSH jobs new', 'DEL session', poll));
+  const { result } = await undoThrough(write, { ...selection, apply: 'overwrite' });
+  assert.deepEqual(await store.send('LRANGE jobs 0 -1', 'MGET shown meta'), [
+    ['done', 'new'],
+    ['old', 'old'],
+  ]);
+  assert.deepEqual([keysOf(result?.newConflicts), keysOf(result?.unplanned)], ['jobs', 'session']);
+});
+
+for (const apply of ['keep', 'overwrite'] as const) {
+  test(`a continued undo names what the earlier run has dropped (${apply})`, async () => {
+    await store.send(['MSET', ...numbered('session:', 600).flatMap(key => [key, 'user'])]);
+    const selection = { ...(await mistake('FLUSHALL')), id: `continued-${apply}`, apply };
+    await store.ask('SET session:1 new');
+    let isStopped = false;
+    const logout = before('EXEC', async () => {
+      isStopped = true;
+      await store.ask('DEL session:2');
+    });
+    await undoThrough(logout, { ...selection, isStopped: () => isStopped });
+    const { plan, result } = await store.undo(selection);
+    assert.deepEqual([keysOf(plan.dropped), keysOf(result?.unplanned)], ['session:2', 'session:2']);
+  });
+}
+
+test('a name and a pattern must hold for the same command', async () => {
+  await store.send('MSET user:1 a user:2 a user:3 a token a');
+  const period = await mistake(
+    'DEL user:1 token',
+    'SET user:2 b',
+    'MULTI',
+    'SET user:2 c',
+    'DEL user:3',
+    'EXEC',
+  );
+  const { plan } = await store.undo({ ...period, patterns: ['del', 'user:*'] });
+  assert.equal(keysOf(plan.restore), 'user:1 user:3');
+});
+
+for (const mode of ['WRITE', 'ALL']) {
+  test(`CLIENT PAUSE ${mode} is the reason of a refusal`, async () => {
+    await store.ask('SET a 1');
+    const selection = await mistake('DEL a');
+    await store.ask(`CLIENT PAUSE 600000 ${mode}`);
+    const refusal = assert.rejects(
+      store.undo({ ...selection, apply: 'refuse' }),
+      /CLIENT PAUSE .* CLIENT UNPAUSE/,
+    );
+    await refusal.finally(() => store.ask('CLIENT UNPAUSE'));
+  });
+}
 
 test('a key that expires after the plan is restored all the same', async () => {
   await store.send('SET a old');

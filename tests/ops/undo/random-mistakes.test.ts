@@ -144,10 +144,12 @@ test('the store equals the model, or the undo has named each difference', async 
     const present = after(wrong, later, rewritten);
     assert.deepEqual(await readStore(), present, 'the model is wrong');
     const isMistaken = (name: string): boolean => isSelected(name) && damaged.has(name);
-    const undone = await store.undo({ ...selection, apply: rule }).catch((error: Error) => {
-      assert.match(error.message, /changed (no|a matching) key/);
-      assert.deepEqual(ALL_KEYS.filter(isMistaken), []);
-    });
+    const undone = await store
+      .undo({ ...selection, apply: rule, withExpiring: true })
+      .catch((error: Error) => {
+        assert.match(error.message, /changed (no|a matching) key/);
+        assert.deepEqual(ALL_KEYS.filter(isMistaken), []);
+      });
     if (undone === undefined) return;
     const conflicts = new Set(undone.plan.conflicts.items.map(nameOf));
     const uses = (all: readonly Operation[], name: string): boolean =>
@@ -173,7 +175,7 @@ test('the store equals the model, or the undo has named each difference', async 
     assert.deepEqual([failure, left?.count], [null, 0]);
     if (restored + deleted === 0 || isDeepStrictEqual(found, present)) return;
 
-    const { plan } = await store.undo(selection);
+    const { plan } = await store.undo({ ...selection, withExpiring: true });
     const rest = [plan.restore.count, plan.delete.count, plan.conflicts.count];
     assert.deepEqual(rest, [0, 0, rule === 'keep' ? conflicts.size : 0], 'a rerun has work to do');
     await store.undo({
@@ -185,7 +187,7 @@ test('the store equals the model, or the undo has named each difference', async 
     seen.undos++;
     seen.conflicts += conflicts.size;
   });
-  await fc.assert(property, { numRuns: isLong ? 200 : 25 });
+  await fc.assert(property, { numRuns: isLong ? 200 : 25, endOnFailure: true });
   for (const [what, count] of Object.entries(seen)) assert.ok(count > 0, `no ${what}`);
 });
 

@@ -22,6 +22,7 @@ export type Words = readonly string[];
 export interface UndoOptions extends Partial<Selection> {
   /** Absent: only the plan. */
   readonly apply?: ConflictRule;
+  readonly withExpiring?: boolean;
   /** Port of a proxy. */
   readonly port?: number;
   readonly isStopped?: () => boolean;
@@ -79,6 +80,7 @@ export class ServedStore {
 
   async undo({
     apply,
+    withExpiring = false,
     port = this.port,
     isStopped = () => false,
     ...selection
@@ -91,6 +93,7 @@ export class ServedStore {
         selection: { places: [], patterns: [], id: String(++this.#undos), ...selection },
         cluster: apply === undefined ? null : cluster,
         onConflict: apply ?? 'refuse',
+        withExpiring,
         listed: Number.POSITIVE_INFINITY,
       },
       { progress: () => {}, planned: plan => plans.push(plan), isStopped },

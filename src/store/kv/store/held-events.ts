@@ -79,6 +79,10 @@ export class HeldEvents implements ChangeObserver {
     return this.observer.scriptRead;
   }
 
+  get willRun(): ChangeObserver['willRun'] {
+    return this.observer.willRun;
+  }
+
   get willChange(): ChangeObserver['willChange'] {
     return this.observer.willChange;
   }
