@@ -18,6 +18,7 @@ import { lengthOf } from './load/gaps.ts';
 import type { Measurements, OperationCounts, PhaseCounts } from './load/measure.ts';
 import { isBehind, unsentCalls } from './load/open-loop.ts';
 import { perSecond } from './load/window-figures.ts';
+import { formsText } from './met-forms.ts';
 import type { RunMetadata } from './run-metadata.ts';
 import type { ExperimentTable, TestResult } from './test-run.ts';
 
@@ -290,6 +291,9 @@ export function summaryText(
     readsText(reads),
     `Linearizable    ${linearizableText(check)} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
     ...(result.conversations === undefined ? [] : [`Played          ${endingsText(result.conversations)}`]),
+    ...(result.conversations?.forms === undefined
+      ? []
+      : [`Forms           ${formsText(result.conversations.forms)}`]),
     `Writes lost     ${lostWritesText(result)}`,
     `Longest gap     ${millisecondsText(lengthOf(gap))} ms without an acknowledged call, ${(gap.fromMs / 1000).toFixed(2)} s into the run`,
     `History         ${description.history}`,

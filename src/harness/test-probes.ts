@@ -12,6 +12,7 @@ import { HistoryWriter } from './history/history-file.ts';
 import { runNote } from './history/run-notes.ts';
 import type { Load } from './load/load.ts';
 import { connectTo } from './load/socket-client.ts';
+import { type FormCounts, MetForms } from './met-forms.ts';
 import { pause } from './pause.ts';
 import { conversationScenes, scenesFor } from './probes/all-scenes.ts';
 import type { Connect } from './probes/connection-pool.ts';
@@ -47,6 +48,7 @@ export class TestProbes {
   #writer: HistoryWriter | null = null;
   #plan: ProbeOptions | null = null;
   #runner: ProbeRunner | null = null;
+  readonly #forms = new MetForms();
   readonly #watched = { aborted: 0, committed: 0 };
   #wanted: readonly AnyWorkloadName[] = [];
   #surveyed: Promise<void> | null = null;
@@ -69,6 +71,10 @@ export class TestProbes {
   /** The commands that the conversations leave out. */
   get lacks(): readonly string[] {
     return this.#plan?.store.lacks ?? [];
+  }
+
+  get forms(): FormCounts {
+    return this.#forms.count(this.#runner?.races?.counts ?? []);
   }
 
   get hasScenes(): boolean {
@@ -129,6 +135,7 @@ export class TestProbes {
       nowNs: () => this.#load.nowNs(),
       record: operation => {
         writer.write(operation);
+        this.#forms.note(operation);
         if (operation.op === 'probe/watch/exec' && operation.ok === true)
           this.#watched[operation.output === null ? 'aborted' : 'committed']++;
         const ending = endingOf(operation);

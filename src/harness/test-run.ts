@@ -31,6 +31,7 @@ import { type Measured, type Measurements, measureHistoryUntil } from './load/me
 import type { Backlog } from './load/open-loop.ts';
 import { doubtAbout, doubtAboutShare, doubtAboutWrites, timeoutAdvice } from './load/thin-evidence.ts';
 import type { LostWrite } from './lost-writes.ts';
+import type { FormCounts } from './met-forms.ts';
 import { type FaultMix, Nemesis } from './nemesis.ts';
 import { Observer, outagesIn, type Timeline } from './observer.ts';
 import { pause } from './pause.ts';
@@ -99,6 +100,7 @@ export interface TestResult {
   readonly hasProbes?: boolean;
   /** Present if the workloads have conversations. */
   readonly conversations?: ConversationCounts & {
+    readonly forms?: FormCounts;
     /** The commands and options that the store lacks. */
     readonly skipped: readonly string[];
     /** Their own phase, which follows the measured load. */
@@ -505,7 +507,12 @@ export class TestRun {
       skipped: Object.fromEntries(this.probes.skipped),
       hasProbes,
       ...(this.probes.hasConversations && {
-        conversations: { ...conversations, skipped: this.probes.lacks, phase: this.#conversationPhase },
+        conversations: {
+          ...conversations,
+          forms: this.probes.forms,
+          skipped: this.probes.lacks,
+          phase: this.#conversationPhase,
+        },
       }),
       check,
       lost,

@@ -1,8 +1,10 @@
 /** @module Undoes a FLUSHALL after which a user of express-session has logged out, and redlock has released a lock. */
+
 import * as assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
+import { RedisStore } from 'connect-redis';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { test } from 'uvu';
@@ -11,7 +13,6 @@ import { ServedStore } from '../ops/undo/served-store.ts';
 
 const require = createRequire(import.meta.url);
 const [express, session, Redlock] = ['express', 'express-session', 'redlock'].map(name => require(name));
-const { RedisStore } = require('connect-redis');
 
 interface Request {
   readonly session: { user?: string; destroy(done: () => void): void };

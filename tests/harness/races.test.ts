@@ -1,4 +1,5 @@
 /** Plays each row of the table of races against a cluster in virtual time, behind a proxy that lies in one way. */
+
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/connection.ts';
@@ -12,8 +13,9 @@ import { pause } from '../../src/harness/pause.ts';
 import { ConnectionPool } from '../../src/harness/probes/connection-pool.ts';
 import { Probe } from '../../src/harness/probes/probe.ts';
 import { RACE_SCENE } from '../../src/harness/probes/races/check-race.ts';
-import { playRace } from '../../src/harness/probes/races/play-race.ts';
+import { playDrill, playRace } from '../../src/harness/probes/races/play-race.ts';
 import { RACE_FAMILIES, RACES, type Race } from '../../src/harness/probes/races/race-table.ts';
+import { DRILLS, type Run } from '../../src/harness/probes/races/right-replies.ts';
 import { RAFTKV } from '../../src/harness/probes/store-traits.ts';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.ts';
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.ts';
@@ -23,9 +25,9 @@ const WIDTH = 3;
 const nameOf = ({ command }: Race): string => command.split(' ')[0] ?? '';
 
 /** Returns the verdict on the saved history of each race. */
-function verdictsOn(
-  races: readonly Race[],
-  lie: (race: Race) => Tamper,
+function verdictsOn<Row extends Race | Run>(
+  races: readonly Row[],
+  lie: (race: Row) => Tamper,
   notes: readonly Operation[] = [],
 ): Promise<readonly GuaranteeVerdict[]> {
   const plan = faultlessPlan({ seed: 1, nodes: 1, config: LOCAL_CONFIG, workload: { clients: 0 } });
@@ -48,7 +50,7 @@ function verdictsOn(
         isStopping: () => false,
       };
       const probe = new Probe(RACE_SCENE, `race${at}`, site, new LoadRandom(at));
-      await playRace(probe, race, WIDTH);
+      await ('lines' in race ? playDrill(probe, race, WIDTH) : playRace(probe, race, WIDTH));
       await probe.end();
       pool.close();
       const saved = parseHistory([...notes, ...probe.operations].map(formatOperation).join('\n'));
@@ -98,6 +100,36 @@ function intercepting(
 }
 
 test('a correct store wins every race', () => assertAll('held', RACES, () => () => ({})));
+
+test('every race notices a reply that is always wrong', () =>
+  assertAll(
+    'broken',
+    RACES.filter(race => !/^(MULTI,|.?SCAN) /.test(race.command)),
+    race => intercepting(race, () => ({ forge: () => ':77\r\n' })),
+  ));
+
+const statusesOf = async (...args: Parameters<typeof verdictsOn<Run>>) =>
+  new Set((await verdictsOn(...args)).map(({ status }) => status));
+
+test('a correct store passes every drill', async () =>
+  assert.equal(await statusesOf(DRILLS, () => () => ({})), new Set(['held'])));
+
+/** Replaces one reply of a connection. */
+const forging =
+  (number: number, forged: string): Tamper =>
+  ({ toClient }) => {
+    let count = 0;
+    return { reply: frame => toClient(++count === number ? forged : frame) };
+  };
+
+test('every drill notices one wrong reply in a later round, and a refusal gives no verdict', async () => {
+  const late = ({ lines }: Run): Tamper => forging((WIDTH + 1) * lines.length, ':77\r\n');
+  assert.equal(await statusesOf(DRILLS, late), new Set(['broken']));
+  assert.equal(
+    await statusesOf(DRILLS.slice(0, 1), () => forging(2, '-ERR syntax error\r\n')),
+    new Set(['not-tested']),
+  );
+});
 
 /** The second client gets the reply of the first, as if both had looked at the key before either changed it. */
 function withoutLock(race: Race): Tamper {

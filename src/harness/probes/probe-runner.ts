@@ -50,6 +50,8 @@ const CROWD_STEP_MS = 10;
 export class ProbeRunner {
   /** The keys that their probes could not delete for certain. */
   readonly leftKeys: string[] = [];
+  /** Null until the large races begin. */
+  races: LargeRaces | null = null;
   readonly #options: ProbeOptions;
   readonly #site: ProbeSite;
   readonly #loops: Promise<unknown>;
@@ -108,6 +110,7 @@ export class ProbeRunner {
     const { workloads, store } = this.#options;
     if (!scenesFor(workloads, store.kind).some(({ name }) => name === RACE_SCENE)) return;
     const races = new LargeRaces();
+    this.races = races;
     for (let lane = 0; lane < maxConversations / CONVERSATIONS_PER_RACE; lane++)
       this.#keep(this.#repeatRaces(races, lane, isOver));
   }

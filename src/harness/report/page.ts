@@ -14,6 +14,7 @@ import { CLIENT_STEP, clientText, READS } from '../history/history.ts';
 import { intervalsOf, operationText } from '../history/picture.ts';
 import { withFirstNumbers } from '../history/proof-text.ts';
 import { lengthOf } from '../load/gaps.ts';
+import { formsText } from '../met-forms.ts';
 import { isRace } from '../probes/races/check-race.ts';
 import {
   callsPerSecond,
@@ -178,7 +179,14 @@ function verdictSection({ ok, reasons, check, lost, guarantees }: TestResult): r
 
 function guaranteesHtml(result: TestResult): string {
   const { guarantees, skipped, conversations } = result;
-  const notes = conversations === undefined ? [] : [endingsText(conversations), ...lackTexts(result)];
+  const notes =
+    conversations === undefined
+      ? []
+      : [
+          endingsText(conversations),
+          ...(conversations.forms ? [formsText(conversations.forms)] : []),
+          ...lackTexts(result),
+        ];
   const workloads = Object.entries(skipped);
   return [
     table(['guarantee', 'verdict', 'evidence or reason'], guarantees.map(verdictCells), 'By guarantee'),

@@ -102,7 +102,7 @@ test('after any one command, the undo has a conflict or the data is right', () =
   }
 });
 
-test('after any sequence of commands, the undo has a conflict or the data is right', () => {
+test('after any sequence of commands, the undo has a conflict or the data is right', async () => {
   const call = fc
     .tuple(fc.constantFrom(...CALLS), fc.nat(5))
     .map(([each, form]) => (form === 0 ? inScript(each) : each));
@@ -116,7 +116,7 @@ test('after any sequence of commands, the undo has a conflict or the data is rig
     if (conflicts.length === 0) assert.deepEqual(wrongKeys, []);
     seen[conflicts.length === 0 ? 'clean' : 'conflicts']++;
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
   assert.ok(seen.clean > 50 && seen.conflicts > 50, JSON.stringify(seen));
 });
 

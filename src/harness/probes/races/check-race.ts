@@ -1,6 +1,6 @@
 /**
  * Checks the calls of a race. Clients that send their commands at once must get the replies of one of the two runs in turn. For example,
- * two `DEL` in turn return 1 and 0, so 1 and 1 is wrong. The check needs no model of the commands.
+ * two `DEL` in turn return 1 and 0, so 1 and 1 is wrong. The runs in turn, and the runs of a drill, must get the replies of Redis.
  *
  * @module
  */
@@ -9,7 +9,6 @@ import type { Findings } from '../../guarantees/findings.ts';
 import type { GuaranteeName } from '../../guarantees/guarantees.ts';
 import { type Operation, stepOf } from '../../history/history.ts';
 import { endNs, listOf, type ProbeCalls } from '../scene.ts';
-import { TTL_SECONDS } from './race-table.ts';
 import { replyText, TTL_STEP_SECONDS } from './reply-text.ts';
 
 export const RACE_SCENE = 'race';
@@ -18,6 +17,7 @@ const RULE =
   'Two clients sent their commands at once, and got other replies than these commands get in turn.';
 
 const TITLES: Readonly<Record<string, string>> = {
+  alone: 'alone',
   'in-turn': 'in turn',
   'set-up': 'on fresh keys',
   'at-once': 'at once',
@@ -54,11 +54,13 @@ function proofLine(operation: Operation): string {
 export const isRace = ({ operations }: { readonly operations: readonly Operation[] }): boolean =>
   operations[0]?.op.startsWith(`probe/${RACE_SCENE}/`) === true;
 
+/** The length of every TTL that a race reads. */
+const TTL_SECONDS = 600;
 /** A TTL is rounded to another value after half a step. The rest of that time allows for the store's clock. */
 const MAX_TTL_RACE_NS = (TTL_STEP_SECONDS / 3) * 1e9;
 
 function mayTtlHaveFallen({ all, trustsClocks }: ProbeCalls): boolean {
-  const hasTtl = listOf(all[0]?.value).some(line => /^(TTL|EXPIRE) /.test(line));
+  const hasTtl = listOf(all[0]?.value).some(line => /TTL|EXPIRE|SETEX| [EP]X /.test(line));
   const startNs = all[0]?.callNs ?? 0;
   return hasTtl && (!trustsClocks || all.some(call => endNs(call) - startNs > MAX_TTL_RACE_NS));
 }
@@ -75,7 +77,7 @@ function accuse(
   findings.add(guarantee, { key, operations, explanation });
 }
 
-/** Finds a TTL or a scan that is wrong in turn too. Returns whether it has accused the store. */
+/** Finds a TTL or a scan that is wrong in turn too, in a history before 0.17.0, which lacks the right replies. Returns whether it has accused the store. */
 function accusesInTurn(inTurn: Operation, calls: ProbeCalls, findings: Findings): boolean {
   const [scan, expected] = listOf(calls.sent('expected')[0]?.value);
   const replies = listOf(inTurn.output);
@@ -90,10 +92,28 @@ function accusesInTurn(inTurn: Operation, calls: ProbeCalls, findings: Findings)
   });
 }
 
+/** Returns whether the run has a reply that Redis would not give. */
+function accusesRun(run: Operation, right: Operation | undefined, findings: Findings): boolean {
+  const [lines, replies, expected] = [listOf(run.value), listOf(run.output), listOf(right?.value)];
+  const at = expected.findIndex((reply, place) => reply !== replies[place]);
+  const line = lines[at];
+  if (line === undefined) return false;
+  const guarantee = line.startsWith('TTL ') ? 'expiry' : 'linearizability';
+  accuse(findings, guarantee, `${line} got ${replies[at]}, but Redis replies ${expected[at]}.`, [run]);
+  return true;
+}
+
 export function checkRace(calls: ProbeCalls, findings: Findings): void {
+  if (mayTtlHaveFallen(calls)) return;
+  const right = calls.sent('right');
+  const drills = calls.answered('alone');
+  if (drills.length > 0 && !drills.some(run => accusesRun(run, right[0], findings)))
+    findings.count('linearizability');
   const [forward, backward] = calls.answered('in-turn');
   if (forward === undefined || backward === undefined) return;
-  if (mayTtlHaveFallen(calls) || [forward, backward].some(run => accusesInTurn(run, calls, findings))) return;
+  const isWrong = (run: Operation, at: number): boolean =>
+    right.length === 0 ? accusesInTurn(run, calls, findings) : accusesRun(run, right[at], findings);
+  if ([forward, backward].some(isWrong)) return;
   const [firsts = [], seconds = []] = [1, 2].map(number =>
     calls.answered('at-once').filter(({ client }) => client === number),
   );

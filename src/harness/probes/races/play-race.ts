@@ -1,9 +1,10 @@
 /**
- * Plays one row of the table of races. One client first runs the commands of both clients in turn, in both orders. Then the two clients
+ * Plays a race or a drill. In a race, one client first runs the commands of both clients in turn, in both orders. Then the two clients
  * send them at once, for many sets of keys in one pipeline. The history gets each distinct outcome once.
  *
  * @module
  */
+
 import type { Operation } from '../../history/history.ts';
 import type { Probe } from '../probe.ts';
 import type { ProbeClient } from '../probe-client.ts';
@@ -11,10 +12,13 @@ import type { StoreTraits } from '../store-traits.ts';
 import { RACE_SCENE } from './check-race.ts';
 import { KEY_PATTERN, KEY_WORD, type Race } from './race-table.ts';
 import { replyText } from './reply-text.ts';
+import { type Run, runInTurn } from './right-replies.ts';
 import { sendLines } from './send-lines.ts';
 
 /** Each round uses the same keys again, so a write that the store repeats later disturbs the next round. */
 const ROUNDS = 2;
+/** A drill has one client, so its lines get as many calls as the command of a race. */
+const DRILL_ROUNDS = 2 * ROUNDS;
 /** Each `SCAN` walks through all keys of the store, and takes many calls. */
 const MAX_SCAN_WIDTH = 4;
 
@@ -23,7 +27,7 @@ interface Part {
   readonly client: ProbeClient;
   /** The number of the client in the history. */
   readonly number: number;
-  readonly step: 'in-turn' | 'set-up' | 'at-once';
+  readonly step: 'alone' | 'in-turn' | 'set-up' | 'at-once';
   /** The client sends these lines of the table once for each set of keys. */
   readonly lines: readonly string[];
   /** The prefix of each set of keys. */
@@ -43,6 +47,7 @@ function senderOf(probe: Probe, part: Part): () => Promise<Answers | null> {
   const { client, lines, keySets } = part;
   const forms = lines.map(text => ({ text, commands: text.split(', ').map(command => command.split(' ')) }));
   const wordIn = (keySet: string, word: string): string => {
+    if (word === '""') return '';
     if (word === KEY_PATTERN) return keySet + word;
     if (!KEY_WORD.test(word)) return word;
     probe.storeKeys.add(keySet + word);
@@ -85,57 +90,94 @@ const linesOf = ({ command, reads }: Race, number: number): readonly string[] =>
   ...reads,
 ];
 
+/** Returns the lines of both clients in turn, in both orders. */
+export const turnsOf = (race: Race): readonly (readonly string[])[] =>
+  [1, 2].map(first => [...race.setUp, ...linesOf(race, first), ...linesOf(race, 3 - first)]);
+
+/** A store without TTLs still races for the other commands. */
+const isOffered = ({ lacks = [] }: StoreTraits, line: string): boolean =>
+  !['TTL', 'EXPIRE'].some(name => lacks.includes(name) && line.startsWith(`${name} `));
+
+function fittedTo(store: StoreTraits, race: Race): Race {
+  const has = (line: string): boolean => isOffered(store, line);
+  return { ...race, setUp: race.setUp.filter(has), reads: race.reads.filter(has) };
+}
+
 /** Resolves with whether both orders have run. */
-async function playInTurn(probe: Probe, race: Race, client: ProbeClient): Promise<boolean> {
+async function playInTurn(probe: Probe, row: Race, client: ProbeClient): Promise<boolean> {
+  const { store } = probe.site;
   const runs = await Promise.all(
-    [1, 2].map(first => {
-      const lines = [...race.setUp, ...linesOf(race, first), ...linesOf(race, 3 - first)];
-      const keySets = [`${probe.keyPrefix}turn${first}:`];
+    turnsOf(fittedTo(store, row)).map((lines, at) => {
+      const keySets = [`${probe.keyPrefix}turn${at + 1}:`];
       return senderOf(probe, { client, number: 1, step: 'in-turn', lines, keySets })();
     }),
   );
   if (!runs.every(answers => answers !== null)) return false;
   probe.operations.push(...runs.map(answers => lineOf(probe, answers, 0)));
-  if (race.finds !== undefined)
-    client.note('expected', [race.command, replyText(race.command, [...race.finds])]);
+  for (const { lines, replies } of turnsOf(row).map(runInTurn))
+    client.note(
+      'right',
+      replies.filter((_, at) => isOffered(store, lines[at] ?? '')),
+    );
   return true;
 }
 
-/** A store without TTLs still races for the other commands. */
-function fittedTo({ lacks = [] }: StoreTraits, race: Race): Race {
-  const has = (line: string): boolean =>
-    !['TTL', 'EXPIRE'].some(name => lacks.includes(name) && line.startsWith(`${name} `));
-  return { ...race, setUp: race.setUp.filter(has), reads: race.reads.filter(has) };
+const keySetsOf = ({ keyPrefix }: Probe, length: number): readonly string[] =>
+  Array.from({ length }, (_, place) => `${keyPrefix}${place}:`);
+
+/** Sends the lines for `width` sets of keys in each pipeline. Resolves with the number of times that each line has run. */
+export async function playDrill(probe: Probe, { lines, replies }: Run, width: number): Promise<number> {
+  const client = await probe.open();
+  const send = senderOf(probe, { client, number: 1, step: 'alone', lines, keySets: keySetsOf(probe, width) });
+  const seen = new Set<string>();
+  let round = 0;
+  for (; round < DRILL_ROUNDS && !probe.site.isStopping(); round++) {
+    const [isCleared, answers] = await Promise.all([
+      round === 0 || client.prepare(['DEL', ...probe.storeKeys]),
+      send(),
+    ]);
+    if (!isCleared || answers === null) break;
+    for (const [place, each] of answers.replies.entries()) {
+      const outcome = each.join('\n');
+      if (!seen.has(outcome)) probe.operations.push(lineOf(probe, answers, place));
+      seen.add(outcome);
+    }
+  }
+  if (round > 0) client.note('right', replies);
+  return round * width;
 }
 
 /**
- * The probe ends at its first failure, because a command with an unknown outcome could disturb a later round.
+ * The probe ends at its first failure, because a command with an unknown outcome could disturb a later round. Resolves with the number of times
+ * that the command has run.
  *
  * @param width the number of times that each client sends its command in one pipeline
  */
-export async function playRace(probe: Probe, row: Race, width: number): Promise<void> {
+export async function playRace(probe: Probe, row: Race, width: number): Promise<number> {
   const race = fittedTo(probe.site.store, row);
   const length = race.command.startsWith('SCAN ') ? Math.min(width, MAX_SCAN_WIDTH) : width;
   const [first, second] = await Promise.all([probe.open(), probe.open()]);
-  if (!(await playInTurn(probe, race, first))) return;
-  const keySets = Array.from({ length }, (_, place) => `${probe.keyPrefix}${place}:`);
+  if (!(await playInTurn(probe, row, first))) return 0;
+  const keySets = keySetsOf(probe, length);
   const setUp = senderOf(probe, { client: first, number: 1, step: 'set-up', lines: race.setUp, keySets });
   const racers = [first, second].map((client, at) =>
     senderOf(probe, { client, number: at + 1, step: 'at-once', lines: linesOf(race, at + 1), keySets }),
   );
   const seen = new Set<string>();
-  for (let round = 0; round < ROUNDS && !probe.site.isStopping(); round++) {
+  let round = 0;
+  for (; round < ROUNDS && !probe.site.isStopping(); round++) {
     const [isCleared, prepared] = await Promise.all([
       round === 0 || first.prepare(['DEL', ...probe.storeKeys]),
       setUp(),
     ]);
-    if (!isCleared || prepared === null) return;
+    if (!isCleared || prepared === null) break;
     const parts = [prepared, ...(await Promise.all(racers.map(send => send())))];
-    if (!parts.every(answers => answers !== null)) return;
+    if (!parts.every(answers => answers !== null)) break;
     for (const place of keySets.keys()) {
       const outcome = parts.map(({ replies }) => replies[place]?.join('\n')).join('\n');
       if (!seen.has(outcome)) probe.operations.push(...parts.map(answers => lineOf(probe, answers, place)));
       seen.add(outcome);
     }
   }
+  return 2 * round * length;
 }

@@ -1,33 +1,68 @@
 /**
- * Chooses the races of a test. A few small ones run beside the load. When the load has ended, large ones take its place, because only
- * thousands of calls of a command show a rare wrong reply.
+ * Chooses the races of a test. A few small ones run beside the load. When the load has ended, large ones and the drills take its place,
+ * because only hundreds of calls of a command show a rare wrong reply.
  *
  * @module
  */
+import type { Probe } from '../probe.ts';
 import type { Scene } from '../scene.ts';
 import { checkRace } from './check-race.ts';
-import { playRace } from './play-race.ts';
+import { playDrill, playRace } from './play-race.ts';
 import { RACES, type Race } from './race-table.ts';
+import { DRILLS } from './right-replies.ts';
 
 const MIN_WIDTH = 2;
 const FIRST_WIDTH = 16;
 const MAX_WIDTH = 64;
+/** The first pass through the rows stays narrow, so that a slow store meets each of them. */
+const MAX_WIDTH_OF_FIRST_PASS = 8;
 /** Races become wider while they take less time than this. So a slow store still plays every row, and has time for the conversations. */
 const PROMPT_MS = 700;
 
 export const SMALL_RACE: Scene = {
-  play: probe => playRace(probe, probe.random.any(RACES) as Race, MIN_WIDTH),
+  play: async probe => void (await playRace(probe, probe.random.any(RACES) as Race, MIN_WIDTH)),
   check: checkRace,
 };
 
-/** Goes through the table again and again, so that each row gets about the same number of calls. */
+interface Row {
+  readonly name: string;
+  /** Resolves with the number of times that the row has run. */
+  readonly play: (probe: Probe, width: number) => Promise<number>;
+}
+
+/** The drills are spread among the races, so that a test which ends early has played some of both. */
+const ROWS: readonly Row[] = [
+  DRILLS.map(
+    (drill): Row => ({
+      name: drill.lines.join('; '),
+      play: (probe, width) => playDrill(probe, drill, width),
+    }),
+  ),
+  RACES.map((race): Row => ({ name: race.command, play: (probe, width) => playRace(probe, race, width) })),
+]
+  .flatMap(rows => rows.map((row, at) => ({ row, place: at / rows.length })))
+  .sort((a, b) => a.place - b.place)
+  .map(({ row }) => row);
+
+/** Goes through the tables again and again, so that each row gets about the same number of calls. */
 export class LargeRaces {
   started = 0;
+  /** How often each row has run. */
+  readonly counts = ROWS.map(({ name }) => ({ name, calls: 0 }));
   #width = FIRST_WIDTH;
 
   next(): Scene {
-    const race = RACES[this.started++ % RACES.length] as Race;
-    return { play: probe => playRace(probe, race, Math.round(this.#width)), check: checkRace };
+    const width = Math.min(
+      Math.round(this.#width),
+      this.started < ROWS.length ? MAX_WIDTH_OF_FIRST_PASS : MAX_WIDTH,
+    );
+    const at = this.started++ % ROWS.length;
+    const [row, count] = [ROWS[at] as Row, this.counts[at] as { calls: number }];
+    const play = async (probe: Probe): Promise<void> => {
+      const calls = await row.play(probe, width);
+      count.calls += calls;
+    };
+    return { play, check: checkRace };
   }
 
   ended(durationMs: number): void {

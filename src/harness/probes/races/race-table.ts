@@ -1,6 +1,6 @@
 /**
- * The commands for which two clients race. A row needs no expected reply, because the store itself shows what the commands return in turn.
- * So every reply must be deterministic: for example, `SPOP` gets a set with one member.
+ * The commands for which two clients race. `race-replies.ts` has the replies that they get in turn. So every reply must be deterministic: for
+ * example, `SPOP` gets a set with one member.
  *
  * @module
  */
@@ -12,16 +12,11 @@ export interface Race {
   readonly command: string;
   /** Each client sends these reads directly behind its command. */
   readonly reads: readonly string[];
-  /** What a scan must find. The model of the conversations has no scans, so nothing else would notice one that is always wrong. */
-  readonly finds?: readonly string[];
 }
 
 /** Matches the words of a row that are keys. */
 export const KEY_WORD = /^(k\d*|j)$/;
 export const KEY_PATTERN = 'k*';
-
-/** The length of every TTL that a race reads. */
-export const TTL_SECONDS = 600;
 
 /** `A|B k` stands for `A k` and `B k`. */
 function races(
@@ -44,13 +39,6 @@ const reading = (setUp: readonly string[], [command = '', ...reads]: readonly st
   setUp,
   command,
   reads,
-});
-
-const scan = (setUp: string, command: string, finds: readonly string[]): Race => ({
-  setUp: [setUp],
-  command,
-  reads: [],
-  finds,
 });
 
 const transaction = (commands: string): string => `MULTI, ${commands}, EXEC`;
@@ -194,11 +182,11 @@ export const RACE_FAMILIES: Readonly<Record<string, readonly Race[]>> = {
     ...races([`EVAL ${SCRIPT} 2 k1 k2`], ['MGET k1 k2'], [`EVALSHA ${SCRIPT_SHA} 2 k$ k%`]),
   ],
   scans: [
-    scan(SET_MANY, 'SCAN 0 MATCH k* COUNT 250', MANY_KEYS),
-    scan('HSET k x 1 y 2', 'HSCAN k 0', ['x', '1', 'y', '2']),
-    scan('SADD k x y z', 'SSCAN k 0', ['x', 'y', 'z']),
-    scan('ZADD k 1 x 2 y', 'ZSCAN k 0', ['x', '1', 'y', '2']),
-    scan(SET_MANY, 'SCAN 0 MATCH k* COUNT 250 TYPE string', MANY_KEYS),
+    reading([SET_MANY], ['SCAN 0 MATCH k* COUNT 250']),
+    reading(['HSET k x 1 y 2'], ['HSCAN k 0']),
+    reading(['SADD k x y z'], ['SSCAN k 0']),
+    reading(['ZADD k 1 x 2 y'], ['ZSCAN k 0']),
+    reading([SET_MANY], ['SCAN 0 MATCH k* COUNT 250 TYPE string']),
   ],
 };
 

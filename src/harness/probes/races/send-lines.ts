@@ -15,15 +15,15 @@ export interface Line {
   readonly commands: readonly (readonly string[])[];
 }
 
-/** The only error that a race may cause: the loser of `RENAME` gets it. */
-const LOSER_ERROR = /no such key/i;
+/** The errors that depend only on the data. For example, the loser of `RENAME` finds no such key. */
+const ABOUT_DATA = /no such key|wrongtype|not an integer|index out of range/i;
 /** `SCAN` walks through the keys of other programs too. On a server with more of them, its race ends without a verdict. */
 const MAX_PAGES = 200;
 
 /** Returns undefined for a failure, which says nothing about the race. */
 function replyOf(outcome: CommandOutcome, name: string | undefined): PlainReply | undefined {
   if (outcome.kind === 'unknown') return undefined;
-  if (outcome.kind === 'failed') return LOSER_ERROR.test(outcome.error.message) ? 'no such key' : undefined;
+  if (outcome.kind === 'failed') return ABOUT_DATA.test(outcome.error.message) ? 'error' : undefined;
   const { reply } = outcome;
   const hasFailed =
     name === 'EXEC' && (reply.kind !== 'array' || reply.items.some(({ kind }) => kind === 'error'));

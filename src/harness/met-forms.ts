@@ -1,0 +1,45 @@
+/**
+ * Counts the forms that a test has met. A form is a command of the conversations with its options, a race or a drill.
+ *
+ * @module
+ */
+import { grouped } from '../base/text/count.ts';
+import { CONVERSATION_SCENE } from './conversations/history-lines.ts';
+import { featureOf, sampleCommands } from './conversations/vocabulary.ts';
+import type { Operation } from './history/history.ts';
+import { listOf } from './probes/scene.ts';
+
+export interface FormCounts {
+  readonly known: number;
+  /** The forms that the test has not met, also because the store lacks their commands. */
+  readonly missed: readonly string[];
+  /** How often the median race or drill has run. */
+  readonly medianRuns: number;
+}
+
+export class MetForms {
+  readonly #features = new Set<string>();
+
+  note({ op, value }: Operation): void {
+    if (op === `probe/${CONVERSATION_SCENE}/send` || op === `probe/${CONVERSATION_SCENE}/wait`)
+      for (const line of listOf(value))
+        this.#features.add(featureOf(line.split(' ', line.startsWith('EVAL') ? 1 : undefined)));
+  }
+
+  /** @param rows how often each race and drill has run */
+  count(rows: readonly { readonly name: string; readonly calls: number }[]): FormCounts {
+    const features = [...sampleCommands('', '').keys()];
+    const missedRows = rows.filter(({ calls }) => calls === 0).map(({ name }) => name);
+    return {
+      known: features.length + rows.length,
+      missed: [...features.filter(feature => !this.#features.has(feature)), ...missedRows],
+      medianRuns: rows.map(({ calls }) => calls).sort((a, b) => a - b)[rows.length >> 1] ?? 0,
+    };
+  }
+}
+
+/** Example: `met 331 of 333 forms of commands; a race or drill ran about 512 times`. */
+export function formsText({ known, missed, medianRuns }: FormCounts): string {
+  const runs = medianRuns === 0 ? '' : `; a race or drill ran about ${grouped(medianRuns)} times`;
+  return `met ${known - missed.length} of ${known} forms of commands${runs}`;
+}
