@@ -122,7 +122,7 @@ const forging =
     return { reply: frame => toClient(++count === number ? forged : frame) };
   };
 
-test('every drill notices one wrong reply in a later round, and a refusal gives no verdict', async () => {
+test('every drill notices one wrong reply among right ones, and a refusal gives no verdict', async () => {
   const late = ({ lines }: Run): Tamper => forging((WIDTH + 1) * lines.length, ':77\r\n');
   assert.equal(await statusesOf(DRILLS, late), new Set(['broken']));
   assert.equal(

@@ -17,8 +17,6 @@ import { sendLines } from './send-lines.ts';
 
 /** Each round uses the same keys again, so a write that the store repeats later disturbs the next round. */
 const ROUNDS = 2;
-/** A drill has one client, so its lines get as many calls as the command of a race. */
-const DRILL_ROUNDS = 2 * ROUNDS;
 /** Each `SCAN` walks through all keys of the store, and takes many calls. */
 const MAX_SCAN_WIDTH = 4;
 
@@ -125,26 +123,16 @@ async function playInTurn(probe: Probe, row: Race, client: ProbeClient): Promise
 const keySetsOf = ({ keyPrefix }: Probe, length: number): readonly string[] =>
   Array.from({ length }, (_, place) => `${keyPrefix}${place}:`);
 
-/** Sends the lines for `width` sets of keys in each pipeline. Resolves with the number of times that each line has run. */
+/** Runs the lines in one pipeline, as often as a race of this width runs its command. Resolves with that number, or with 0 after a failure. */
 export async function playDrill(probe: Probe, { lines, replies }: Run, width: number): Promise<number> {
   const client = await probe.open();
-  const send = senderOf(probe, { client, number: 1, step: 'alone', lines, keySets: keySetsOf(probe, width) });
-  const seen = new Set<string>();
-  let round = 0;
-  for (; round < DRILL_ROUNDS && !probe.site.isStopping(); round++) {
-    const [isCleared, answers] = await Promise.all([
-      round === 0 || client.prepare(['DEL', ...probe.storeKeys]),
-      send(),
-    ]);
-    if (!isCleared || answers === null) break;
-    for (const [place, each] of answers.replies.entries()) {
-      const outcome = each.join('\n');
-      if (!seen.has(outcome)) probe.operations.push(lineOf(probe, answers, place));
-      seen.add(outcome);
-    }
-  }
-  if (round > 0) client.note('right', replies);
-  return round * width;
+  const keySets = keySetsOf(probe, 2 * ROUNDS * width);
+  const answers = await senderOf(probe, { client, number: 1, step: 'alone', lines, keySets })();
+  if (answers === null) return 0;
+  const outcomes = new Map(answers.replies.map((each, place) => [each.join('\n'), place]));
+  for (const place of outcomes.values()) probe.operations.push(lineOf(probe, answers, place));
+  client.note('right', replies);
+  return keySets.length;
 }
 
 /**

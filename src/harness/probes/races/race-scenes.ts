@@ -14,8 +14,6 @@ import { DRILLS } from './right-replies.ts';
 const MIN_WIDTH = 2;
 const FIRST_WIDTH = 16;
 const MAX_WIDTH = 64;
-/** The first pass through the rows stays narrow, so that a slow store meets each of them. */
-const MAX_WIDTH_OF_FIRST_PASS = 8;
 /** Races become wider while they take less time than this. So a slow store still plays every row, and has time for the conversations. */
 const PROMPT_MS = 700;
 
@@ -52,14 +50,10 @@ export class LargeRaces {
   #width = FIRST_WIDTH;
 
   next(): Scene {
-    const width = Math.min(
-      Math.round(this.#width),
-      this.started < ROWS.length ? MAX_WIDTH_OF_FIRST_PASS : MAX_WIDTH,
-    );
     const at = this.started++ % ROWS.length;
     const [row, count] = [ROWS[at] as Row, this.counts[at] as { calls: number }];
     const play = async (probe: Probe): Promise<void> => {
-      const calls = await row.play(probe, width);
+      const calls = await row.play(probe, Math.round(this.#width));
       count.calls += calls;
     };
     return { play, check: checkRace };
