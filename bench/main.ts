@@ -59,6 +59,7 @@ import {
 } from './modes/series.ts';
 import { benchSettings } from './modes/settings.ts';
 import { benchSimulator } from './modes/simulator.ts';
+import { benchSlowLink } from './modes/slow-link.ts';
 import { benchSoak } from './modes/soak.ts';
 import { benchSpeedUp } from './modes/speed-up.ts';
 import { benchStart } from './modes/start.ts';
@@ -112,6 +113,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   scripts: benchScripts,
   settings: benchSettings,
   simulator: benchSimulator,
+  'slow-link': benchSlowLink,
   soak: benchSoak,
   storage: benchStorage,
   checker: benchChecker,
@@ -186,6 +188,7 @@ function peerName(text: string): PeerName {
 async function benchTargets(all: BenchFlags): Promise<void> {
   const ofServers = [
     benchStores,
+    benchSlowLink,
     benchPeers,
     benchQueues,
     benchFresh,

@@ -1,13 +1,15 @@
 /**
- * TCP relays that delay all bytes by the same time in each direction. They know nothing about the protocol, so all stores get the same
+ * TCP relays that delay all bytes by the same time in each direction, and may limit what a member receives. They know nothing about the protocol, so all stores get the same
  * network.
  *
  * @module
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Readable } from 'node:stream';
 import type { NodeAddress } from '../../src/base/client/index.ts';
 import { spreadOf } from '../statistics/spread.ts';
+import type { Throttle } from './throttle.ts';
 
 /** A relay stops reading from a connection while it holds this many chunks of it. */
 const MAX_HELD_CHUNKS = 4096;
@@ -16,15 +18,21 @@ const ECHOES = 11;
 export class DelayedNetwork {
   /** Delay in one direction. A change applies to the bytes that arrive afterwards. */
   delayMs = 0;
+  /** Limits what a member receives over the relays that name it. */
+  readonly throttles = new Map<number, Throttle>();
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
 
   /** Forwards the connections to `entry` to `target`. Returns the entry, with the chosen port if its port is 0. */
-  relay(entry: NodeAddress, target: NodeAddress): Promise<NodeAddress> {
+  relay(
+    entry: NodeAddress,
+    target: NodeAddress,
+    members?: { from: number; to: number },
+  ): Promise<NodeAddress> {
     return this.#listen(entry, near => {
       const far = this.#connect(target);
-      this.#forward(near, far);
-      this.#forward(far, near);
+      this.#forward(this.#throttled(near, members?.to), far);
+      this.#forward(this.#throttled(far, members?.from), near);
     });
   }
 
@@ -68,7 +76,14 @@ export class DelayedNetwork {
     return socket.on('close', () => this.#sockets.delete(socket));
   }
 
-  #forward(from: Socket, to: Socket): void {
+  #throttled(socket: Socket, receiver = -1): Readable {
+    const stream = this.throttles.get(receiver)?.stream();
+    if (stream === undefined) return socket;
+    socket.on('close', () => stream.end());
+    return socket.pipe(stream, { end: false });
+  }
+
+  #forward(from: Readable, to: Socket): void {
     /** A null chunk is the end of the connection. */
     const held: { readonly dueMs: number; readonly chunk: Buffer | null }[] = [];
     const release = (): void => {

@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
 import { join } from 'node:path';
 import { connect, type NodeAddress, plain } from '../../src/base/client/index.ts';
-import { startChildren } from '../child.ts';
+import { type ChildOptions, startChild, startChildren } from '../child.ts';
 import { leaderOf } from '../cluster-leader.ts';
 import { unaryCall } from '../peers/etcd-call.ts';
 import { leaderAmong, startEtcd } from '../peers/etcd-cluster.ts';
@@ -40,6 +40,12 @@ export interface DistantStore {
   stop(): Promise<void>;
 }
 
+export interface DistantHosts extends DistantStore {
+  kill(member: number): Promise<void>;
+  /** Resolves when the host has caught up. */
+  revive(member: number): Promise<void>;
+}
+
 /** The timers are the defaults of etcd 3.4. No other store keeps idle cores awake. */
 export const COMPARED_SETTINGS = {
   heartbeat_timeout: 0.1,
@@ -49,8 +55,8 @@ export const COMPARED_SETTINGS = {
   idle_cores: 'sleep',
 } as const;
 
-const configText = (ports: Readonly<Record<string, number>>): string =>
-  Object.entries({ servers: HOSTS.join(' '), num_of_nodes_in_each_aws: 1, ...ports, ...COMPARED_SETTINGS })
+const configText = (settings: Readonly<Record<string, number>>): string =>
+  Object.entries({ servers: HOSTS.join(' '), num_of_nodes_in_each_aws: 1, ...COMPARED_SETTINGS, ...settings })
     .map(([name, value]) => `${name}: ${value}\n`)
     .join('');
 
@@ -66,8 +72,12 @@ async function relayBetweenHosts(network: DelayedNetwork, port: number): Promise
     for (const from of HOSTS.keys()) {
       if (from === to) continue;
       const dialled = relayedPorts(port, from);
-      await network.relay({ host, port: dialled.link_port }, { host, port: real.link_port });
-      await network.relay({ host, port: dialled.direct_port + to }, { host, port: real.direct_port + to });
+      await network.relay({ host, port: dialled.link_port }, { host, port: real.link_port }, { from, to });
+      await network.relay(
+        { host, port: dialled.direct_port + to },
+        { host, port: real.direct_port + to },
+        { from, to },
+      );
     }
   }
 }
@@ -77,25 +87,24 @@ export async function startDistantHosts(
   network: DelayedNetwork | null,
   port: number,
   program = THIS_BUILD,
-): Promise<DistantStore> {
+  settings: Readonly<Record<string, number>> = {},
+): Promise<DistantHosts> {
   const scratch = scratchFolder('network');
   if (network !== null) await relayBetweenHosts(network, port);
-  const children = await startChildren(
-    HOSTS.map((host, member) => {
-      const config = join(scratch.path, `${host}.txt`);
-      writeFileSync(
-        config,
-        configText({ port_start: port, ...(network !== null && relayedPorts(port, member)) }),
-      );
-      return {
-        command: process.execPath,
-        args: [program, 'serve', config, '--data', join(scratch.path, host), '--host', host],
-        readyText: /^ready/m,
-        readyWithinMs: 60_000,
-        lifetimeMs: 3_600_000,
-      };
-    }),
-  );
+  const optionsOf = (member: number): ChildOptions => {
+    const host = HOSTS[member] ?? LOOPBACK;
+    const config = join(scratch.path, `${host}.txt`);
+    const ports = { port_start: port, ...(network !== null && relayedPorts(port, member)) };
+    writeFileSync(config, configText({ ...ports, ...settings }));
+    return {
+      command: process.execPath,
+      args: [program, 'serve', config, '--data', join(scratch.path, host), '--host', host],
+      readyText: /^ready/m,
+      readyWithinMs: 120_000,
+      lifetimeMs: 3_600_000,
+    };
+  };
+  const children = [...(await startChildren(HOSTS.map((_, member) => optionsOf(member))))];
   return {
     pids: children.map(({ pid }) => pid),
     address: member => ({ host: HOSTS[member] ?? LOOPBACK, port }),
@@ -105,6 +114,12 @@ export async function startDistantHosts(
       return leader;
     },
     connect: member => connectToHost(HOSTS[member] ?? LOOPBACK, port),
+    async kill(member) {
+      await children[member]?.stop('SIGKILL');
+    },
+    async revive(member) {
+      children[member] = await startChild(optionsOf(member));
+    },
     async stop() {
       await Promise.all(children.map(child => child.stop()));
       scratch.remove();

@@ -47,6 +47,7 @@ export const COVERED = [
   'operation-unknown',
   'item-taken',
   'served-beside-faults',
+  'follower-returned',
   'read-behind-new-leader',
 ] as const;
 

@@ -39,10 +39,10 @@ function windowOf({ script, a, c }: Script): number {
 }
 
 for (const [chunks, roundTripMs, roundTrips, chunkBytes] of [
-  [128, 160, 3, DEFAULT_DRIVER_LIMITS.snapshotChunkBytes],
+  [128, 160, 8, DEFAULT_DRIVER_LIMITS.snapshotChunkBytes],
   [128, 2, 3, SMALL_CHUNK_BYTES],
-  [128, 600, 3, SMALL_CHUNK_BYTES],
-  [12, 40, 1, SMALL_CHUNK_BYTES],
+  [128, 600, 5, SMALL_CHUNK_BYTES],
+  [12, 40, 2, SMALL_CHUNK_BYTES],
   [512, 40, 6, SMALL_CHUNK_BYTES],
 ] as const) {
   test(`${chunks} chunks of ${chunkBytes} bytes wait for ${roundTrips} round trips of ${roundTripMs} ms, and none leaves twice`, () => {
@@ -52,11 +52,11 @@ for (const [chunks, roundTripMs, roundTrips, chunkBytes] of [
 }
 
 for (const roundTripMs of [10_000, 25_000]) {
-  test(`a snapshot arrives although a round trip of ${roundTripMs} ms outlasts the first transfer`, () => {
+  test(`a snapshot arrives in one transfer although a round trip takes ${roundTripMs} ms`, () => {
     const { script, a, c } = lagging(128, roundTripMs);
-    script.until(() => c.events('snapshot-installed').length > 0, 10 * roundTripMs);
+    script.until(() => c.events('snapshot-installed').length > 0, 20 * roundTripMs);
     assert.is(c.machine.keyCount, a.machine.keyCount);
-    assert.ok(a.events('snapshot-sent').length > 1);
+    assert.is(a.events('snapshot-sent').length, 1);
   });
 }
 
@@ -69,14 +69,14 @@ test('a follower that stalls has at most 128 chunks in flight, and gets none twi
   assert.is(transfer(script).copies, 1);
 });
 
-test('the window stays small on a link that carries four chunks per round trip', () => {
+test('the window stays small on a link that needs 10 ms for a chunk', () => {
   const { script, a, c } = lagging(300, 8);
   script.drop({ type: 'SnapshotChunk' });
   script.until(() => a.events('snapshot-sent').length > 0);
   for (let delivered = 0; delivered < 150; delivered++) {
     script.until(() => a.sent('SnapshotChunk').length > delivered);
     for (const chunk of a.sent('SnapshotChunk').slice(delivered, delivered + 1)) c.receive(a, chunk);
-    script.advance(2);
+    script.advance(10);
   }
   assert.ok(windowOf(script) <= 32);
 });

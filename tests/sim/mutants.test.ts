@@ -7,6 +7,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { HOST_MUTANTS } from '../../src/sim/hosts/host-mutants.ts';
+import { hasReturningFollower } from '../../src/sim/machine/node-settings.ts';
+import { CATCH_UP_MUTANTS } from '../../src/sim/mutants/catch-up-mutants.ts';
 import { EXPECTED_KINDS } from '../../src/sim/mutants/expected-kinds.ts';
 import { withMutant } from '../../src/sim/mutants/mutant.ts';
 import { MUTANTS, mutantNamed } from '../../src/sim/mutants/mutants.ts';
@@ -29,6 +31,18 @@ for (const [name, kind] of AT_ONCE) {
       if (violation?.kind === kind) return;
     }
     assert.unreachable(`no seed up to ${SEEDS} notices it`);
+  });
+}
+
+for (const mutant of CATCH_UP_MUTANTS) {
+  test(`${mutant.name} is noticed by a follower that returns`, async () => {
+    const plans = Array.from({ length: 200 }, (_, seed) => drawPlan(seed + 1)).filter(hasReturningFollower);
+    for (const plan of plans) {
+      if ((await simulateWith(mutant, plan)).violation?.kind !== 'slow-catch-up') continue;
+      assert.is((await simulate(plan)).violation, null);
+      return;
+    }
+    assert.unreachable('no seed notices it');
   });
 }
 

@@ -76,7 +76,7 @@ function countText(status: ClusterStatus, members: readonly NodeStatus[]): strin
 
 /** Says why a node does not run, or how far it has caught up. */
 function standingLines(status: ClusterStatus, member: NodeStatus): readonly string[] {
-  const { node, state, lastError, raft, missingBytes } = member;
+  const { node, state, lastError, raft, missingBytes, lag } = member;
   if (missingBytes !== undefined)
     return [
       `node ${node}: ${state}: ${lastError}`,
@@ -86,20 +86,20 @@ function standingLines(status: ClusterStatus, member: NodeStatus): readonly stri
   if (state === 'faulty' || state === 'down')
     return lastError === null ? [] : [`node ${node}: ${state}: ${lastError}`];
   const leading = status.nodes.find(each => each.node === status.leader)?.raft;
-  // The leader also offers a snapshot to the node's former incarnation, which confirms nothing.
-  const [transfer] = (leading?.progress ?? [])
-    .filter(each => each.node === node)
-    .sort((one, other) => (other.incarnation ?? 0) - (one.incarnation ?? 0));
+  const toGo = lag?.bytes === undefined || lag.bytes === 0 ? '' : `, ${bytes(lag.bytes)} to go`;
   const lines = isLearner(status, member)
     ? [
-        `node ${node}: learner without a vote, has entry ${raft?.lastIndex} of ${leading?.lastIndex ?? status.commit}`,
+        `node ${node}: learner without a vote, has entry ${raft?.lastIndex} of ${leading?.lastIndex ?? status.commit}${toGo}`,
       ]
-    : member.isBehind === true && canServe(status, member)
-      ? [`node ${node}: behind, has applied entry ${raft?.applied} of ${status.commit}`]
+    : member.isBehind === true && (toGo !== '' || canServe(status, member))
+      ? [`node ${node}: behind, has applied entry ${raft?.applied} of ${status.commit}${toGo}`]
       : [];
-  if (transfer?.snapshotBytes === undefined) return lines;
-  const total = transfer.snapshotTotalBytes === undefined ? '' : ` of ${bytes(transfer.snapshotTotalBytes)}`;
-  return [...lines, `node ${node}: receives a snapshot, ${bytes(transfer.snapshotBytes)}${total} so far`];
+  if (lag?.snapshot === undefined) return lines;
+  const { receivedBytes, totalBytes } = lag.snapshot;
+  return [
+    ...lines,
+    `node ${node}: receives a snapshot, ${bytes(receivedBytes)} of ${bytes(totalBytes)} so far`,
+  ];
 }
 
 const pauseLines = ({ node, state, gateway }: NodeStatus): readonly string[] =>

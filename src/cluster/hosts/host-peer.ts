@@ -10,6 +10,7 @@ import type { LinkConnection } from './link-connection.ts';
 import { encodeMessagesHead, splitByLane } from './messages-codec.ts';
 import type { Callback } from './name-check.ts';
 import { type CallAnswer, PeerCalls } from './peer-calls.ts';
+import { ReportChannel } from './report-channel.ts';
 import { LANES, type Lane } from './wire.ts';
 
 export interface HostPeerEvents {
@@ -29,6 +30,7 @@ export class HostPeer {
   readonly #events: HostPeerEvents;
   readonly #lanes = new Map<Lane, LinkConnection>();
   readonly #calls: PeerCalls;
+  #reports = this.#newReportChannel();
   #isUp = false;
   #lostFrames = 0;
   #callback: Callback | null = null;
@@ -94,6 +96,7 @@ export class HostPeer {
   close(): void {
     const connections = [...this.#lanes.values()];
     this.#lanes.clear();
+    this.#reports = this.#newReportChannel();
     this.#callback = null;
     this.#failedCallbacks = 0;
     for (const connection of connections) connection.close(null);
@@ -125,12 +128,22 @@ export class HostPeer {
   }
 
   answer(answer: CallAnswer): void {
+    // The answer has a newer report.
+    this.#reports.flush();
     this.#sendJson('answer', answer);
   }
 
   /** Sends a JSON message. A loss is not reported, because the information is sent again later. */
   notify(notice: Buffer): void {
     if (this.#isUp) this.#lanes.get('urgent')?.send('notice', notice);
+  }
+
+  get reports(): ReportChannel {
+    return this.#reports;
+  }
+
+  #newReportChannel(): ReportChannel {
+    return new ReportChannel((type, payload) => this.#lanes.get('urgent')?.send(type, payload) ?? false);
   }
 
   #sendJson(type: 'call' | 'answer', value: object): boolean {

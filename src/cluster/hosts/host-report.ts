@@ -46,6 +46,8 @@ export type WireNodeReport = Omit<NodeReport, 'writeLatency'> & {
 };
 
 const BUCKETS = 128;
+/** Most events in a report. The oldest ones are left out. */
+export const MAX_EVENTS = 200;
 
 /** Leaves out what only the metrics of the node's own host need. */
 export function encodeNodeReport(whole: NodeReport): WireNodeReport {
@@ -63,6 +65,23 @@ export function decodeNodeReport(report: WireNodeReport): NodeReport {
   const counts = new Uint32Array(BUCKETS);
   for (const [bucket, count] of writeLatency) counts[bucket] = count;
   return { ...report, writeLatency: counts };
+}
+
+/** Whether an uncaught error may end the host right after this report. */
+export const isLastReport = ({ events }: HostReport): boolean => events.at(-1)?.detail?.code === 'bug';
+
+/** Combines two consecutive reports of a host. */
+export function joinHostReports(earlier: HostReport, later: HostReport): HostReport {
+  const nodes = new Map(earlier.nodes.map(each => [each.facts.node, each]));
+  for (const each of later.nodes) nodes.set(each.facts.node, joinNodes(nodes.get(each.facts.node), each));
+  const events = [...earlier.events, ...later.events].slice(-MAX_EVENTS);
+  return { ...earlier, ...later, nodes: [...nodes.values()], events };
+}
+
+function joinNodes(earlier: ReportedNode | undefined, later: ReportedNode): ReportedNode {
+  if (earlier?.report === undefined || later.report === undefined) return { ...earlier, ...later };
+  const report = joinReports(decodeNodeReport(earlier.report), decodeNodeReport(later.report));
+  return { facts: later.facts, report: encodeNodeReport(report) };
 }
 
 /** Combines two consecutive reports of a node. */

@@ -54,6 +54,7 @@ const LANE_OF_KIND: Readonly<Partial<Record<MessageKind, Lane>>> = {
   AppendEntries: 'log',
   Propose: 'log',
   ProposeRefused: 'log',
+  ProposeQuery: 'log',
   InstallSnapshot: 'log',
   StateHash: 'log',
   SnapshotChunk: 'bulk',

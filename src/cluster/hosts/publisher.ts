@@ -12,6 +12,7 @@ import {
   encodeNodeReport,
   type HostReport,
   joinReports,
+  MAX_EVENTS,
   type ReportedEvent,
   type ReportedNode,
 } from './host-report.ts';
@@ -21,7 +22,6 @@ const INTERVAL_MS = 100;
 const SOON_MS = 10;
 /** Links are only included in every fifth report, because they have many counters that change all the time. */
 const LINKS_EVERY = 5;
-const MAX_EVENTS = 200;
 
 const changesSlowParts = ({ detail }: ReportedEvent): boolean =>
   detail?.code === 'bug' || detail?.code === 'host-linked' || detail?.code === 'host-unreached';

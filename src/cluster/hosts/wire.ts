@@ -32,6 +32,8 @@ export const FRAME_TYPES = [
   'call',
   'answer',
   'notice',
+  'report',
+  'report-received',
 ] as const;
 export type FrameType = (typeof FRAME_TYPES)[number];
 

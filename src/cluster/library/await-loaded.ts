@@ -9,8 +9,9 @@ import type { ClusterStatus } from '../../contract/status/status.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.ts';
 import { canServe } from '../control/status/can-serve.ts';
+import { progressOf } from '../control/status/node-lag.ts';
 import { futureVoters } from '../control/status/votes.ts';
-import { leadingRaft, progressOf, STALL_LIMIT_MS } from '../runtime/catch-up.ts';
+import { leadingRaft, STALL_LIMIT_MS } from '../runtime/catch-up.ts';
 import type { Cluster } from './cluster.ts';
 
 /** Time without progress after which a host no longer waits for loading nodes that are sick or that no leader hears. */

@@ -4,7 +4,8 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ClusterStatus, FollowerProgress, RaftStatus } from '../../contract/status/status.ts';
+import type { ClusterStatus, RaftStatus } from '../../contract/status/status.ts';
+import { progressOf } from '../control/status/node-lag.ts';
 
 /** Longest time without visible progress. A leader may first have to write a snapshot, and a follower to load it. */
 export const STALL_LIMIT_MS = 60_000;
@@ -14,16 +15,12 @@ const POLL_MS = 20;
 export const leadingRaft = ({ nodes, leader }: ClusterStatus): RaftStatus | null =>
   nodes.find(({ node }) => node === leader)?.raft ?? null;
 
-/** Returns the leader's view of a node. While a node replaces its former self, the new member is the learner. */
-export const progressOf = ({ progress }: RaftStatus, node: number): FollowerProgress | undefined =>
-  progress.find(member => member.node === node && member.learner) ??
-  progress.find(member => member.node === node);
-
 /** Notices when a node comes closer to the leader. A node that only keeps its distance, or starts one transfer after another, does not. */
 export class CatchUpMeter {
   readonly #node: number;
   #mostBytes = 0;
   #leastLag = Number.POSITIVE_INFINITY;
+  #leastLagBytes = Number.POSITIVE_INFINITY;
   #term = 0;
 
   constructor(node: number) {
@@ -40,7 +37,11 @@ export class CatchUpMeter {
     this.#term = raft.term;
     // The log grows during a transfer, so the distance counts only after it.
     const lag = member.state === 'replicate' ? raft.lastIndex - member.match : Number.POSITIVE_INFINITY;
-    const hasAdvanced = bytes > this.#mostBytes || lag < this.#leastLag;
+    // Many small new entries can outnumber the large old ones that arrive meanwhile.
+    const lagBytes =
+      (member.state === 'replicate' ? member.behindBytes : undefined) ?? Number.POSITIVE_INFINITY;
+    const hasAdvanced = bytes > this.#mostBytes || lag < this.#leastLag || lagBytes < this.#leastLagBytes;
+    this.#leastLagBytes = Math.min(this.#leastLagBytes, lagBytes);
     this.#mostBytes = Math.max(this.#mostBytes, bytes);
     this.#leastLag = Math.min(this.#leastLag, lag);
     return hasAdvanced;

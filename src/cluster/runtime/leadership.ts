@@ -8,8 +8,9 @@ import { codeOf } from '../../base/text/errors.ts';
 import type { ClusterStatus } from '../../contract/status/status.ts';
 import { nodeIndex } from '../../store/node/peer-id.ts';
 import { waitUntil } from '../common/rpc/wait-until.ts';
+import { progressOf } from '../control/status/node-lag.ts';
 import { isUnanswered, unknownOutcome } from './ask-leader.ts';
-import { leadingRaft, progressOf, STALL_LIMIT_MS, whileCatchingUp } from './catch-up.ts';
+import { leadingRaft, STALL_LIMIT_MS, whileCatchingUp } from './catch-up.ts';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 
 /**

@@ -9,10 +9,11 @@
 import { isDiskProblem } from '../../contract/status/node-health.ts';
 import type { RaftStatus } from '../../contract/status/status.ts';
 import type { ClusterTime } from '../common/time/cluster-time.ts';
+import { progressOf } from '../control/status/node-lag.ts';
 import type { NodeReport } from '../control/status/node-report.ts';
 import type { NodeFacts, StatusBoard } from '../control/status/status-board.ts';
 import { type ActivitySample, LONGEST_SLEEP_MS, type NodeActivity } from '../router/node-activity.ts';
-import { CatchUpMeter, progressOf } from './catch-up.ts';
+import { CatchUpMeter } from './catch-up.ts';
 
 const LOOK_MS = 500;
 /** A follower may learn the commit index only with the next heartbeat, so both limits grow with long heartbeat intervals. */

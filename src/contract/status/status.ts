@@ -94,6 +94,16 @@ export interface InferredState {
   readonly term: number;
 }
 
+/** How far a node is behind the leader. */
+export interface NodeLag {
+  /** Committed entries that the node has not applied. */
+  readonly entries: number;
+  /** Bytes of the snapshot and of the log that have not arrived yet. Present while the leader sends them. */
+  readonly bytes?: number;
+  /** Present while the node receives a snapshot. */
+  readonly snapshot?: { readonly receivedBytes: number; readonly totalBytes: number };
+}
+
 export interface NodeStatus extends NodeFigures {
   readonly node: number;
   readonly host: string;
@@ -130,6 +140,8 @@ export interface NodeStatus extends NodeFigures {
   readonly deviceChanges?: { readonly disk?: number; readonly clock?: number };
   /** Present while the node has not applied an entry that was committed some seconds ago. */
   readonly isBehind?: true;
+  /** Present while a running node is behind, or the leader sends it a snapshot or a backlog. */
+  readonly lag?: NodeLag;
   /** Present while the node's thread gives no sign of life, although it waits for no disk. The node then is `stalled` too. */
   readonly isHanging?: true;
   /** Last lines of the standard error output, if the node is an external program. */

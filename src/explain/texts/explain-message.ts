@@ -176,7 +176,9 @@ function purpose(message: SeenMessage, all: readonly SeenMessage[], status: Clus
     case 'Propose':
       return `n${from} forwards writes of its clients to n${to}, which it considers the leader. If the commit is late, n${from} sends the writes again, or asks for the commit index without any write.`;
     case 'ProposeRefused':
-      return `n${from} rejected the writes that n${to} forwarded. n${to} will send them to another node.`;
+      return `n${from} rejected the writes that n${to} forwarded, or never received them. n${to} will send them again.`;
+    case 'ProposeQuery':
+      return `n${from} asks whether a large forwarded write has arrived. n${to} replies only if it has not.`;
     case 'ReadIndex':
       return `A client of n${from} wants to read. n${from} asks which entry it must have applied, so that the reply is not outdated.`;
     case 'ReadIndexReply':

@@ -256,6 +256,10 @@ function verdictOf({ ok, isUndecided }: TestResult): RunVerdict {
   return isUndecided ? 'UNDECIDED' : 'FAIL';
 }
 
+/** A compare-and-set has two values. Its key and the headers of its messages take about `CALL_BYTES`. */
+const VALUES_OF_A_CALL = 2;
+const CALL_BYTES = 200;
+
 /** A run of this length has all figures, whatever the election timeout. */
 const LONG_ENOUGH_MS = 1_000;
 
@@ -273,12 +277,13 @@ function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isR
   readCalls(task.historyPath, ({ op, node, outcome, error, returnMs, latencyMs }) =>
     recorded.push({ op, node, outcome, error, returnMs, latencyMs }),
   );
+  const openBytes = task.settings.clients * (VALUES_OF_A_CALL * task.settings.valueBytes + CALL_BYTES);
   const { calls, perSecond, acknowledgedWrites, errors, p50, p99, outages } = callFiguresOf(recorded, {
     period,
     backlogs: rateOf(task) === null ? null : backlogs,
     clients: task.settings.clients,
     delayMs: (node, atMs) =>
-      time.routes.delayMs(node, atMs) + DISK_WRITES_OF_A_CALL * task.settings.diskWriteMs,
+      time.routes.delayMs(node, atMs, openBytes) + DISK_WRITES_OF_A_CALL * task.settings.diskWriteMs,
   });
   const durationMs = lengthOf(period);
   const failovers = time.failovers(result.timeline?.failovers ?? []);

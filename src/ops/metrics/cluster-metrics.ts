@@ -84,6 +84,16 @@ const NODE_METRICS: readonly NodeMetric[] = [
     raft === null ? null : Math.max(0, commit - raft.applied),
   ),
   gauge(
+    'raft_lag_bytes',
+    'Bytes of snapshot and log that a node that catches up has not received; otherwise 0',
+    ({ lag }) => lag?.bytes ?? 0,
+  ),
+  gauge(
+    'snapshot_received_ratio',
+    'Share of a snapshot that has arrived, while the node receives one',
+    ({ lag }) => (lag?.snapshot === undefined ? null : lag.snapshot.receivedBytes / lag.snapshot.totalBytes),
+  ),
+  gauge(
     'node_is_behind',
     '1 while the node has not applied an entry that was committed seconds ago',
     ({ isBehind }) => (isBehind ? 1 : 0),

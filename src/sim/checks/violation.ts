@@ -47,6 +47,8 @@ export type ViolationKind =
   /** A subscriber or `XREAD $` got something from before it asked. */
   | 'old-news'
   | 'slow-start'
+  /** A follower behind a slow link has needed too much time or too many bytes, or has caused an election. */
+  | 'slow-catch-up'
   /** A leader removed a voter although no majority of the remaining voters was running. */
   | 'majority-removed'
   | 'no-progress'

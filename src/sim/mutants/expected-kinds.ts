@@ -78,6 +78,10 @@ export const EXPECTED_KINDS: Readonly<Record<string, readonly (string | RegExp)[
   'full-leader-stays': ['no-progress'],
   'subscription-begins-late': ['message-missed', 'guarantee-broken'],
   'busy-cache-not-invalidated': ['guarantee-broken'],
+  'large-first-window': ['slow-catch-up'],
+  'silence-discards-part': ['slow-catch-up'],
+  'silence-ends-transfer': ['slow-catch-up'],
+  'silence-ends-kept-log': ['slow-catch-up'],
   // The mutants of the hosts.
   'incarnation-without-log': ['incarnation-reused'],
   'removed-by-greeting': ['stopped-without-entry'],

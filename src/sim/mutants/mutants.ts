@@ -12,6 +12,7 @@ import { Sessions } from '../../store/kv/sessions.ts';
 import { LuaTable } from '../../store/lua/value.ts';
 import { LogClock } from '../../store/node/clock/log-clock.ts';
 import { AppendedBatches } from '../../store/node/writes/appended-batches.ts';
+import { CATCH_UP_MUTANTS } from './catch-up-mutants.ts';
 import { COMMIT_MUTANTS } from './commit-mutants.ts';
 import { DURABILITY_MUTANTS } from './durability-mutants.ts';
 import { ELECTION_MUTANTS } from './election-mutants.ts';
@@ -193,6 +194,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...GROUP_MUTANTS,
   ...LIFECYCLE_MUTANTS,
   ...GATEWAY_MUTANTS,
+  ...CATCH_UP_MUTANTS,
 ];
 
 export const mutantNamed = (name: string): Mutant | undefined => MUTANTS.find(mutant => mutant.name === name);

@@ -21,6 +21,7 @@ import { RaftState } from './state.ts';
 import { type RaftStatus, statusOf } from './status.ts';
 import { checkOrigin, stepMessage } from './step.ts';
 import { endThrift, hasDeferredEntries } from './thrift.ts';
+import type { SendWindow } from './tracker/send-window.ts';
 import {
   type ConfChange,
   type ConfChangeOperation,
@@ -170,6 +171,21 @@ export class Raft {
   /** Leader: moves the limits on the entries in flight to `id` towards `scale` times the configured ones. */
   scaleWindow(id: RaftId, scale: number): void {
     this.#state.tracker.get(id)?.inflights.scaleTowards(scale);
+  }
+
+  /** Leader: the window for the chunks to `id`. Null unless the core waits for a snapshot to reach that member. */
+  windowOfSnapshot(id: RaftId): SendWindow | null {
+    const progress = this.#state.tracker.get(id);
+    return progress?.state === 'snapshot' ? progress.inflights.window : null;
+  }
+
+  /** Leader: the members that catch up need the log after this index. Infinite if the log can serve none of them. */
+  get neededAfter(): number {
+    const { tracker, log } = this.#state;
+    const served = tracker.members.filter(
+      ({ next, pendingSnapshot }) => Math.max(next, pendingSnapshot + 1) >= log.firstIndex,
+    );
+    return Math.min(...served.flatMap(({ heldIndex }) => heldIndex ?? []));
   }
 
   /** Leader: sends all entries to all members at once, until the next quorum check. */

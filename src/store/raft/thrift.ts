@@ -60,7 +60,8 @@ function deferLosers({ tracker, id }: RaftState, { winners }: Race): void {
   if (outgoing.length > 0 || !voters.includes(id)) return;
   const others = tracker.members.filter(member => member.id !== id && !member.isLearner);
   if (others.some(member => member.repeats > 0)) return;
-  for (const member of others) member.isDeferred = member.state === 'replicate' && !winners.has(member.id);
+  for (const member of others)
+    member.isDeferred = member.state === 'replicate' && !member.isPaced && !winners.has(member.id);
 }
 
 /** Returns whether entries for deferred members wait for the next tick. */

@@ -72,6 +72,15 @@ export class LogIndex {
     };
   }
 
+  /** Size of the data of the entries after `index`. */
+  bytesAfter(index: number): number {
+    const end = this.#head + this.#count;
+    let bytes = 0;
+    for (let slot = this.#head + Math.max(0, index - this.#baseIndex); slot < end; slot++)
+      bytes += this.#lengths[slot] ?? 0;
+    return bytes;
+  }
+
   /** Adds the entry `index`, which must be between `first` and `last + 1`. Existing entries from `index` on are dropped. */
   add(index: number, term: number, sequence: number, offset: number, dataLength: number): void {
     if (index <= this.last) this.truncateFrom(index);

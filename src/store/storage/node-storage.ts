@@ -123,6 +123,11 @@ export class NodeStorage {
     return this.#log.read(from, to, maxBytes);
   }
 
+  /** Size of the data of the entries after `index`. */
+  bytesAfter(index: number): number {
+    return this.#log.index.bytesAfter(index);
+  }
+
   /** The newest durable snapshot. */
   snapshot(): Snapshot | null {
     return this.#snapshots.newest;

@@ -63,9 +63,17 @@ test('a frame whose numbers do not add up is garbage', () => {
 test('entries and unknown kinds use the log lane, chunks the bulk lane, and all others the urgent one', () => {
   const kindsOn = (lane: Lane): string[] =>
     [...MESSAGE_KINDS, 'unknown'].filter((_, kind) => split(frameOf([kind], [0], []))[0]?.[0] === lane);
-  const log = ['AppendEntries', 'InstallSnapshot', 'Propose', 'ProposeRefused', 'StateHash', 'unknown'];
+  const log = [
+    'AppendEntries',
+    'InstallSnapshot',
+    'Propose',
+    'ProposeRefused',
+    'StateHash',
+    'ProposeQuery',
+    'unknown',
+  ];
   assert.equal([kindsOn('log'), kindsOn('bulk')], [log, ['SnapshotChunk']]);
-  assert.is(kindsOn('urgent').length, MESSAGE_KINDS.length - 6);
+  assert.is(kindsOn('urgent').length, MESSAGE_KINDS.length - 7);
 });
 
 test('a frame for one lane is passed on as it is', () => {

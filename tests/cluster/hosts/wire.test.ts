@@ -110,7 +110,7 @@ test('a header is rejected before its payload arrives, and its type is checked f
   const outcome = (length: number, type: number): string =>
     outcomeOf(() => readerOf(16).reader.push(Buffer.of(length, 0, 0, 0, type, 0)));
   assert.equal([outcome(16, 6), outcome(17, 6)], ['accepted', 'frame-too-long']);
-  assert.equal([outcome(16, 7), outcome(17, 7)], ['garbage', 'garbage']);
+  assert.equal([outcome(16, 9), outcome(17, 9)], ['garbage', 'garbage']);
 });
 
 test('a refusal has one of the known codes', () => {

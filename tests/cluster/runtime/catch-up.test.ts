@@ -41,6 +41,13 @@ test('the transfer of a new leader counts from its own start', () => {
   ]);
 });
 
+test('a node that lacks fewer bytes makes progress, although it lacks more entries', () => {
+  const reports = [9_000, 8_000, 8_000].map((behindBytes, at) =>
+    leading(100 + 10 * at, { match: at, behindBytes }),
+  );
+  assert.equal(advances(reports), [true, true, false]);
+});
+
 test('a node that follows the log at the same distance makes no progress', () => {
   const reports = [leading(100, { match: 50 }), leading(110, { match: 70 }), leading(130, { match: 90 })];
   assert.equal(advances(reports), [true, true, false]);

@@ -77,7 +77,7 @@ test('status and the screen show a learner and its snapshot, and a learner may l
     await run(cluster, 'transfer 0', ...[...'abcd'].map(key => `redis setrange ${key} 900000 x`));
     for (let write = 0; write < 30; write++) await run(cluster, 'incr n');
     await run(cluster, 'snapshot 0', 'delay 0 2 100ms', 'disk 2 lose');
-    const status = await cluster.waitFor(now => /snapshot, [1-9]/.test(statusText(now)));
+    const status = await cluster.waitFor(now => /snapshot, [1-9][\d.]*M/.test(statusText(now)));
     const text = statusText(status);
     assert.match(text, /2 of 3 voters up, 2 needed, 1 learner/);
     assert.match(text, /\n2 .* up +learner /);

@@ -72,9 +72,19 @@ test('with a bare majority, a round under loss needs every follower that is left
     assertNear(cell, writesUnderLoss(cell.settings), 0.15);
 });
 
-test('a limited leader divides its bandwidth among its followers', () => {
-  for (const cell of cellsOf(`${WRITES} --simulated --seconds 2`, `nodes=3,5,10 ${LIMITED}`))
+test('a limited leader divides its bandwidth among its followers, and its queue is no outage', () => {
+  for (const cell of cellsOf(`${WRITES} --simulated --seconds 2`, `nodes=3,5,10 ${LIMITED}`)) {
     assertNear(cell, writesAtBandwidth(cell.settings), 0.1);
+    assert.equal(cell.unavailableShare?.max, 0);
+  }
+});
+
+test('a dead leader is an outage, also with a bandwidth', () => {
+  const [cell] = cellsOf(
+    'kill-leader --ratio 0 --simulated --seconds 4',
+    'nodes=5 bandwidth=1MB/s value_size=1000 clients=5',
+  );
+  assert.ok((cell?.unavailableShare?.median ?? 0) > 0);
 });
 
 inLongForm(test)('a real cluster with a bandwidth agrees with the simulation within a quarter', () => {

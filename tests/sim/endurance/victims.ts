@@ -60,7 +60,7 @@ export const VICTIMS: readonly Victim[] = [
       release();
       const receiver = raftIdOf(nodeIndex(1));
       const hasChunk = () =>
-        (leaderOf(scene)?.inspect().snapshots.transferTo(receiver)?.acknowledged ?? 0) > 0;
+        (leaderOf(scene)?.inspect().snapshots.transfers.to(receiver)?.acknowledged ?? 0) > 0;
       await until(hasChunk, 'no snapshot travels', { everyMs: 0.2 });
     },
   },

@@ -88,16 +88,6 @@ test('a follower whose transfer takes longer than many new snapshots needs only 
   assert.ok(raft.lastIndex - raft.firstIndex < 150, 'the log is compacted behind the follower');
 });
 
-test('the leader keeps no log for a follower that died during its transfer', () => {
-  const { cluster, leader, follower } = withSlowFollower(50);
-  cluster.until(() => cluster.driver(leader).status().snapshotTransfers > 0, 'a transfer');
-  cluster.kill(follower);
-  cluster.run(4_000);
-  fill(cluster, leader, 200, 'b');
-  const { raft } = cluster.driver(leader).status();
-  assert.ok(raft.lastIndex - raft.firstIndex < 150, `log from ${raft.firstIndex} to ${raft.lastIndex}`);
-});
-
 test('a transfer that is cut off in the middle goes on where it stopped, also when nothing moves for a while', () => {
   const cluster = new Cluster({ seed: 43, limits: LIMITS });
   const leader = cluster.awaitLeader();

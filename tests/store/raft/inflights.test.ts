@@ -84,14 +84,4 @@ inflights('counts the bytes of the messages that are still in flight', () => {
   }
 });
 
-inflights('after a slow start, only the first large message travels alone', () => {
-  const window = new Inflights(10, 4_000_000);
-  window.startSlowly();
-  window.add(1, 1_000_000);
-  assert.is(window.isFull, true);
-  window.freeTo(1);
-  window.add(2, 1_000_000);
-  assert.is(window.isFull, false);
-});
-
 inflights.run();

@@ -9,8 +9,8 @@ export const RULE_SEEDS: Readonly<Record<string, number>> = {
   'vote-ignores-log-length': 8,
   'two-votes-in-a-term': 1,
   'commit-on-append': 2,
-  'heartbeat-commits-unmatched': 4,
-  'directory-not-synced': 17,
+  'heartbeat-commits-unmatched': 1,
+  'directory-not-synced': 9,
 };
 
 /** For mutants in runs with all kinds of fault. */

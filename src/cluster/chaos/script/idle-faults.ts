@@ -43,11 +43,13 @@ export class IdleFaults {
 
   /** Call this after each step that sets or removes a fault. @param links the links after the step */
   add(step: ScriptStep, links: readonly LinkStatus[]): void {
-    const changed = links.filter(
-      link =>
-        !isPerfect(link.faults) && linkSettings(link.faults, sameLink(this.#links, link)?.faults).length > 0,
-    );
     const { line, command, action, result } = step;
+    // A loss of 0 is a repair, also on a link that keeps another fault.
+    const isFaulty = ({ faults }: LinkStatus): boolean =>
+      action.kind === 'edit' ? faults.drop > 0 : !isPerfect(faults);
+    const changed = links.filter(
+      link => isFaulty(link) && linkSettings(link.faults, sameLink(this.#links, link)?.faults).length > 0,
+    );
     const isLoss =
       ['edit', 'matrix', 'upload'].includes(action.kind) && changed.every(({ faults }) => faults.drop < 1);
     const counter = action.kind === 'filter' || isLoss ? 'dropped' : 'sent';

@@ -23,6 +23,7 @@ import { FIRST_LEVEL } from '../../../store/kv/level.ts';
 import { eventOf, noticeOf } from '../../common/events/event-text.ts';
 import { ElectionCount } from './election-count.ts';
 import { FailoverLog } from './failover-log.ts';
+import { withLag } from './node-lag.ts';
 import { figuresOf, type NodeReport } from './node-report.ts';
 import { RateWindow } from './rate-window.ts';
 import { Transcript } from './transcript.ts';
@@ -229,13 +230,14 @@ export class StatusBoard {
     const nodes = this.#nodes(nodeFacts);
     const leader = findLeader(nodes);
     const present = nodes.filter(node => node.state !== 'removed');
+    const commit = Math.max(0, ...present.map(node => node.raft?.commit ?? 0));
     return {
       atMs: this.#now(),
-      nodes,
+      nodes: nodes.map(node => withLag(node, leader?.raft ?? null, commit)),
       links,
       leader: leader?.node ?? null,
       term: Math.max(0, ...present.map(node => node.raft?.term ?? 0)),
-      commit: Math.max(0, ...present.map(node => node.raft?.commit ?? 0)),
+      commit,
       quorum: quorumOf(leader, present),
       level: Math.max(...present.map(node => node.raft?.level ?? FIRST_LEVEL), FIRST_LEVEL),
       events: this.#events.newest(),

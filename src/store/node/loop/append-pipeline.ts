@@ -181,7 +181,9 @@ export class AppendPipeline {
   pump(): void {
     this.#admittedBytes = 0;
     this.#isPumping = true;
-    while (this.#failure === null && !this.#isFull) {
+    while (this.#failure === null) {
+      if (this.#isFull && !this.#snapshots.giveWay()) break;
+      this.#isFull = false;
       const work = this.#waiting.shift();
       if (work === undefined) break;
       this.#write(work);

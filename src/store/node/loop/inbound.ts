@@ -109,6 +109,9 @@ export class Inbound {
         proposer.arrive(message);
         if (message.entries.length > 0) snapshots.forwardedBy(message.from);
         return;
+      case 'ProposeQuery':
+        proposer.answerQuery(message);
+        return;
       case 'ProposeRefused':
         this.#notAppended(message);
         return;
@@ -118,7 +121,7 @@ export class Inbound {
         if (message.term <= pipeline.durableTerm) snapshots.receiveChunk(message);
         return;
       case 'SnapshotChunkReply':
-        snapshots.receiveReply(message, this.#parts.clock.tick);
+        snapshots.transfers.receiveReply(message, this.#parts.clock.tick);
         return;
       case 'StateHash':
         checkpoints.receive(message);
@@ -195,7 +198,7 @@ export class Inbound {
 
   #notAppended(message: NodeMessage & { readonly type: 'ProposeRefused' }): void {
     const { options, proposals, clock } = this.#parts;
-    if (message.epoch === options.epoch) proposals.notAppended(message.sequence, message.from, clock.tick);
+    if (message.epoch === options.epoch) proposals.notAppended(message, clock.tick);
   }
 
   /** These requests are never forwarded. Otherwise two nodes that take each other for the leader would forward them forever. */

@@ -198,14 +198,7 @@ export function assembleParts(
     successors,
     diskLag,
   });
-  const timeouts = new RequestTimeouts({
-    raft,
-    machine,
-    proposals,
-    reads,
-    roundTrips,
-    tickMs: options.tickMs,
-  });
+  const timeouts = new RequestTimeouts({ raft, machine, proposals, reads, tickMs: options.tickMs });
   const ticker = new Ticker(clock, raft, {
     heartbeatTicks,
     eachTick: [watch, timeouts, transfer, snapshots, checkpoints],
@@ -232,7 +225,17 @@ export function assembleParts(
     snapshots,
     pipeline,
     proposer,
-    resender: new Resender({ raft, environment, outbox, proposer, proposals, reads, options }),
+    resender: new Resender({
+      raft,
+      machine,
+      clock,
+      environment,
+      outbox,
+      proposer,
+      proposals,
+      reads,
+      options,
+    }),
     logClock,
     roundTrips,
     diskLag,

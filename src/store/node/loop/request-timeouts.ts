@@ -6,19 +6,14 @@
 import type { StateMachine } from '../../kv/state-machine.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { NONE } from '../../raft/types/ids.ts';
-import type { RoundTrips } from '../clock/round-trips.ts';
 import type { ReadService } from '../reads/read-service.ts';
 import type { Proposals } from '../writes/proposals.ts';
-
-/** A forwarded write needs two round trips. The third allows for a majority that is farther from the leader than this node. */
-const FORWARDED_ROUND_TRIPS = 3;
 
 interface Parts {
   readonly raft: Raft;
   readonly machine: StateMachine;
   readonly proposals: Proposals;
   readonly reads: ReadService;
-  readonly roundTrips: RoundTrips;
   readonly tickMs: number;
 }
 
@@ -37,19 +32,13 @@ export class RequestTimeouts {
   }
 
   tick(nowTick: number): void {
-    const { raft, machine, proposals, reads, roundTrips, tickMs } = this.#parts;
+    const { raft, machine, proposals, reads } = this.#parts;
     // Requests that wait behind a long transaction have not failed, so that time does not count.
     if (machine.isWithinEntry || nowTick <= this.#peersBusyTick) {
       proposals.extendDeadlines();
       reads.extendDeadlines();
     }
-    const travelMs = raft.leader === NONE ? 0 : FORWARDED_ROUND_TRIPS * roundTrips.toPeerMs(raft.leader);
-    proposals.tick(
-      nowTick,
-      raft.id,
-      raft.leader === NONE ? 'no-leader' : 'overloaded',
-      Math.floor(travelMs / tickMs),
-    );
+    proposals.tick(nowTick, raft.leader === NONE ? 'no-leader' : 'overloaded');
     reads.tick(nowTick);
   }
 }

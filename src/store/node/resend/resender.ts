@@ -5,18 +5,19 @@
  * | waits | for | resends |
  * |---|---|---|
  * | the leader | the commit of its entries | the entries |
- * | a follower | its forwarded writes to be applied | the writes |
+ * | a follower | its forwarded writes to be applied | small writes, and a `ProposeQuery` for each larger one |
  * | any node | the read index of its reads, and then the commit up to that index | the request for the read index, or an empty Propose |
  * | a candidate | votes | the requests that have no reply |
  *
  * The leader appends a forwarded write only once. It answers a further copy, or an empty Propose, with the entries and the commit index that
  * the follower may have missed (`Proposer.arrive`).
  *
- * Copies of entries and of writes cost a `ResendBudget`. All other resends are small. No reply of the leader shows that a write is lost, so a
- * follower without a budget still resends its oldest write, but with doubling pauses.
+ * Copies of entries and of writes cost a `ResendBudget`. All other resends are small. A follower without a budget still resends its oldest
+ * small write, but with doubling pauses.
  *
  * @module
  */
+import { PROPOSE_QUERY_LEVEL } from '../../kv/level.ts';
 import type { Raft } from '../../raft/raft.ts';
 import { NONE, type RaftId } from '../../raft/types/ids.ts';
 import { queryStamp } from '../clock/query-stamps.ts';
@@ -42,6 +43,8 @@ const FOLLOWER_PROBES = 3;
 
 export interface ResenderParts {
   readonly raft: Raft;
+  readonly machine: { readonly level: number };
+  readonly clock: { readonly tick: number };
   readonly environment: Pick<Environment, 'monotonicMs' | 'keysMs' | 'pacedMs' | 'addedTravelMs'>;
   readonly outbox: Outbox;
   readonly proposer: Proposer;
@@ -99,9 +102,19 @@ export class Resender {
     const areReadsLate = this.#reads.isDue(nowMs, read, isLossy);
     if (areEntriesLate) raft.resend();
     if (areReadsLate) reads.resend();
-    if (areWritesLate) proposer.resendForwarded(writeTimer.hasBackedOff(isLossy));
+    if (areWritesLate) this.#resendWrites(isLossy);
     else if (areReadsLate && !isLeader && reads.awaitsCommit) proposer.askForCommit();
     if (isWriteLate || areReadsLate) this.#probe();
+  }
+
+  #resendWrites(isLossy: boolean): void {
+    const { raft, machine, clock, proposer, proposals, outbox, options } = this.#parts;
+    const { id: from, leader: to } = raft;
+    if (machine.level < PROPOSE_QUERY_LEVEL) proposals.assumeLoss(to, isLossy, clock.tick);
+    else
+      for (const copy of proposals.toAskAbout(to, isLossy))
+        outbox.add({ type: 'ProposeQuery', from, to, term: 0, epoch: options.epoch, ...copy });
+    proposer.resendForwarded(this.#writes.hasBackedOff(isLossy), isLossy);
   }
 
   /** Takes the reply to a clock query, which may have been a probe. */

@@ -32,6 +32,11 @@ export class LogRoom {
     return TAIL_SHARE * this.#measure();
   }
 
+  /** Whether the disk has hardly more space than the next snapshot needs. */
+  get isShort(): boolean {
+    return this.tailBytes < STEP_BYTES;
+  }
+
   /** @param logBytes size of the log after the last snapshot */
   isUsedUp(logBytes: number): boolean {
     if (Math.abs(logBytes - this.#measuredAtBytes) >= STEP_BYTES) {

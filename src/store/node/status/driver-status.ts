@@ -30,6 +30,8 @@ export interface FollowerProgress {
   readonly snapshotBytes?: number;
   /** Size of that snapshot. */
   readonly snapshotTotalBytes?: number;
+  /** Bytes of the snapshot and of the log that the member still lacks. Present while it catches up. */
+  readonly behindBytes?: number;
 }
 
 export interface RaftStatus {
@@ -116,13 +118,13 @@ export function describeDriver(parts: NodeParts, malformed: number): DriverStatu
     reads: reads.served,
     readOnly: pipeline.isFull,
     unstoredBytes: pipeline.unstoredBytes,
-    snapshotTransfers: snapshots.transfers,
-    snapshotsSent: snapshots.sent,
+    snapshotTransfers: snapshots.transfers.count,
+    snapshotsSent: snapshots.transfers.completed,
   };
 }
 
 function describeRaft(parts: NodeParts): RaftStatus {
-  const { raft, storage, machine, watch, options, checkpoints, snapshots } = parts;
+  const { raft, storage, machine, watch, options, checkpoints } = parts;
   const { tickMs } = options;
   const status = raft.status();
   const { configuration } = status;
@@ -151,7 +153,7 @@ function describeRaft(parts: NodeParts): RaftStatus {
     joint: configuration.outgoing.length > 0,
     ...(configuration.voters.includes(status.id) ? {} : { lacksVote: true }),
     ...(promoting.length === 0 ? {} : { promoting: nodesOf(promoting) }),
-    progress: status.progress.map(progress => describeFollower(progress, snapshots)),
+    progress: status.progress.map(progress => describeFollower(progress, parts)),
     tailTerms,
     ...(olderTerms.length === 0 ? {} : { olderTerms }),
     votesGranted: nodesOf(raft.votes),
@@ -160,8 +162,9 @@ function describeRaft(parts: NodeParts): RaftStatus {
   };
 }
 
-function describeFollower(progress: ProgressStatus, snapshots: NodeParts['snapshots']): FollowerProgress {
-  const transfer = snapshots.transferTo(progress.id);
+function describeFollower(progress: ProgressStatus, parts: NodeParts): FollowerProgress {
+  const transfer = parts.snapshots.transfers.to(progress.id);
+  const behindBytes = behindBytesOf(progress, parts);
   return {
     node: nodeOf(progress.id),
     ...(incarnationOf(progress.id) === 0 ? {} : { incarnation: incarnationOf(progress.id) }),
@@ -174,7 +177,19 @@ function describeFollower(progress: ProgressStatus, snapshots: NodeParts['snapsh
     ...(transfer === undefined
       ? {}
       : { snapshotBytes: transfer.acknowledged, snapshotTotalBytes: transfer.totalBytes }),
+    ...(behindBytes !== undefined && { behindBytes }),
   };
+}
+
+function behindBytesOf(
+  { id, heldIndex }: ProgressStatus,
+  { snapshots, storage }: NodeParts,
+): number | undefined {
+  if (heldIndex === null) return undefined;
+  const transfer = snapshots.transfers.to(id);
+  return (
+    storage.bytesAfter(heldIndex) + (transfer === undefined ? 0 : transfer.totalBytes - transfer.acknowledged)
+  );
 }
 
 type TermOf = (index: number) => number;

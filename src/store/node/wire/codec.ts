@@ -91,8 +91,10 @@ function encodeFields(out: ByteWriter, message: NodeMessage): void {
       encodeEntries(out, message.entries);
       return;
     case 'ProposeRefused':
+    case 'ProposeQuery':
       out.u53(message.epoch);
       out.u53(message.sequence);
+      if (message.attempt !== undefined) out.u53(message.attempt);
       return;
     case 'ReadIndex':
       out.text(message.context);
@@ -216,6 +218,7 @@ type CoreKind = Exclude<
   | 'SnapshotChunk'
   | 'SnapshotChunkReply'
   | 'ProposeRefused'
+  | 'ProposeQuery'
   | 'StateHash'
   | 'CommitHint'
   | 'ClockQuery'
@@ -247,8 +250,13 @@ function decodeDriverFields(
       const transfer = input.u53();
       return { type, from, to, term, transfer, offset: input.u53(), refused: input.flag() };
     }
-    case 'ProposeRefused':
-      return { type, from, to, term, epoch: input.u53(), sequence: input.u53() };
+    case 'ProposeRefused': {
+      const refusal = { type, from, to, term, epoch: input.u53(), sequence: input.u53() };
+      const attempt = input.optionalU53();
+      return attempt === undefined ? refusal : { attempt, ...refusal };
+    }
+    case 'ProposeQuery':
+      return { type, from, to, term, epoch: input.u53(), sequence: input.u53(), attempt: input.u53() };
     case 'StateHash':
       return {
         type,

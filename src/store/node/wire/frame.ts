@@ -61,6 +61,7 @@ export const MESSAGE_KINDS = [
   'Publish',
   'PublishReply',
   'CommitHint',
+  'ProposeQuery',
 ] as const;
 
 export type MessageKind = (typeof MESSAGE_KINDS)[number];

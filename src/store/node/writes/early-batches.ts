@@ -33,6 +33,10 @@ export class EarlyBatches {
     return this.#waiting.length === 0;
   }
 
+  some(isWanted: (batch: Arrival) => boolean): boolean {
+    return this.#waiting.some(isWanted);
+  }
+
   /** Returns the batches that may enter the log now, each after its predecessors. Keeps the others. */
   inOrder(arrivals: readonly Arrival[]): readonly Arrival[] {
     const ready: Arrival[] = [];

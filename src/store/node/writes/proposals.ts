@@ -15,9 +15,15 @@ import { ResendBudget } from '../../raft/tracker/resend-budget.ts';
 import { NONE, type RaftId } from '../../raft/types/ids.ts';
 import type { Exchange } from '../requests/exchange.ts';
 import { type BatchId, type Outcome, type RefusalCode, refused, unknown } from '../requests/outcome.ts';
+import type { ProposeRefused } from '../wire/messages.ts';
 
 /** A large batch takes long to enter the log, so it gets one more timeout for this many bytes. */
 const BYTES_A_TIMEOUT = 4 * 1024 * 1024;
+
+/** While no loss is known, only a batch up to this size is sent again unasked. It costs hardly more than a query, and saves a round trip. */
+const SMALL_BYTES = 4 * 1024;
+/** Most batches for which one resend asks. */
+const MAX_QUERIES = 16;
 
 interface Flight {
   readonly id: BatchId;
@@ -41,12 +47,17 @@ export interface DueBatch {
   readonly fresh: boolean;
 }
 
+/** The last copy of a forwarded batch. */
+export interface SentCopy {
+  readonly sequence: number;
+  readonly attempt: number;
+}
+
 export interface ProposalLimits {
   readonly inFlight: number;
   readonly timeoutTicks: number;
   /** Size above which a batch is large. It enters the log in parts, so the usual round trip says nothing about it. */
   readonly largeBytes: number;
-  /** A large forwarded batch that was not applied is sent again after an election timeout. The time doubles with each attempt. */
   readonly electionTicks: number;
 }
 
@@ -175,15 +186,15 @@ export class Proposals {
   }
 
   /**
-   * Returns the oldest batches that went to `leader` and are not applied yet, without large ones. Together they are not large either. They cost the
-   * budget.
+   * Returns the oldest batches that went to `leader` and are not applied yet, without those of `toAskAbout`. Together they are not large.
+   * They cost the budget.
    *
    * A cut can lose more than a budget, and proves a loss only once. So each batch from before a proven loss gets one copy without a budget.
    * These copies cannot pile up, because the next ones leave only when the last ones are applied.
    *
    * @param mustResend whether the first batch leaves even without a budget
    */
-  takeResends(leader: RaftId, mustResend: boolean): readonly Uint8Array[] {
+  takeResends(leader: RaftId, mustResend: boolean, isLossy: boolean): readonly Uint8Array[] {
     const { answered } = this.exchange;
     const isRepair = this.budget.isSpent && answered >= this.#repairedTo && answered < this.#suspectTo;
     if (this.budget.isSpent && !mustResend && !isRepair) return [];
@@ -192,7 +203,7 @@ export class Proposals {
     let bytes = 0;
     for (const { sentTo, data, sequence } of this.#flights.values()) {
       if (sequence > (isRepair ? this.#suspectTo : this.#newestSent)) break;
-      if (sentTo !== leader || data.length > largeBytes) continue;
+      if (sentTo !== leader || data.length > this.#maxCopyBytes(isLossy)) continue;
       bytes += data.length;
       if (bytes > largeBytes) break;
       batches.push(data);
@@ -203,10 +214,34 @@ export class Proposals {
     return batches;
   }
 
+  /** Returns the oldest batches that went to `leader`, and are too large to be sent again without a proof of their loss. */
+  toAskAbout(leader: RaftId, isLossy: boolean): readonly SentCopy[] {
+    return this.#withoutCopies(leader, isLossy)
+      .take(MAX_QUERIES)
+      .map(({ sequence, attempts }) => ({ sequence, attempt: attempts }))
+      .toArray();
+  }
+
+  /** Replaces the queries for a leader that may not know them: a batch counts as lost after an election timeout, which doubles each time. */
+  assumeLoss(leader: RaftId, isLossy: boolean, nowTick: number): void {
+    for (const flight of this.#withoutCopies(leader, isLossy))
+      if (flight.notBeforeTick <= nowTick) this.#requeue(flight, nowTick);
+  }
+
+  #withoutCopies(leader: RaftId, isLossy: boolean): IteratorObject<Flight> {
+    const maxBytes = this.#maxCopyBytes(isLossy);
+    return this.#flights.values().filter(({ sentTo, data }) => sentTo === leader && data.length > maxBytes);
+  }
+
+  #maxCopyBytes(isLossy: boolean): number {
+    return Math.min(this.#limits.largeBytes, isLossy ? Number.POSITIVE_INFINITY : SMALL_BYTES);
+  }
+
   /** Called when the leader has certainly not appended this copy. A retry follows soon. */
-  notAppended(sequence: number, by: RaftId, nowTick: number): void {
+  notAppended({ from, sequence, attempt }: ProposeRefused, nowTick: number): void {
     const flight = this.#flights.get(sequence);
-    if (flight?.sentTo === by) this.#requeue(flight, nowTick + 1);
+    if (flight?.sentTo !== from) return;
+    if (attempt === undefined || attempt === flight.attempts) this.#requeue(flight, nowTick + 1);
   }
 
   /** Called when the leader or the term changes. Batches sent to the previous leader may be lost, so they are sent again. */
@@ -256,27 +291,19 @@ export class Proposals {
     for (const flight of this.#flights.values()) flight.deadlineTick += 1;
   }
 
-  /**
-   * Handles deadlines, and the retries of large batches. `self` is this node's id: batches that the node appended itself stay in its log while it leads, so they
-   * need no retry.
-   * @param travelTicks time that the links add to a forwarded batch
-   */
-  tick(nowTick: number, self: RaftId, why: RefusalCode, travelTicks = 0): void {
+  /** Ends the batches whose deadline has passed. */
+  tick(nowTick: number, why: RefusalCode): void {
     if (nowTick % this.#limits.electionTicks === 0) this.budget.resize();
     let expired = false;
     for (const flight of this.#flights.values()) {
-      if (flight.deadlineTick <= nowTick) {
-        expired = true;
-        this.#remove(flight);
-        this.#finish(
-          flight.exposed
-            ? unknown(flight.id, 'no answer within the time limit')
-            : refused(flight.id, why, 'no leader took it within the time limit'),
-        );
-      } else if (flight.data.length > this.#limits.largeBytes) {
-        const isForwarded = flight.sentTo !== NONE && flight.sentTo !== self;
-        if (isForwarded && flight.notBeforeTick + travelTicks <= nowTick) this.#requeue(flight, nowTick);
-      }
+      if (flight.deadlineTick > nowTick) continue;
+      expired = true;
+      this.#remove(flight);
+      this.#finish(
+        flight.exposed
+          ? unknown(flight.id, 'no answer within the time limit')
+          : refused(flight.id, why, 'no leader took it within the time limit'),
+      );
     }
     if (expired) this.#unsent = this.#unsent.filter(flight => this.#flights.has(flight.sequence));
   }

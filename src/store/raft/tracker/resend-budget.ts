@@ -18,6 +18,7 @@ const SHARE_OF_DELIVERED = 1 / 8;
 export class ResendBudget {
   #sizeBytes = MIN_SIZE_BYTES;
   #periodBytes = 0;
+  #lastPeriodBytes = 0;
   /** Negative after a copy that was larger than the rest. Otherwise large values could never be resent. */
   #bytes = MIN_SIZE_BYTES;
   /** `next` of the last refill. */
@@ -25,6 +26,11 @@ export class ResendBudget {
 
   get isSpent(): boolean {
     return this.#bytes <= 0;
+  }
+
+  /** What the link has delivered between the last two calls of `resize`. */
+  get deliveredBytes(): number {
+    return this.#lastPeriodBytes;
   }
 
   /** A spent budget stays as it is, so that a long outage leaves no debt. */
@@ -41,6 +47,7 @@ export class ResendBudget {
   resize(): void {
     this.#sizeBytes = Math.max(MIN_SIZE_BYTES, this.#periodBytes);
     this.#bytes = Math.min(this.#bytes, this.#sizeBytes);
+    this.#lastPeriodBytes = this.#periodBytes;
     this.#periodBytes = 0;
   }
 

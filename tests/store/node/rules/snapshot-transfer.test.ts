@@ -42,7 +42,7 @@ function byHand() {
   script.drop({ type: 'SnapshotChunk' });
   script.until(() => a.sent('SnapshotChunk').length > 0);
   script.isolate(c);
-  const whole = a.lastSent('SnapshotChunk');
+  const whole = { ...a.lastSent('SnapshotChunk'), ...snapshotOf(a) };
   const piece = (offset: number, end?: number) => ({
     ...whole,
     offset,
@@ -280,14 +280,6 @@ test('a slow transfer has no time limit while it makes progress', () => {
   assert.is(a.events('snapshot-sent').length, 1);
 });
 
-test('both nodes give up a silent transfer and free its files, and a later transfer succeeds', () => {
-  const { script, a, c } = interrupted();
-  script.isolate(c);
-  script.advance(TIMEOUT_MS + HEARTBEAT_MS);
-  assert.equal([a.disk.openSnapshotFiles, c.disk.openSnapshotFiles, a.status.snapshotsSent], [0, 0, 0]);
-  assertCatchesUp(script);
-});
-
 test('a follower that restarts during a transfer gets the snapshot', () => {
   const { script, c } = interrupted();
   c.restart();
@@ -478,7 +470,14 @@ test('the pause after a refused transfer grows with its bytes, and the follower 
   a.write('setrange large 900000 v');
   script.advance(2 * HEARTBEAT_MS);
   lagBehindSnapshot(script, c);
-  c.disk.becomes('full');
+  // The disk is full only for the end of the snapshot.
+  script.drop({
+    where: message => {
+      if (message.type === 'SnapshotChunk')
+        c.disk.becomes(message.offset + message.bytes.length === message.totalBytes ? 'full' : 'ok');
+      return false;
+    },
+  });
   script.advance(2_500);
   assert.is(a.events('snapshot-sent').length, 3);
   c.disk.becomes('ok');

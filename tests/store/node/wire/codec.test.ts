@@ -95,6 +95,13 @@ const anyMessage: fc.Arbitrary<NodeMessage> = fc.oneof(
   fc.record({ type: of('ReadIndexReply'), ...head, index: number, context }),
   fc.record({ type: of('SnapshotChunkReply'), ...head, transfer: number, offset: number, refused: flag }),
   fc.record({ type: of('ProposeRefused'), ...head, epoch: number, sequence: number }),
+  fc.record({
+    type: of('ProposeQuery'),
+    ...head,
+    epoch: number,
+    sequence: number,
+    attempt: number,
+  }),
   fc.record({ type: of('StateHash'), ...head, index: number, hash: fc.constant('0123456789abcdef') }),
   fc.record({ type: of('CommitHint'), ...head, index: number, logTerm: number }),
   fc.record({ type: of('ClockQuery'), ...head, askedMs: number, logTimeMs: number, unixMs: number }),
@@ -142,6 +149,12 @@ test('random bytes of any kind are read or refused with malformed-message, never
     }),
     { numRuns: 5000 },
   );
+});
+
+test('a refusal that answers a query keeps its attempt', () => {
+  const [from, to] = [raftId(1), raftId(2)];
+  const refusal = { type: 'ProposeRefused', from, to, term: 0, epoch: 3, sequence: 4, attempt: 5 } as const;
+  assert.equal(decodeMessage(kindNumber(refusal.type), encoded(refusal)), refusal);
 });
 
 test('a message cut short or with bytes behind it is refused', async () => {

@@ -1,0 +1,70 @@
+/**
+ * Tests a follower that catches up while the leader has little bandwidth, with real sizes and timers.
+ *
+ * @module
+ */
+import '../helpers/virtual/clock.ts';
+import * as assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { test } from 'uvu';
+import { statusText } from '../../src/cluster/chaos/status-text.ts';
+import type { Cluster } from '../../src/cluster/library/cluster.ts';
+import { clusterMetrics } from '../../src/ops/metrics/cluster-metrics.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+
+const config = { electionTimeoutMinMs: 300, electionTimeoutMaxMs: 600 };
+const VALUE = 'v'.repeat(5_000);
+
+async function run(cluster: Cluster, ...lines: readonly string[]): Promise<void> {
+  for (const line of lines) {
+    const { kind, text } = await cluster.execute(line);
+    assert.equal(kind, 'done', `${line}: ${text}`);
+  }
+}
+
+/** Lets the nodes miss 1 MB. */
+async function miss(cluster: Cluster, nodes: string, needs: 'log' | 'snapshot'): Promise<void> {
+  await run(cluster, 'transfer 0', `kill ${nodes}`);
+  for (let key = 0; key < 200; key++) await cluster.put(`key${key}`, VALUE);
+  await run(cluster, ...(needs === 'snapshot' ? ['snapshot 0'] : []), 'wait 1s');
+}
+
+for (const needs of ['log', 'snapshot'] as const) {
+  const options = { config: { ...config, snapshotEntries: needs === 'log' ? 10_000 : 300 } };
+
+  test(`two of five nodes get the ${needs} at the speed of the leader's card, and fifty callers get their replies`, () =>
+    withVirtualCluster({ ...options, nodes: 5 }, async cluster => {
+      await miss(cluster, '3,4', needs);
+      const { term } = await cluster.status();
+      await run(cluster, 'bandwidth * * 300kB/s', 'revive 3,4');
+      for (let second = 0; second < 10; second++) {
+        const calls = Array.from({ length: 50 }, (_, caller) => cluster.put(`caller${caller}`, 'x'));
+        const [results] = await Promise.all([Promise.all(calls), sleep(1_000)]);
+        assert.ok(results.every(({ ok }) => ok));
+      }
+      await run(cluster, 'expect converged within 1s');
+      assert.equal((await cluster.status()).term, term);
+    }));
+
+  test(`status and metrics show how much of the ${needs} a node lacks, and the node is never stalled`, () =>
+    withVirtualCluster(options, async cluster => {
+      await miss(cluster, '2', needs);
+      await run(cluster, 'bandwidth 0 2 50kB/s', 'revive 2', 'wait 10s');
+      const status = await cluster.status();
+      const { bytes = 0, entries = 0, snapshot } = status.nodes[2]?.lag ?? {};
+      assert.ok(bytes > 500_000 && bytes < 650_000 && entries > 90, `${bytes} bytes, ${entries} entries`);
+      assert.equal(
+        snapshot && snapshot.totalBytes - snapshot.receivedBytes,
+        needs === 'log' ? undefined : bytes,
+      );
+      assert.match(statusText(status), /\nnode 2: behind, has applied entry \d+ of \d+, \d+k to go/);
+      const metrics = await clusterMetrics(status);
+      assert.match(metrics, new RegExp(`^raftkv_raft_lag_bytes{node="2"} ${bytes}$`, 'm'));
+      assert.equal(/^raftkv_snapshot_received_ratio{node="2"} 0\.4/m.test(metrics), needs === 'snapshot');
+      assert.equal(status.nodes[2]?.health?.state, 'ok');
+      await run(cluster, 'expect converged within 20s', 'wait 3s');
+      assert.ok((await cluster.status()).nodes.every(({ lag }) => lag === undefined));
+    }));
+}
+
+test.run();
